@@ -63,6 +63,7 @@ struct MachineLabTests {
     for hidden in [lab.directory, try currentDirectory(), "/root/.bashrc"] {
       #expect(try await lab.ssh("n1", "ls -d '\(hidden)'").exit == .status(2), "\(hidden) can be seen")
     }
+    #expect(try await lab.ssh("n1", "rmdir /usr/local/bin /usr/local/sbin").exit == .status(0))
     #expect(try await lab.output("n1", "env | grep -c BELAY; ip route | wc -l; true") == "0\n1")
   }
 

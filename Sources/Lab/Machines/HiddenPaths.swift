@@ -1,10 +1,14 @@
 import Platform
 
 /// What nodes must not see of this machine: home directories, temporary files, the checkout from which the lab was
-/// started, and the files of belay and etcd, since this machine may be a node itself.
+/// started, and the files of belay and etcd, since this machine may be a node itself. Programs that were installed by
+/// hand are hidden too: a real `docker` would answer in place of a stand-in.
 enum HiddenPaths {
   private static var always: [String] {
-    ["/root", "/home", "/tmp", "/var/tmp", "/var/lib/etcd", "/var/lib/belay", "/etc/systemd/system"]
+    [
+      "/root", "/home", "/tmp", "/var/tmp", "/var/lib/etcd", "/var/lib/belay", "/etc/systemd/system",
+      "/usr/local/bin", "/usr/local/sbin",
+    ]
   }
   /// A node needs these, even if they are part of a checkout.
   private static var needed: [String] {

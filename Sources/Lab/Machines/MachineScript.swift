@@ -29,7 +29,7 @@ enum MachineScript {
       echo "this machine's /usr is a file system of its own, which a lab's node cannot see" >&2
       exit 1
     fi
-    mkdir -p "$root/home" "$root/etc/systemd/system/multi-user.target.wants"
+    mkdir -p "$root/home" "$root/usr/local/bin" "$root/usr/local/sbin" "$root/etc/systemd/system/multi-user.target.wants"
     mkdir -m 700 "$root/root"
     mkdir -p -m 1777 "$root/tmp" "$root/var/tmp"
 
