@@ -43,8 +43,9 @@ struct ShippedCast {
     }
   }
 
-  /// The simulated cluster begins without learners, so `promote` runs only as a part of `add-node` and `join`.
-  private static let partsOfOthers: Set = ["chainfire/promote"]
+  /// The simulated cluster begins without learners and without stopped members. So these run only inside the runbooks
+  /// that use them.
+  private static let partsOfOthers: Set = ["chainfire/promote", "flaredb/start-node"]
 
   /// Settings for a runbook that do not follow from its inputs' types and the example inventory.
   struct Part {
