@@ -66,7 +66,7 @@ let package = Package(
     room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
     room(
       "Execution", ["Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform"],
-      texts: ["checkup", "file", "lock", "move", "receipt", "record", "service", "sight", "state", "wipe"]
+      texts: ["checkup", "file", "lock", "measured", "move", "receipt", "record", "service", "sight", "state", "wipe"]
         .map { "Scripts/\($0).sh" }),
     room("SSH", ["Model", "Transport", "Platform", "CSSH"]),
     room("Signing", ["Model", "Hashing", "Platform"]),

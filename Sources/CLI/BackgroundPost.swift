@@ -11,23 +11,26 @@ struct BackgroundPost {
   /// `body`: the JSON, or `@` and the path of a file with it. The file is deleted in the end.
   func send(_ body: String) {
     let options = ["url = \(quoted(url))"] + headers.map { "header = \(quoted($0))" }
-    _ = try? Subprocess("/bin/sh", ["-c", Self.script, "post", options.joined(separator: "\n"), body])
-      .spawnDetached(log: log)
+    runInBackground(Self.script, with: ["OPTIONS": options.joined(separator: "\n"), "BODY": body], log: log)
   }
 
   private func quoted(_ text: String) -> String {
     "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").filter { !$0.isNewline })\""
   }
 
-  /// The URL and the headers may be secrets, and other users see the arguments of a program. So they are in the
-  /// environment, and curl reads them from standard input.
+  /// curl reads the URL and the headers from standard input, because they may be secrets.
   private static let script = #"""
-    OPTIONS=$1 BODY=$2 exec /bin/sh -c '
-      for pause in 0 1 5 25 125; do
-        sleep "$pause"
-        printf "%s\n" "$OPTIONS" |
-          curl -K - -gfsS -m 20 -o /dev/null -H "Content-Type: application/json" --data-binary "$BODY" && break
-      done
-      case $BODY in @*) rm -f -- "${BODY#@}" ;; esac'
+    for pause in 0 1 5 25 125; do
+      sleep "$pause"
+      printf "%s\n" "$OPTIONS" |
+        curl -K - -gfsS -m 20 -o /dev/null -H "Content-Type: application/json" --data-binary "$BODY" && break
+    done
+    case $BODY in @*) rm -f -- "${BODY#@}" ;; esac
     """#
+}
+
+/// Starts a script that outlives belay. It gets its values as variables: other users can read the arguments of a program.
+func runInBackground(_ script: String, with values: [String: String], log: String) {
+  _ = try? Subprocess("/bin/sh", ["-c", script], environment: Host.variables.merging(values) { $1 })
+    .spawnDetached(log: log)
 }

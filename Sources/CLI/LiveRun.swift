@@ -78,7 +78,8 @@ final class LiveRun: Sendable {
     while !Task.isCancelled {
       let size = StandardStream.error.size
       let lines = progress.withLock { $0.area(at: Self.seconds(.now), width: size.columns - 1) }
-      session.showBelow(Array(lines.suffix(size.rows - 1)))
+      // A slow terminal skips pictures. Otherwise it would show the past.
+      if !PatientOutput.isBehind { session.showBelow(Array(lines.suffix(size.rows - 1))) }
       try? await Task.sleep(for: .milliseconds(250))
     }
   }

@@ -28,10 +28,10 @@ struct Notifier: Sendable {
       "host": .string(Host.name), "text": .string(isURL ? message(text, next) : text),
       "next": .string(next), "exit": exit.map { .number(Double($0.rawValue)) } ?? .null,
     ]
-    // An argument of a program may have 128 KiB, and a notice is much shorter.
+    // A variable may have 128 KiB, and a notice is much shorter.
     if isURL { return BackgroundPost(url: target, log: log).send(notice.json()) }
-    let script = #"printf '%s\n' "$2" | timeout -k 5 30 /bin/sh -c "$1""#
-    _ = try? Subprocess("/bin/sh", ["-c", script, "notify", target, notice.json()]).spawnDetached(log: log)
+    let script = #"printf '%s\n' "$NOTICE" | timeout -k 5 30 /bin/sh -c 'eval "$COMMAND"'"#
+    runInBackground(script, with: ["COMMAND": target, "NOTICE": notice.json()], log: log)
   }
 
   /// Chats show only `text`. In Slack, `<!channel>` would call everybody.

@@ -49,6 +49,19 @@ package enum Host {
     return unsafe String(cString: value)
   }
 
+  /// The whole environment.
+  package static var variables: [String: String] {
+    var variables: [String: String] = [:]
+    var entry = unsafe environ
+    while let text = unsafe entry.pointee {
+      let parts = unsafe String(cString: text).split(
+        separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      if parts.count == 2 { variables[String(parts[0])] = String(parts[1]) }
+      unsafe entry += 1
+    }
+    return variables
+  }
+
   /// Reads a variable and removes it from the environment of the programs that belay starts. Call this before another
   /// thread reads the environment.
   package static func takeEnvironment(_ name: String) -> String? {

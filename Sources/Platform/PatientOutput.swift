@@ -39,14 +39,13 @@ package enum PatientOutput {
     }
   }
 
+  /// Whether the reader has not taken all text yet.
+  package static var isBehind: Bool { state.withLock { !$0.isGone && ($0.isWriting || !$0.pending.isEmpty) } }
+
   /// Returns when everything was written, when standard error is closed, or after `limit`.
   package static func drain(within limit: Duration = .seconds(2)) {
     let deadline = MonotonicClock.now + UInt64(limit.components.seconds) * 1_000_000_000
-    while MonotonicClock.now < deadline {
-      let isDone = state.withLock { !$0.isRunning || $0.isGone || ($0.pending.isEmpty && !$0.isWriting) }
-      if isDone { return }
-      usleep(2_000)
-    }
+    while isBehind, MonotonicClock.now < deadline { usleep(2_000) }
   }
 
   fileprivate static func take() -> [UInt8] {

@@ -18,7 +18,8 @@ package struct LiveProgress: Sendable {
   private var machine: RunMachine
   private let paint: Paint
   private let log: ProgressText
-  private let interrupt: Interrupt
+  /// Nil on a web page.
+  private let interrupt: Interrupt?
   private let start: Double
   private var running: [StepID: Double] = [:]
   private var places: [StepID: [String]] = [:]
@@ -35,7 +36,7 @@ package struct LiveProgress: Sendable {
 
   private var plan: Plan { machine.plan }
 
-  package init(machine: RunMachine, paint: Paint, interrupt: Interrupt, at start: Double) {
+  package init(machine: RunMachine, paint: Paint, interrupt: Interrupt?, at start: Double) {
     self.machine = machine
     self.paint = paint
     self.interrupt = interrupt
@@ -185,6 +186,9 @@ package struct LiveProgress: Sendable {
       if !isRollingBack, let usual = usual[id], usual >= 1 { end += " (usually \(roughly(usual)))" }
       add("  \(mark) \(id): \(visible(plan.step(id)?.title ?? ""))", .warning, end: end)
       if let text = measurements[id]?.line(at: now), !text.isEmpty { add("          " + visible(text), .dim) }
+      if let limit = plan.step(id)?.poll?.withinSeconds, now - since >= limit / 4 {
+        add("          it fails in \(roughly(since + limit - now)) if this is not true by then", .dim)
+      }
       if let line = said[id], !line.isEmpty {
         add("          | " + visibleLines(line, indent: 0), .dim)
       }
@@ -194,9 +198,11 @@ package struct LiveProgress: Sendable {
     }
     if running.count > 4 { add("          and \(running.count - 4) more steps", .dim) }
     for id in coming.prefix(2) {
-      add("  then    \(id): \(visible(plan.step(id)?.title ?? ""))", .dim, end: visible(place(of: id)))
+      add(
+        "  \(isRollingBack ? "to undo" : "then   ") \(id): \(visible(plan.step(id)?.title ?? ""))", .dim,
+        end: visible(place(of: id)))
     }
-    add("  " + promise, .strong)
+    if interrupt != nil { add("  " + promise, .strong) }
     add("  " + standing(at: now), .dim)
     return lines
   }
@@ -215,7 +221,11 @@ package struct LiveProgress: Sendable {
 
   private func standing(at now: Double) -> String {
     let steps = plan.steps.filter { !$0.isSkipped }
-    var parts = ["\(steps.count(where: machine.isPassed)) of \(steps.count) steps"]
+    var parts = [
+      isRollingBack
+        ? "\(running.count + coming.count) left to undo"
+        : "\(steps.count(where: machine.isPassed)) of \(steps.count) steps"
+    ]
     // A narrow terminal cuts the end of the line.
     if let membership { parts.append(PlanReview.Standing(membership, after: nil).numbers) }
     parts.append(roughly(max(1, now - start)) + (usualTotal.map { " (usually \(roughly($0)))" } ?? ""))

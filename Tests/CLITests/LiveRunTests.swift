@@ -30,9 +30,7 @@ import Transport
     #expect(await look(.answer(CommandResult(exit: .unknown(reason: "cut off")))) == nil)
   }
 
-  /// Runs `belay` at a terminal in a directory with this act.
-  private func screen(_ act: String, _ arguments: String, in scratch: ScratchDirectory) async throws -> String
-  {
+  private func write(_ act: String, in scratch: ScratchDirectory) throws {
     _ = try scratch.write(
       """
       runbook: slow
@@ -45,6 +43,12 @@ import Transport
           rollback: none
           because: it changes nothing
       """, to: "slow.yaml")
+  }
+
+  /// Runs `belay` at a terminal in a directory with this act.
+  private func screen(_ act: String, _ arguments: String, in scratch: ScratchDirectory) async throws -> String
+  {
+    try write(act, in: scratch)
     let result = try await Subprocess(
       "script", ["-qec", "'\(MeasuredProgram.path)' \(arguments)", "/dev/null"],
       environment: ["PATH": "/usr/bin:/bin", "HOME": scratch.path, "NO_COLOR": "1", "TERM": "xterm"],
@@ -60,6 +64,34 @@ import Transport
     #expect(shown.contains("          | reading block 7"), "\(shown)")
     #expect(
       shown.contains("\u{1B}[J") && !shown.contains("\u{1B}[0m"), "it moves the cursor, without colours")
+  }
+
+  /// Ctrl-S stops the output, as a link that hangs does.
+  @Test(.timeLimit(.minutes(2))) func inTmuxAStalledTerminalSkipsOldPictures() async throws {
+    let scratch = ScratchDirectory(inMemory: true)
+    try write("until [ -e go ]; do sleep 0.1; done", in: scratch)
+    let script = """
+      t() { tmux -u -f /dev/null -S socket "$@"; }
+      see() { for _ in $(seq 300); do t capture-pane -p > "$2"; grep -qE "$1" "$2" && return; sleep 0.1; done; exit 1; }
+      trap 'touch go; t kill-server' EXIT
+      t new-session -d -x 80 -y 24 "'\(MeasuredProgram.path)' run ./slow.yaml --yes; sleep 60"
+      see 'doing.* [0-9]+ s' during
+      t send-keys C-s; sleep 0.5; t pipe-pane "cat > '$PWD/sent'"; sleep 6
+      t send-keys C-q; touch go
+      see '^done' after
+      """
+    let result = try await Subprocess(
+      "/bin/sh", ["-c", script],
+      environment: ["PATH": "/usr/bin:/bin", "HOME": scratch.path, "SHELL": "/bin/sh"],
+      directory: scratch.path, timeout: .seconds(100)
+    ).run()
+    func text(_ name: String) throws -> String { try FixtureFiles.read(scratch.path(of: name)) }
+    let (during, sent, after) = (try text("during"), try text("sent"), try text("after"))
+    #expect(result.isSuccess && during.ranges(of: "doing").count == 1, "\(during)")
+    #expect(
+      after.contains("ok     slow") && !after.contains("doing") && !after.contains("Ctrl-C"), "\(after)")
+    let seconds = sent.matches(of: /doing[^\r\n]* ([0-9]+) s/).compactMap { Int($0.1) }
+    #expect(seconds.first.map { !seconds.contains($0 + 2) } == true, "\(seconds)")
   }
 
   @Test func plainLinesStayWhereTheyAre() async throws {

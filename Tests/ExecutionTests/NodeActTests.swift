@@ -184,6 +184,16 @@ import Testing
     #expect(try await machine.run("ls keep").stdout.text == "")
   }
 
+  @Test func aLongArchiveSaysHowFarItIs() async throws {
+    let machine = try await machineWithData()
+    let slow =
+      #"case $1 in -cf) head -c 2000000 /dev/urandom > "$2"; timeout 30 sh -c 'until [ -s said ]; do sleep 0.1; done' ;; esac; exec /bin/tar "$@""#
+    let result = try await machine.run(
+      "head -c 4000000 /dev/urandom > data/big; mkdir slow; echo \(shellQuoted(slow)) > slow/tar; chmod +x slow/tar; "
+        + "PATH=$PWD/slow:$PATH \(try wipe(machine).command(in: site)) > said")
+    #expect(result.isSuccess && machine.text("said")?.contains(/^copied 4[0-9]%/) == true, "\(result)")
+  }
+
   @Test func wipingWithoutAnArchive() async throws {
     let machine = try await machineWithData()
     #expect(try await perform(wipe(machine, archive: false), on: machine).isSuccess)

@@ -84,7 +84,7 @@ import Testing
     _ = live.take(.unwinding(reason: "stopped by SIGINT"), at: 3)
     _ = live.take(.undoIntended(task: key("join"), node: NodeName("n1"), command: "x", attempt: 1), at: 3)
     let area = live.area(at: 3, width: 79)
-    #expect(area[0].hasPrefix("  undoing join: ") && area[1].hasPrefix("  then    configure: "), "\(area)")
+    #expect(area[0].hasPrefix("  undoing join: ") && area[1].hasPrefix("  to undo configure: "), "\(area)")
   }
 
   @Test func aCheckThatPollsShowsWhatIsLeft() throws {

@@ -27,6 +27,7 @@ struct NodeScript: Sendable {
   private static func lines(_ file: [UInt8]) -> [Substring] {
     String(decoding: file, as: UTF8.self).split(separator: "\n").flatMap { line in
       switch line {
+      case ". ./measured.sh": lines(PackageResources.measured_sh)
       case ". ./record.sh": lines(PackageResources.record_sh)
       case ". ./state.sh": lines(PackageResources.state_sh)
       default: line.drop { $0 == " " }.hasPrefix("#") ? [] : [line]

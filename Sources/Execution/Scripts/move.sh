@@ -6,6 +6,7 @@
 # undo has begun. SINCE is then inside PATH.
 set -eu
 p=$2 aside=$3 since=$4
+. ./measured.sh
 refuse() { echo "$1" >&2; exit 1; }
 there() { [ -e "$1" ] || [ -L "$1" ]; }
 mounted() { [ -d "$p" ] && mountpoint -q "$p" 2>/dev/null; }
@@ -17,7 +18,8 @@ if [ "$1" = act ]; then
   if mounted; then
     rm -rf -- "$aside.part"
     # The copy may be on a smaller disk, such as the system's.
-    cp -a -- "$p" "$aside.part" || { rm -rf -- "$aside.part"; refuse "$p is a mount point, and $aside cannot hold its content"; }
+    measured "$p" "$aside.part" cp -a -- "$p" "$aside.part" ||
+      { rm -rf -- "$aside.part"; refuse "$p is a mount point, and $aside cannot hold its content"; }
     sync
     mv -- "$aside.part" "$aside"
     # shellcheck disable=SC2035 # `--` stands before them
@@ -38,7 +40,7 @@ elif mounted; then
     mv -- "$aside" "$aside.back"
   fi
   there "$aside.back" || { [ "$5" = missing ] && refuse "$aside, where it was put, is no longer there"; exit 0; }
-  cp -af -- "$aside.back/." "$p/"
+  measured "$aside.back" "$p" cp -af -- "$aside.back/." "$p/"
   sync
   rm -rf -- "$aside.back"
 else

@@ -6,6 +6,7 @@
 set -eu
 umask 077
 p=$2 u=$3 keep=$4 tar=$4/belay-$5-$6.tar
+. ./measured.sh
 refuse() { echo "$1" >&2; exit 1; }
 idle() {
   case $(systemctl show -p LoadState -p ActiveState -- "$u") in
@@ -34,7 +35,7 @@ if [ "$1" = act ]; then
     free=$(df -Pk "$keep" | tail -n 1 | tr -s ' ' | cut -d ' ' -f 4)
     [ "$free" -gt $((need + need / 10 + 1024)) ] ||
       refuse "$keep has $free KiB free, and the archive of $p needs about $need"
-    tar -cf "$tar.part" -C "$p" .
+    measured "$p" "$tar.part" tar -cf "$tar.part" -C "$p" .
     tar -tf "$tar.part" > /dev/null
     sync "$tar.part"
     mv -- "$tar.part" "$tar"
@@ -58,6 +59,6 @@ if [ "$1" = undo ]; then empty; elif [ -n "$(ls -A "$p")" ]; then
 fi
 # The modes are those in the archive; busybox would take the mask away from them.
 umask 0
-tar -xpf "$tar" -C "$p"
+measured "$tar" "$p" tar -xpf "$tar" -C "$p"
 sync
 rm -f -- "$tar"
