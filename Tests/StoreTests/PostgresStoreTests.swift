@@ -40,7 +40,28 @@ import Testing
     #expect(try machine("other").steps(of: "r1") == ["s1", "s2", "s3"])
   }
 
-  /// A connection can break after the commit and before its answer. Each record still arrives once.
+  /// A server that waits for a missing standby has committed, but does not answer.
+  @Test func aCommitWithoutAnAnswerIsNotRepeated() async throws {
+    let (server, scratch) = (try PostgresFixture(), ScratchDirectory())
+    let address = try server.newDatabase()
+    func waitFor(standbys: String) throws {
+      try server.run("ALTER SYSTEM SET synchronous_standby_names = '\(standbys)'", in: address)
+      try server.stop()
+      try server.start()
+    }
+    let writing = try await Writing(
+      new: "r1", on: PostgresStore(address, directory: scratch.path(of: "one")) { _ in })
+    try waitFor(standbys: "*")
+    #expect(try await writing.add("s1", within: .seconds(1)) != .done)
+    try waitFor(standbys: "")
+    #expect(try await writing.add("s2") == .done)
+    #expect(await writing.end() == .done)
+    #expect(
+      try PostgresStore(address, directory: scratch.path(of: "other")) { _ in }.steps(of: "r1") == [
+        "s1", "s2",
+      ])
+  }
+
   @Test func eachRecordArrivesOnceWhateverBreaks() async throws {
     let team = try Team(.postgres)
     let server = try Team.server.get()
