@@ -50,8 +50,9 @@ let package = Package(
     library("CCrypto", "libcrypto", apt: "libssl-dev"),
     library("COnig", "oniguruma", apt: "libonig-dev"),
 
-    // Without `pkgConfig`, which would link it: belay opens libpq when it needs it.
+    // Without `pkgConfig`, which would link them: belay opens these two when it needs them.
     .systemLibrary(name: "CPQ", providers: [.apt(["libpq-dev"])]),
+    .systemLibrary(name: "CHTTP", providers: [.apt(["libmicrohttpd-dev"])]),
     .systemLibrary(name: "CLinux"),
     room("Model"),
     room("Platform", ["CLinux"]),
@@ -66,19 +67,23 @@ let package = Package(
     room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
     room(
       "Execution", ["Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform"],
-      texts: ["checkup", "file", "lock", "measured", "move", "receipt", "record", "service", "sight", "state", "wipe"]
-        .map { "Scripts/\($0).sh" }),
+      texts: [
+        "checkup", "file", "lock", "measured", "move", "receipt", "record", "service", "sight", "state",
+        "wipe",
+      ]
+      .map { "Scripts/\($0).sh" }),
     room("SSH", ["Model", "Transport", "Platform", "CSSH"]),
     room("Signing", ["Model", "Hashing", "Platform"]),
+    room("HTTP", ["CHTTP"]),
     room("Lab", ["Model", "Platform"]),
     room(
       "Report", ["Model", "Platform", "Hashing", "Planning", "Execution"],
-      texts: ["HTML/plan.css", "HTML/run.css"]),
+      texts: ["HTML/plan.css", "HTML/run.css", "HTML/team.css"]),
     room(
       "CLI",
       [
         "Model", "Platform", "Hashing", "Transport", "Expressions", "Loading", "Planning", "Journal",
-        "Execution", "SSH", "Signing", "Lab", "Report", "Postgres",
+        "Execution", "SSH", "Signing", "Lab", "Report", "Postgres", "HTTP",
       ]
     ),
     .executableTarget(

@@ -37,8 +37,10 @@ struct Approvals: Sendable {
   func answer(
     _ question: ApprovalQuestion, isStopping: @Sendable () async -> Bool, waits: () -> Void
   ) async -> ApprovalAnswer {
-    if approved.contains(question.step) { return .approved(by: Host.userName) }
-    if denied.contains(question.step) { return .denied(by: Host.userName, why: "said on the command line") }
+    if approved.contains(question.step) { return .approved(by: session.operatorName) }
+    if denied.contains(question.step) {
+      return .denied(by: session.operatorName, why: "said on the command line")
+    }
     waits()
     say(question)
     guard session.canAsk else { return .nobody }
@@ -56,8 +58,8 @@ struct Approvals: Sendable {
         continue
       }
       switch readLine(strippingNewline: true) {
-      case "yes": return .approved(by: Host.userName)
-      case "no": return .denied(by: Host.userName, why: "")
+      case "yes": return .approved(by: session.operatorName)
+      case "no": return .denied(by: session.operatorName, why: "")
       case nil: return .nobody
       default: prompt(question)
       }

@@ -14,7 +14,7 @@ struct Command: Sendable {
   static let all: [Command] = [
     .initialize, .check, .explain, .graph, .schema, .completions,
     .plan, .diff, .approve, .apply, .run, .diagnose, .resume, .rollback, .runs, .show, .watch,
-    .locks, .unlock, .journal, .inventory, .trust, .doctor, .status, .exec,
+    .queue, .worker, .serve, .archive, .locks, .unlock, .journal, .inventory, .trust, .doctor, .status, .exec,
     .runbooks, .quorum, .lab, .version, .help,
   ]
 

@@ -76,6 +76,7 @@ struct Arguments: Sendable {
   func values(_ flag: Flag) -> [String] { values[flag.name] ?? [] }
 
   mutating func set(_ flag: Flag, to value: String) { values[flag.name] = [value] }
+  mutating func set(_ flag: Flag, toAll all: [String]) { values[flag.name] = all }
 
   func count(_ flag: Flag, or fallback: Int) throws -> Int {
     guard let text = value(flag) else { return fallback }

@@ -7,7 +7,7 @@ enum Guess {
     "history": "type `belay runs`", "undo": "type `belay rollback RUN`", "ping": "type `belay status`",
     "nodes": "type `belay inventory`", "list": "type `belay runs` or `belay runbooks`",
     "restart": "type `belay rolling-restart`", "playbook": "type `belay run RUNBOOK`",
-    "continue": "type `belay resume RUN`",
+    "continue": "type `belay resume RUN`", "cancel": "type `belay queue cancel RUN`",
   ]
 
   static let words = [

@@ -12,7 +12,9 @@ struct Notifier: Sendable {
   /// A shell command, or the URL of a webhook.
   let target: String
   let run: RunID
-  let plan: Plan
+  let runbook: RunbookName
+  var cluster: ClusterName?
+  var operatorName = Host.userName
   let mask: SecretMask
   let log: String
 
@@ -23,8 +25,8 @@ struct Notifier: Sendable {
     let (text, next) = (mask.apply(text), next ?? "belay show \(run)")
     let notice: Value = [
       "format": 1, "event": .string(moment.rawValue), "run": .string(run.rawValue),
-      "runbook": .string(plan.runbook.rawValue),
-      "cluster": plan.cluster.map { .string($0.rawValue) } ?? .null, "by": .string(Host.userName),
+      "runbook": .string(runbook.rawValue),
+      "cluster": cluster.map { .string($0.rawValue) } ?? .null, "by": .string(operatorName),
       "host": .string(Host.name), "text": .string(isURL ? message(text, next) : text),
       "next": .string(next), "exit": exit.map { .number(Double($0.rawValue)) } ?? .null,
     ]
@@ -36,8 +38,8 @@ struct Notifier: Sendable {
 
   /// Chats show only `text`. In Slack, `<!channel>` would call everybody.
   private func message(_ text: String, _ next: String) -> String {
-    let place = plan.cluster.map { " on \($0)" } ?? ""
-    return "\(plan.runbook)\(place): \(text)\nnext: `\(next)`"
+    let place = cluster.map { " on \($0)" } ?? ""
+    return "\(runbook)\(place): \(text)\nnext: `\(next)`"
       .replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;")
   }
 
@@ -58,12 +60,13 @@ struct Notifier: Sendable {
   }
 }
 
-extension Workspace {
+extension Cluster {
   /// Nil if the inventory has no `notify:`.
-  func notifier(of run: RunID, _ plan: Plan) -> Notifier? {
-    cluster?.notify.map {
+  func notifier(of run: RunID, _ runbook: RunbookName, by operatorName: String, mask: SecretMask) -> Notifier?
+  {
+    notify.map {
       Notifier(
-        target: $0, run: run, plan: plan, mask: secrets.mask,
+        target: $0, run: run, runbook: runbook, cluster: name, operatorName: operatorName, mask: mask,
         log: Path.join(RunStore().directory, "notify.log"))
     }
   }

@@ -31,10 +31,7 @@ extension Command {
       try plan.shown(form, digest: digest, paint: session.outputPaint, isVerbose: arguments.has(.verbose)))
     guard plan.isApplyable else { return .refused }
     if isSaved {
-      var file = try PlanFile(plan)
-      // Do not save files that contain a secret's value.
-      let texts = workspace.sources.filter { workspace.secrets.mask.apply($0.text) == $0.text }
-      file.texts = Dictionary(texts.map { ($0.path, $0.text) }) { _, last in last }
+      var file = try workspace.file(of: plan)
       if let key { file.authorSignature = try await file.sign(.author, with: key).signature }
       func tell(_ place: String, _ name: String) {
         session.say(
@@ -54,7 +51,7 @@ extension Command {
     name: "run", usage: "RUNBOOK [NODE…]", summary: "plan, show, ask, apply",
     flags: planning + [
       .override, .because, .yes, .confirm, .approve, .deny, .verbose, .plain, .onInterrupt, .rehearse,
-    ]
+    ] + QueueRequest.flags
   ) { arguments, session in
     var arguments = arguments
     guard !arguments.positionals.isEmpty else {
@@ -68,10 +65,11 @@ extension Command {
     async throws
     -> ExitCode
   {
+    let queueing = try QueueRequest(arguments, session)
     let workspace = try await Workspace(request, arguments, session)
     try Plan.refuseDiagnosis(workspace.planner.runbook)
     return try await workspace.closingAfter {
-      if arguments.has(.yes) {
+      if arguments.has(.yes), queueing == nil {
         let runbook = workspace.planner.runbook
         return try await workspace.holdingCluster(
           acts: runbook.acts && runbook.needsCluster, arguments, session
@@ -92,13 +90,15 @@ extension Command {
       session.say(
         try plan.shown(.text, digest: digest, paint: session.paint, isVerbose: arguments.has(.verbose)))
       if plan.isApplyable { try plan.refuseWithoutApproval() }
+      let booking = try queueing?.book(plan, on: workspace.cluster)
       // Lock the cluster only after the operator has answered, because that may take long.
-      if plan.isApplyable, plan.changesSomething {
+      if plan.isApplyable, plan.changesSomething, !arguments.has(.yes) {
         try session.confirm {
           try plan.shown(.text, digest: digest, paint: session.paint)
         }
       }
       let confirmed = plan.isApplyable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
+      if let booking { return try booking.add(workspace.file(of: plan), confirmed: confirmed) }
       return try await workspace.holdingCluster(acts: plan.changesNodes, arguments, session) { hold in
         let fresh = plan.changesSomething ? try await workspace.planAgain(as: PlanFile(plan)) : plan
         return try await workspace.apply(fresh, as: hold, confirmed: confirmed, arguments, session)
@@ -112,13 +112,19 @@ extension Command {
     flags: [
       .set, .forks, .timeout, .yes, .confirm, .approve, .deny, .json, .verbose, .plain, .onInterrupt,
       .rehearse,
-    ]
+    ] + QueueRequest.flags
   ) { arguments, session in
     guard arguments.positionals.count == 1 else {
       throw UsageError("belay apply needs one plan file, or the name of a saved plan")
     }
     let saved = try SavedPlan.named(arguments.positionals[0])
-    let file = try saved.read()
+    if let queueing = try QueueRequest(arguments, session) { return try await queueing.add(saved) }
+    return try await apply(saved, saved.read(), arguments, session)
+  }
+
+  static func apply(_ saved: SavedPlan, _ file: PlanFile, _ arguments: Arguments, _ session: Session)
+    async throws -> ExitCode
+  {
     let workspace = try await Workspace(again: file.plan, arguments, session)
     try workspace.refuseOlderRule(than: file.plan)
     let signatures = try await file.requiredSignatures(of: saved)
@@ -131,6 +137,16 @@ extension Command {
           fresh, as: hold, signatures: signatures, confirmed: confirmed, arguments, session)
       }
     }
+  }
+}
+
+extension Workspace {
+  fileprivate func file(of plan: Plan) throws -> PlanFile {
+    var file = try PlanFile(plan)
+    // Do not save files that contain a secret's value.
+    let texts = sources.filter { secrets.mask.apply($0.text) == $0.text }
+    file.texts = Dictionary(texts.map { ($0.path, $0.text) }) { _, last in last }
+    return file
   }
 }
 

@@ -41,8 +41,7 @@ extension Command {
       session.print(steps.map { text.log(of: $0) } ?? text.text)
     case .json: session.print(RunText.json(replay, exit: nil))
     case .markdown, .html:
-      let check = try await JournalCheck.plain(path)
-      let page = RunPage(replay, journal: [("journal", check.verdict)] + check.rows)
+      let page = try await RunPage(replay, verifying: path)
       session.print(form == .html ? RunHTML(page).text : RunMarkdown(page).text)
     }
     return .done
@@ -119,5 +118,12 @@ extension Plan {
     throw Stop(
       .usage, "there is no step \"\(name)\"",
       help: near ?? "steps: \(ids.map(\.rawValue).joined(separator: ", "))")
+  }
+}
+
+extension RunPage {
+  init(_ replay: RunLog.Replay, verifying path: String) async throws {
+    let check = try await JournalCheck.plain(path)
+    self.init(replay, journal: [("journal", check.verdict)] + check.rows)
   }
 }

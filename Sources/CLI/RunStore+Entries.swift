@@ -1,6 +1,7 @@
 import Execution
 import Journal
 import Model
+import Postgres
 import Report
 
 extension RunStore {
@@ -11,16 +12,26 @@ extension RunStore {
     let replay: RunLog.Replay?
   }
 
-  /// All runs since this beginning of a run id, newest first. Reads a journal only when its turn comes, and only if the
-  /// store has no row for the run.
-  func entries(since: String = "", _ session: Session? = nil) -> some Sequence<Entry> {
-    let rows = journals.rows()
-    return runs.reversed().lazy.filter { $0.rawValue >= since }.compactMap { run -> Entry? in
-      if let row = rows[run.rawValue].flatMap({ RunRow(run, json: $0) }) {
-        return Entry(row: row, replay: nil)
-      }
-      return attempt(run, session).map { Entry(row: RunRow($0), replay: $0) }
+  /// Oldest first. Reads a journal only if the store has no row for the run.
+  func entries(_ filter: RunFilter, _ search: RunSearch = RunSearch(), _ session: Session? = nil) -> [Entry] {
+    var search = search
+    search.marks = filter.marks
+    var found: [Entry] = []
+    for (name, json) in journals.list(search).reversed() where found.count < search.limit {
+      let entry =
+        json.flatMap { RunRow(RunID(name), json: $0) }.map { Entry(row: $0, replay: nil) }
+        ?? attempt(RunID(name), session).map { Entry(row: RunRow($0), replay: $0) }
+      if let entry, filter.matches(entry.row) { found.append(entry) }
     }
+    return found.reversed()
+  }
+
+  /// For screens that refresh. Without the store of a team, each run costs a journal to read, so this looks only at the
+  /// last 50 runs.
+  func latestEntries(_ filter: RunFilter) -> [Entry] {
+    var search = RunSearch(limit: 50)
+    if TeamStore.current?.queue == nil { search.since = local.runs().suffix(search.limit).first ?? "" }
+    return entries(filter, search)
   }
 
   /// Nil if the journal cannot be read. Says so.

@@ -3,6 +3,7 @@ import Journal
 import Model
 import Planning
 import Platform
+import Postgres
 
 /// The directory `.belay/` or `$BELAY_HOME`, with journals and locks.
 struct RunStore: Sendable {
@@ -31,7 +32,6 @@ struct RunStore: Sendable {
   }
 
   /// Oldest first.
-  var runs: [RunID] { journals.runs().map { RunID($0) } }
   var unfinishedRuns: [RunID] { journals.unfinishedRuns().map { RunID($0) } }
   func path(of run: RunID) -> String { journals.journal(of: run.rawValue) }
 
@@ -53,11 +53,16 @@ struct RunStore: Sendable {
       }
       return path(of: last)
     }
-    let matching = runs.filter { $0.rawValue.hasPrefix(text) }
+    let matching = journals.list(RunSearch(prefix: text, limit: 10)).map { RunID($0.run) }
     if let exact = matching.first(where: { $0.rawValue == text }) { return path(of: exact) }
     switch matching.count {
     case 1: return path(of: matching[0])
-    case 0: throw Stop(.usage, "no run is called \"\(text)\"", help: "`belay runs` lists them")
+    case 0:
+      if let entry = TeamStore.current?.queued(RunID(text)) {
+        throw Stop(
+          .usage, "run \(text) has not begun: \(entry.standing)", help: "`belay queue` lists the queued runs")
+      }
+      throw Stop(.usage, "no run is called \"\(text)\"", help: "`belay runs` lists them")
     default:
       throw Stop(
         .usage, "\"\(text)\" could be \(matching.map(\.rawValue).joined(separator: ", "))",
@@ -116,7 +121,12 @@ struct RunStore: Sendable {
   }
 
   /// Whether this machine has the lock holder's journal, and the run has ended since it took the lock.
-  func hasEnded(_ holding: LockView.Holding, on cluster: ClusterName) -> Bool {
+  /// `own`: the run that asks.
+  func hasEnded(_ holding: LockView.Holding, on cluster: ClusterName, own: RunID) -> Bool {
+    // A worker died before its first record. The store now refuses its records, so it can start no act.
+    if let entry = TeamStore.current?.queued(holding.run), !entry.hasBegun {
+      return entry.state != .running || entry.run == own
+    }
     guard let machine = try? replay(holding.run).machine, case .ended = machine.phase else {
       return false
     }

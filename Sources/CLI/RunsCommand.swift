@@ -1,4 +1,5 @@
 import Execution
+import Journal
 import Model
 import Planning
 import Platform
@@ -21,46 +22,33 @@ extension Command {
     flags: [.owed, .ofCluster, .state, .since, .last, .json, .prometheus]
   ) { arguments, session in
     let store = RunStore()
-    let limit = try arguments.count(.last, or: Int.max)
+    var search = RunSearch(limit: try arguments.count(.last, or: Int.max))
     // The name of a run begins with its date.
-    let since = arguments.value(.since)?.filter(\.isNumber) ?? ""
-    guard since.count == 8 || !arguments.has(.since) else {
+    search.since = arguments.value(.since)?.filter(\.isNumber) ?? ""
+    guard search.since.count == 8 || !arguments.has(.since) else {
       throw UsageError("--since takes a day, such as 2026-12-20")
     }
-    let isTable = ![Flag.prometheus, .owed, .json].contains(where: arguments.has)
-    var found: [RunStore.Entry] = []
-    for entry in store.entries(since: since, session) where limit > 0 && entry.row.matches(arguments) {
-      found.append(entry)
-      if found.count == limit { break }
-    }
-    found.reverse()
-    if isTable {
-      if found.isEmpty {
-        if store.runs.isEmpty { session.say("no run is recorded in \(store.place)") }
-        return .done
-      }
-      let width = StandardStream.output.isTerminal ? StandardStream.output.size.columns : nil
-      session.print(RunsTable(found.map(\.row), at: .now, width: width).text)
-      return .done
-    }
-    let replays = found.compactMap { store.replay($0, session) }
+    let filter = RunFilter(
+      cluster: arguments.value(.ofCluster), state: arguments.value(.state), isOwing: arguments.has(.owed))
+    let found = store.entries(filter, search, session)
+    let replays = found.lazy.compactMap { store.replay($0, session) }
     if arguments.has(.prometheus) {
-      session.print(RunMetrics(replays).text)
+      session.print(RunMetrics(found.map(\.row)).text)
     } else if arguments.has(.owed) {
       for owed in replays.compactMap(OwedListing.init) {
         session.print(arguments.has(.json) ? owed.json : owed.text)
       }
-    } else {
+    } else if arguments.has(.json) {
       for replay in replays { session.print(RunText.json(replay, exit: nil)) }
+    } else if !found.isEmpty {
+      session.print(RunsTable(found.map(\.row), at: .now, width: session.tableWidth).text)
+    } else if store.journals.list(RunSearch(limit: 1)).isEmpty {
+      session.say("no run is recorded in \(store.place)")
     }
     return .done
   }
 }
 
-extension RunRow {
-  fileprivate func matches(_ arguments: Arguments) -> Bool {
-    if let cluster = arguments.value(.ofCluster), self.cluster?.rawValue != cluster { return false }
-    if let state = arguments.value(.state), !self.state.hasPrefix(state.lowercased()) { return false }
-    return !arguments.has(.owed) || isOwing
-  }
+extension Session {
+  var tableWidth: Int? { StandardStream.output.isTerminal ? StandardStream.output.size.columns : nil }
 }

@@ -2,6 +2,7 @@ import Journal
 import Model
 import Planning
 import Platform
+import Signing
 
 extension Flag {
   static let save = Flag(
@@ -44,11 +45,18 @@ struct SavedPlan {
   }
 
   /// Saves the plan in the store, under the shortest name that is free.
-  static func save(_ file: PlanFile) throws -> SavedPlan {
+  static func save(_ file: PlanFile, approvals: [PlanSignature] = []) throws -> SavedPlan {
     let store = RunStore().journals
     let path = store.file(ofPlan: file.id)
     try makeDirectory(Path.parent(of: path))
+    var file = file
+    // An inventory may have the URL of a webhook, which is a secret.
+    file.texts = file.texts.filter { !file.plan.origin.inventories.contains(where: $0.key.hasPrefix) }
     try file.write(to: path)
+    for approval in approvals {
+      _ = try SignatureFolder(beside: path).add(
+        approval.signature, of: approval.person, fingerprint: approval.fingerprint)
+    }
     try store.sharePlan(file.id)
     let digits = file.id.count - file.evidence.count + shortest
     let name = (digits...file.id.count).lazy.map { String(file.id.prefix($0)) }

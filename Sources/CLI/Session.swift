@@ -4,6 +4,7 @@ import Execution
 import Lab
 import Loading
 import Platform
+import Postgres
 import Report
 import Synchronization
 import Transport
@@ -12,6 +13,8 @@ import Transport
 struct Session: Sendable {
   let paint: Paint
   let home: String?
+  /// Set while a worker does a queued run.
+  var assignment: Assignment?
   private let sudoPassword: String?
   private let veil = Veil()
   private let outputFailure = OutputFailure()
@@ -75,6 +78,9 @@ struct Session: Sendable {
     area.show(lines.map { harmless(veil.apply($0)) }, through: Self.toTerminal)
   }
 
+  /// The text without the secrets that this session knows.
+  func masked(_ text: String) -> String { veil.apply(text) }
+
   /// Masks these secrets in all further output.
   func hide(_ secrets: SecretMask) { veil.hide(secrets) }
 
@@ -106,7 +112,10 @@ struct Session: Sendable {
 
   func askSudoPassword(_ question: String) -> String? { sudoPassword ?? askHidden(question) }
 
-  var canAsk: Bool { StandardStream.input.isTerminal }
+  var canAsk: Bool { assignment == nil && StandardStream.input.isTerminal }
+
+  /// Who asked for the run.
+  var operatorName: String { assignment?.entry.operatorName ?? Host.userName }
 
   var library: RunbookLibrary {
     var directories: [String] = []

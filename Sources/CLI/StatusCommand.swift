@@ -76,12 +76,10 @@ extension Cluster {
 /// The runs recorded here that left something to do, newest last.
 private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: String)] {
   let store = RunStore()
-  return store.entries().prefix(50).filter { $0.row.cluster == cluster && $0.row.isOwing }.reversed()
-    .compactMap { entry in
-      store.replay(entry).flatMap(OwedListing.init).map {
-        ("unfinished", "run \($0.run), \($0.machine.plan.runbook): \($0.next)")
-      }
-    }
+  let owing = store.latestEntries(RunFilter(cluster: cluster.rawValue, isOwing: true))
+    .compactMap { store.replay($0).flatMap(OwedListing.init) }
+  return owing.map { ("unfinished", "run \($0.run), \($0.machine.plan.runbook): \($0.next)") }
+    + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
 }
 
 extension LockView {

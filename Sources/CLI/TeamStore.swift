@@ -42,6 +42,24 @@ enum TeamStore {
     return try loadTeamFile(source).get(session).store
   }
 
+  /// `purpose`: what needs it, as the subject of a sentence.
+  static func required(for purpose: String) throws -> (store: PostgresStore, queue: RunQueue) {
+    guard let store = current, let queue = store.queue else {
+      throw Stop(
+        .usage, "\(purpose) needs the store of a team",
+        help: current == nil
+          ? "write `store: postgres://USER@HOST/DATABASE` into belay.yaml" : "leave --offline out")
+    }
+    return (store, queue)
+  }
+
+  /// The next runs that a worker will start on the cluster, one line each.
+  static func queuedRuns(on cluster: ClusterName?) -> [String] {
+    let runs = cluster.flatMap { current?.waitingRuns(on: $0) } ?? []
+    return runs.prefix(3).map { "run \($0.run), \($0.runbook) by \($0.operatorName): \($0.standing)" }
+      + (runs.count > 3 ? ["\(runs.count - 3) more runs; `belay queue` lists them"] : [])
+  }
+
   /// A warning if the store is on a node of the cluster that a run changes.
   static func danger(on cluster: Cluster?, hosts: [String]? = TeamStore.current?.hosts) -> String? {
     guard let cluster, let hosts else { return nil }

@@ -4,6 +4,7 @@ import Journal
 import Model
 import Planning
 import Platform
+import Postgres
 import Report
 import SSH
 import Transport
@@ -55,14 +56,11 @@ extension Workspace {
     _ arguments: Arguments, _ session: Session
   ) async throws -> ExitCode {
     let run = hold.run
-    guard plan.isApplyable else {
-      throw Stop(
-        .refused, "refused, nothing was changed: \(plan.refusals.map(\.reason).joined(separator: "; "))")
-    }
+    try plan.stopIfRefused()
     if let approval = plan.approval, !ApprovalTally(approval, signatures).isEnough {
       try plan.refuseWithoutApproval()
     }
-    let rehearsal = try rehearsal(arguments, plan)
+    let rehearsal = try Self.rehearsal(arguments, plan)
     let approvals = try Approvals(arguments, plan, session)
     try await hold.prepare(for: plan, cluster)
     let store = RunStore()
@@ -70,7 +68,7 @@ extension Workspace {
     let last = store.last
     let start = RunLog.Start(
       run: run, plan: plan, planDigest: try plan.digest().hex, belay: Version.text,
-      operatorName: Host.userName, host: Host.name, directory: (try? currentDirectory()) ?? "",
+      operatorName: session.operatorName, host: Host.name, directory: (try? currentDirectory()) ?? "",
       previousHead: last?.head.description, previousRun: last?.run)
     let path = store.path(of: run)
     let journal = try RunLog.create(path, start, mask: secrets.mask)
@@ -97,7 +95,7 @@ extension Workspace {
       rulings: rulings
     ) {
       await skipped.apply(to: $0, by: Host.userName)
-      await $0.resumed(by: Host.userName)
+      await $0.resumed(by: session.assignment == nil ? Host.userName : "the worker on \(Host.name)")
       if let old { await $0.moved(from: old, to: Host.name) }
     }
   }
@@ -131,7 +129,8 @@ extension Workspace {
     let earlier = journal.head?.sequence ?? 0
     let choice = try InterruptChoice(arguments)
     let progress = ProgressText(plan: machine.plan, paint: session.paint, isVerbose: arguments.has(.verbose))
-    let notifier = notifier(of: run, machine.plan)
+    let notifier = cluster?.notifier(
+      of: run, machine.plan.runbook, by: session.operatorName, mask: secrets.mask)
     let isLog = !StandardStream.error.isTerminal
     let nodes = LiveRun.Nodes(
       run: run, transport: transport, mayShowOutput: secrets.values.isEmpty)
@@ -150,13 +149,18 @@ extension Workspace {
     world.rulings = rulings?.words ?? [:]
     world.lock = hold.locks
     world.lockedAfter = hold.after
-    let store = try await RunStore().journals.share(journal, of: run.rawValue)
-    world.store = store
     world.approve = { question, isStopping in
       await approvals.answer(question, isStopping: isStopping) { notifier?.ask(question) }
     }
     let runner = Runner(world: world, machine: machine, outputs: outputs, printed: printed, journal: journal)
     session.printRecords(of: journal, arguments)
+    // The store gets the plan together with its signatures. Without them, no other machine would continue the run.
+    await runner.sign(signatures)
+    let store = try await RunStore().journals.share(journal, of: run.rawValue)
+    await runner.use(store)
+    if rulings != nil, session.assignment == nil, TeamStore.current?.queued(run) != nil {
+      try? TeamStore.current?.queue?.handOver(run, to: Host.userName)
+    }
     // A paused or closed terminal must not stop the run.
     PatientOutput.begin()
     SignalWatch.handle { signal, count in
@@ -181,8 +185,8 @@ extension Workspace {
         // Only now does the journal itself say that this machine has the run. Before that, a crash must not hide it.
         JournalMark.copy.remove(from: journal.path)
         return try await hold.during(runner) {
-          await runner.sign(signatures)
-          await runner.confirm(confirmed, by: Host.userName)
+          await runner.confirm(confirmed, by: session.operatorName)
+          await session.assignment?.attach(runner, hasActed: machine.hasActed)
           return try await runner.run()
         }
       }
@@ -210,7 +214,7 @@ extension Workspace {
     return code
   }
 
-  private func rehearsal(_ arguments: Arguments, _ plan: Plan) throws -> Rehearsal? {
+  static func rehearsal(_ arguments: Arguments, _ plan: Plan) throws -> Rehearsal? {
     guard let text = arguments.value(.rehearse) else { return nil }
     let parts = text.split(separator: ":").map(String.init)
     let moment = parts.count > 1 ? Rehearsal.Moment(rawValue: parts[1]) : .before
@@ -228,5 +232,12 @@ extension RunLog.Replay {
   /// The other machine that wrote the last records; nil if it was this one, even if its name has changed.
   var otherHost: String? {
     JournalCopy.isOne(RunStore().local.journal(of: start.run.rawValue)) ? host(before: Host.name) : nil
+  }
+}
+
+extension Plan {
+  func stopIfRefused() throws {
+    if isApplyable { return }
+    throw Stop(.refused, "refused, nothing was changed: \(refusals.map(\.reason).joined(separator: "; "))")
   }
 }

@@ -109,10 +109,12 @@ struct Workspace: Sendable {
       planner.runbook.acts ? await MixedUpNode.find(among: cluster?.nodes ?? [], through: transport) : []
     var plan = try await Survey(transport: transport, observer: observer, secrets: secrets.values)
       .plan(with: planner, hostKeys: hostKeys)
+    for index in plan.nodes.indices { plan.nodes[index].ssh.dropDirectories() }
     try refuseSilence(plan.before)
     try secrets.refuseCollisions(with: plan)
     if planner.runbook.acts {
       WaitingRuns(RunStore(), on: cluster?.name).note(in: &plan)
+      plan.warnings += TeamStore.queuedRuns(on: cluster?.name).map { "in the queue for this cluster: \($0)" }
       if let danger = TeamStore.danger(on: cluster) { plan.warnings.insert(danger, at: 0) }
     }
     for mixed in await mixedUp {
@@ -187,6 +189,15 @@ extension Inventory {
       }
       return cluster
     }
+  }
+}
+
+extension SSHSettings {
+  /// `~` differs between colleagues, which must not make a plan stale. The digest of the inventory covers the paths.
+  fileprivate mutating func dropDirectories() {
+    identityFiles = identityFiles?.map(Path.name)
+    knownHostsFiles = knownHostsFiles?.map(Path.name)
+    configFile = configFile.map(Path.name)
   }
 }
 

@@ -51,7 +51,7 @@ package actor Runner {
     }
   }
 
-  let world: World
+  private(set) var world: World
   let journal: JournalWriter
   let endReserve: Int
   private(set) var machine: RunMachine
@@ -149,6 +149,8 @@ package actor Runner {
     if case .ended = machine.phase { return }
     record(.interrupted(reason: reason))
   }
+
+  package func use(_ store: (any SharedJournal)?) { world.store = store }
 
   package func sign(_ signatures: [PlanSignature]) {
     for signature in signatures { record(.signed(signature: signature)) }

@@ -3,12 +3,10 @@ internal import Platform
 /// Keeps the journals of all runs. belay always reads and writes a file on its own machine. A store that several
 /// machines share also has each record, and brings the files up to date.
 package protocol JournalStore: PlanStore {
-  /// All runs, oldest first: a run id starts with its time.
-  func runs() -> [String]
+  /// Oldest first: a run id starts with its time.
+  func list(_ search: RunSearch) -> [ListedRun]
   /// The runs whose last record does not end them, oldest first.
   func unfinishedRuns() -> [String]
-  /// What `SharedJournal.end` kept of runs, for lists. It lacks the runs whose journal has changed since.
-  func rows() -> [String: String]
   /// The file of the run's journal, with all records that can be had now. There may be none.
   func journal(of run: String) -> String
   /// Why the store takes no records now; nil if it does. Ask before a new run, which needs the store for its first act.
@@ -17,6 +15,24 @@ package protocol JournalStore: PlanStore {
   /// journal. Nil if the file itself is all that others read.
   func share(_ journal: JournalWriter, of run: String) async throws(JournalError) -> (any SharedJournal)?
 }
+
+/// Which runs a list has. `marks` and `limit` apply only to runs with a row: the caller reads the journals of the others.
+package struct RunSearch: Sendable {
+  /// The beginning of the id.
+  package var prefix = ""
+  /// The lowest id, and the first one that is too high.
+  package var since = ""
+  package var before: String?
+  /// Texts that the row must contain.
+  package var marks: [String] = []
+  /// How many of the newest.
+  package var limit = Int.max
+
+  package init(prefix: String = "", limit: Int = .max) { (self.prefix, self.limit) = (prefix, limit) }
+}
+
+/// `row`: what `SharedJournal.end` kept for lists. It is nil if the journal has changed since.
+package typealias ListedRun = (run: String, row: String?)
 
 /// A journal whose records go to a store, too: first to the disk, then there.
 package protocol SharedJournal: Sendable {
@@ -59,7 +75,11 @@ package struct JournalDirectory: JournalStore {
     return lines.last?.contains("\"kind\":\"ended\"") ?? false
   }
 
-  package func rows() -> [String: String] { [:] }
+  package func list(_ search: RunSearch) -> [ListedRun] {
+    runs().filter { run in
+      run.hasPrefix(search.prefix) && run >= search.since && search.before.map { run < $0 } ?? true
+    }.map { ($0, nil) }
+  }
 
   package func journal(of run: String) -> String { Path.join(path, "\(run).jsonl") }
 
@@ -70,5 +90,6 @@ package struct JournalDirectory: JournalStore {
   package var plans: PlanDirectory { PlanDirectory(Path.join(Path.parent(of: path), "plans")) }
   package func plans(beginningWith text: String) -> [String] { plans.all.filter { $0.hasPrefix(text) } }
   package func file(ofPlan id: String) -> String { plans.file(of: id) }
+  package func recentPlans() -> [String] { plans.all }
   package func sharePlan(_ id: String) {}
 }

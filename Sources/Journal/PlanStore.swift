@@ -4,6 +4,8 @@ internal import Platform
 package protocol PlanStore: Sendable {
   /// The ids that begin so.
   func plans(beginningWith text: String) -> [String]
+  /// The ids of plans that may still wait for an approval.
+  func recentPlans() -> [String]
   /// The plan's file, with all signatures beside it that can be had now.
   func file(ofPlan id: String) -> String
   /// Call this after each change. On return, others can get the plan and its signatures.

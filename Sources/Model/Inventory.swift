@@ -17,6 +17,7 @@ package struct Cluster: Sendable {
   package var dialect: Located<String>?
   /// A command on this machine that hears of the cluster's runs.
   package var notify: String?
+  package var queue = QueueSettings()
   package var location: SourceLocation
 
   package init(

@@ -63,6 +63,38 @@ package struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertibl
   }
 }
 
+extension Timestamp {
+  package static func + (time: Self, duration: Duration) -> Self {
+    Self(millisecondsSince1970: time.millisecondsSince1970 + Int64(duration / .milliseconds(1)))
+  }
+
+  /// For example `2026-03-01 04:05 UTC`.
+  package var minute: String { "\(description.prefix(10)) \(description.dropFirst(11).prefix(5)) UTC" }
+
+  /// A time as an operator types it: `2026-03-01 02:00`, or `02:00` for the next time that the clock shows this. It is the
+  /// local time of this machine, unless `UTC` or `Z` follows.
+  package init?(typed text: String, now: Timestamp) {
+    guard let match = text.wholeMatch(of: /(?:([0-9-]{10})[ T])?([0-9]{2}:[0-9]{2})( ?UTC|Z)?/) else {
+      return nil
+    }
+    let days = match.1.map { [$0] } ?? (-1...2).map { (now + .seconds($0 * 86_400)).description.prefix(10) }
+    let times = days.compactMap { Timestamp("\($0)T\(match.2):00.000Z") }.map {
+      match.3 == nil ? $0.takenAsLocal : $0
+    }
+    guard let time = times.first(where: { match.1 != nil || $0 > now }) else { return nil }
+    self = time
+  }
+
+  /// The moment at which the local clock shows this date and time.
+  private var takenAsLocal: Timestamp {
+    var seconds = time_t(millisecondsSince1970 / 1000)
+    var parts = unsafe tm()
+    unsafe gmtime_r(&seconds, &parts)
+    unsafe parts.tm_isdst = -1
+    return Timestamp(millisecondsSince1970: Int64(unsafe mktime(&parts)) * 1000)
+  }
+}
+
 /// The proleptic Gregorian calendar, counted in eras of 400 years. They start in March, so that the leap day is last.
 private struct CivilDate {
   var year: Int64

@@ -7,6 +7,7 @@ package enum SignalWatch {
   package typealias Handler = @Sendable (_ signal: String, _ count: Int) -> Void
 
   private static let handler = Mutex<(call: Handler, count: Int)?>(nil)
+  private static let isFinal = Atomic(false)
   private static let first = Mutex<(@Sendable () -> Void)?>(nil)
 
   /// Call this before other threads start. They inherit the blocked signals, which then go to the watching thread.
@@ -16,8 +17,18 @@ package enum SignalWatch {
     _ = onOwnThread(watchSignals)
   }
 
-  package static func handle(_ call: @escaping Handler) { handler.withLock { $0 = (call, 0) } }
-  package static func stopHandling() { handler.withLock { $0 = nil } }
+  package static func handle(_ call: @escaping Handler) { set(call) }
+  package static func stopHandling() { set(nil) }
+
+  /// Like `handle`, but no later call replaces this handler.
+  package static func handleForGood(_ call: @escaping Handler) {
+    set(call)
+    isFinal.store(true, ordering: .relaxed)
+  }
+
+  private static func set(_ call: Handler?) {
+    if !isFinal.load(ordering: .relaxed) { handler.withLock { $0 = call.map { ($0, 0) } } }
+  }
 
   /// While `body` runs, each signal first calls `call`, and then the handler as usual.
   package static func calling<T>(_ call: @escaping @Sendable () -> Void, during body: () -> T) -> T {

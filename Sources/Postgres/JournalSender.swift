@@ -43,7 +43,7 @@ final class JournalSender: SharedJournal {
         } catch let refusal as RecordCourier.Refusal {
           return state.withLock { $0.trouble = .refused(reason: refusal.reason) }
         } catch {
-          let reason = (error as? StoreProblem)?.message ?? "\(error)"
+          let reason = "\(error)"
           let isNew = state.withLock { state in
             defer { state.trouble = .late(reason: reason) }
             return state.trouble == nil

@@ -1,5 +1,6 @@
 internal import CPQ
 internal import Glibc
+internal import Journal
 internal import Platform
 internal import Synchronization
 
@@ -25,6 +26,16 @@ final class PostgresLink: Sendable {
     }
     return try attempt(statement, values)
   }
+
+  /// Like `rows`, with an error for the operator.
+  func answer(_ statement: String, _ values: [String] = []) throws(JournalError) -> [[String]] {
+    do { return try rows(statement, values) } catch {
+      throw .store(reason: "the store fails: \(error.message)")
+    }
+  }
+
+  /// Makes the next statement check the version of the store again.
+  func forgetVersion() { isPrepared.store(false, ordering: .relaxed) }
 
   /// Creates the tables that are missing. Refuses a store that only newer versions of belay understand.
   private func prepare() throws(StoreProblem) {

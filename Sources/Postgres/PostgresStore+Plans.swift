@@ -11,17 +11,22 @@ extension PostgresStore {
     return Set(shared.filter { PlanDirectory.isID($0) } + files.plans(beginningWith: text)).sorted()
   }
 
+  package func recentPlans() -> [String] {
+    (asking { try link.rows(Schema.recentPlans).map { $0[0] } } ?? []).filter { PlanDirectory.isID($0) }
+  }
+
   package func file(ofPlan id: String) -> String {
-    let path = files.file(ofPlan: id)
-    _ = asking {
-      for row in try link.rows(Schema.planFiles, [id]) where PlanDirectory.isFileName(row[0]) {
-        let file = row[0] == Self.planName ? path : Path.join(files.plans.signatures(of: id), row[0])
-        if fileKind(file) != nil { continue }
-        try makeDirectory(Path.parent(of: file))
-        try createFile(file, with: Array(row[1].utf8))
-      }
+    _ = asking { try copy(plan: id, to: files.plans) }
+    return files.file(ofPlan: id)
+  }
+
+  func copy(plan id: String, to plans: PlanDirectory) throws {
+    for row in try link.rows(Schema.planFiles, [id]) where PlanDirectory.isFileName(row[0]) {
+      let file = row[0] == Self.planName ? plans.file(of: id) : Path.join(plans.signatures(of: id), row[0])
+      if fileKind(file) != nil { continue }
+      try makeDirectory(Path.parent(of: file))
+      try createFile(file, with: Array(row[1].utf8))
     }
-    return path
   }
 
   package func sharePlan(_ id: String) throws(JournalError) {
@@ -40,7 +45,7 @@ extension PostgresStore {
       }
     } catch {
       throw .store(
-        reason: "the store does not take plan \(id): \((error as? StoreProblem)?.message ?? "\(error)")")
+        reason: "the store does not take plan \(id): \(error)")
     }
   }
 }

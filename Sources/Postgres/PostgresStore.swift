@@ -6,15 +6,13 @@ internal import Synchronization
 /// looked at. While the database cannot be reached, belay reads these files.
 package final class PostgresStore: JournalStore {
   let link: PostgresLink
-  private let address: String
+  let address: String
   let files: JournalDirectory
-  private let directory: String
+  let directory: String
   let isOffline: Bool
   let warn: @Sendable (String) -> Void
   /// After a failure, belay does not ask again for a moment.
   private let failedAt = Mutex<ContinuousClock.Instant?>(nil)
-  /// The last records of the runs that were just listed, so that belay need not ask for each run.
-  private let listed = Mutex<[String: String]>([:])
 
   private static let pause = Duration.seconds(5)
 
@@ -38,36 +36,44 @@ package final class PostgresStore: JournalStore {
     return isOffline ? [] : link.hosts
   }
 
-  package func runs() -> [String] { names(from: files.runs()) { _ in true } }
+  package func list(_ search: RunSearch) -> [ListedRun] {
+    let values = [
+      search.prefix, search.since, search.before ?? "", search.marks.joined(separator: "\n"),
+      "\(search.limit)",
+    ]
+    return list(Schema.search, values, local: files.list(search).map(\.run))
+  }
 
-  package func unfinishedRuns() -> [String] { names(from: files.unfinishedRuns()) { $0[1] == "f" } }
+  package func unfinishedRuns() -> [String] {
+    list(Schema.unfinished, [], local: files.unfinishedRuns()).map(\.run)
+  }
 
-  private func names(from local: [String], where matches: ([String]) -> Bool) -> [String] {
+  /// The answer of the store, and those of the `local` runs that the store does not know.
+  private func list(_ statement: String, _ values: [String], local: [String]) -> [ListedRun] {
     for path in JournalMark.unsent.journals(in: files.path) {
       _ = asking { try update(String(Path.name(of: path).dropLast(6)), at: path) }
     }
-    // A name becomes a path, and everyone who can write to the store can choose it.
-    guard let rows = asking({ try link.rows(Schema.runs).filter { PlanDirectory.isFileName($0[0]) } }) else {
-      return local
+    let rows = asking {
+      try link.rows(statement, values)
+        + (local.isEmpty ? [] : link.rows(Schema.unknown, [local.joined(separator: "\n")]))
     }
-    let known = Dictionary(uniqueKeysWithValues: rows.map { ($0[0], $0[2]) })
-    listed.withLock { $0 = known }
-    return (rows.filter(matches).map { $0[0] } + local.filter { known[$0] == nil }).sorted()
-  }
-
-  package func rows() -> [String: String] {
-    let rows = asking { try link.rows(Schema.rows) } ?? []
-    return Dictionary(uniqueKeysWithValues: rows.map { ($0[0], $0[1]) })
+    guard let rows else { return local.map { ($0, nil) } }
+    // A name becomes a path, and everyone who can write to the store can choose it.
+    return rows.filter { PlanDirectory.isFileName($0[0]) }.map {
+      (run: $0[0], row: $0[1].isEmpty ? nil : $0[1])
+    }
+    .sorted { $0.run < $1.run }
   }
 
   package func journal(of run: String) -> String {
     let path = files.journal(of: run)
-    // Uses the answer of the list only once, because the run may continue.
-    if let head = listed.withLock({ $0.removeValue(forKey: run) }), JournalCopy.ends(path, with: head) {
-      return path
-    }
     _ = asking { try update(run, at: path) }
     return path
+  }
+
+  /// Whether an answer since this moment may have come from the files of this machine alone.
+  package func hasFailed(since start: ContinuousClock.Instant) -> Bool {
+    failedAt.withLock { $0.map { $0 + Self.pause > start } ?? false }
   }
 
   /// Nil if the store failed. Says so once.
@@ -79,12 +85,10 @@ package final class PostgresStore: JournalStore {
         defer { failedAt = ContinuousClock.now }
         return failedAt == nil
       }
-      if isFirst { warn("the store fails, so belay uses the files of this machine: \(Self.reason(error))") }
+      if isFirst { warn("the store fails, so belay uses the files of this machine: \(error)") }
       return nil
     }
   }
-
-  private static func reason(_ error: any Error) -> String { (error as? StoreProblem)?.message ?? "\(error)" }
 
   /// Gets the records of other machines, and sends those of this one that did not arrive.
   private func update(_ run: String, at path: String) throws {
@@ -92,6 +96,11 @@ package final class PostgresStore: JournalStore {
     let row = try link.rows(Schema.run, [run]).first
     let isUnsent = JournalMark.unsent.isSet(on: path)
     if let row, !isUnsent, JournalCopy.ends(path, with: row[2]) { return }
+    if let place = row.flatMap({ Writer.archive(of: $0[0]) }) {
+      JournalMark.unsent.remove(from: path)
+      return warn(
+        "run \(run) was moved to the archive \(place); to read it there, set BELAY_HOME to that directory")
+    }
     let writer = try Writer.token(in: directory)
     if fileKind(path) != nil, row.map({ $0[0] == writer }) ?? isUnsent {
       // A belay that writes the journal now also sends its records.
@@ -101,20 +110,26 @@ package final class PostgresStore: JournalStore {
       return JournalMark.unsent.remove(from: path)
     }
     guard row != nil else { return }
-    let savedTo = try JournalCopy.update(path) { first throws(JournalError) in
-      do throws(StoreProblem) { return try link.rows(Schema.lines, [run, "\(first)"]).map { $0[0] } } catch {
-        throw .store(reason: error.message)
-      }
-    }
+    let savedTo = try copy(run, to: path)
     JournalMark.unsent.remove(from: path)
     if let savedTo {
       warn("run \(run) went on elsewhere; records that only this machine has are in \(savedTo)")
     }
   }
 
+  /// See `JournalCopy.update`.
+  func copy(_ run: String, to path: String) throws(JournalError) -> String? {
+    try JournalCopy.update(path) { first throws(JournalError) in
+      try link.answer(Schema.lines, [run, "\(first)"]).map { $0[0] }
+    }
+  }
+
   package func outage() -> String? {
     if isOffline { return nil }
-    do throws(StoreProblem) { _ = try link.rows(Schema.probe) } catch { return error.message }
+    do throws(StoreProblem) { _ = try link.rows(Schema.probe) } catch {
+      failedAt.withLock { $0 = .now }
+      return error.message
+    }
     return nil
   }
 
@@ -157,6 +172,9 @@ package final class PostgresStore: JournalStore {
   /// Makes this machine the writer if it was another one. From then on, the store accepts nothing from that one.
   private func takeOver(_ run: String, _ path: String, as writer: String) throws(StoreProblem) {
     if let row = try link.rows(Schema.run, [run]).first, row[0] != writer {
+      if let place = Writer.archive(of: row[0]) {
+        throw StoreProblem(state: "other", message: "it was moved to the archive \(place)")
+      }
       guard JournalCopy.ends(path, with: row[2]),
         try !link.rows(Schema.takeOver, [run, writer, row[0], row[2]]).isEmpty
       else { throw StoreProblem(state: "other", message: "\(Writer.place(of: row[0])) still writes to it") }

@@ -34,6 +34,32 @@ enum Schema {
       added timestamptz NOT NULL DEFAULT now(),
       PRIMARY KEY (plan, name))
     """,
+    "CREATE INDEX IF NOT EXISTS belay_runs_open ON belay_runs (run) WHERE listed IS NULL OR NOT has_ended",
+    // `due`: no worker takes the run before this time. The heartbeat of its worker moves it ahead.
+    // `slot`: a number up to `site_limit`.
+    """
+    CREATE TABLE IF NOT EXISTS belay_queue (
+      run text PRIMARY KEY,
+      plan text NOT NULL,
+      cluster text NOT NULL,
+      site text NOT NULL,
+      site_limit integer,
+      priority integer NOT NULL,
+      starts timestamptz NOT NULL,
+      expires timestamptz NOT NULL,
+      request text NOT NULL,
+      state text NOT NULL DEFAULT 'waiting',
+      due timestamptz NOT NULL,
+      worker text NOT NULL DEFAULT '',
+      slot integer,
+      tries integer NOT NULL DEFAULT 0,
+      cancelled_by text NOT NULL DEFAULT '',
+      note text NOT NULL DEFAULT '')
+    """,
+    // These two enforce the limits, also when workers claim runs at the same moment.
+    "CREATE UNIQUE INDEX IF NOT EXISTS belay_queue_cluster ON belay_queue (cluster) WHERE state = 'running'",
+    "CREATE UNIQUE INDEX IF NOT EXISTS belay_queue_site ON belay_queue (site, slot) WHERE state = 'running'",
+    "CREATE INDEX IF NOT EXISTS belay_queue_due ON belay_queue (state, due)",
   ]
 
   /// A belay that knows fewer changes than this must not use the store. Raise it only if old statements would do harm.
@@ -58,7 +84,24 @@ enum Schema {
 
   static let run = "SELECT writer, seq, head FROM belay_runs WHERE run = $1"
 
-  static let runs = "SELECT run, has_ended, head FROM belay_runs"
+  /// See `RunSearch`. A run without records has not begun.
+  static let search = #"""
+    WITH found AS NOT MATERIALIZED (
+      SELECT run, listed FROM belay_runs
+      WHERE seq >= 0 AND left(run, length($1::text)) = $1 AND run >= $2 AND ($3 = '' OR run < $3))
+    (SELECT run, listed FROM found
+      WHERE listed IS NOT NULL
+        AND NOT EXISTS (SELECT FROM unnest(string_to_array($4, E'\n')) AS mark WHERE strpos(listed, mark) = 0)
+      ORDER BY run DESC LIMIT $5::bigint)
+    UNION ALL SELECT run, '' FROM found WHERE listed IS NULL
+    """#
+
+  static let unfinished = "SELECT run, '' FROM belay_runs WHERE NOT has_ended AND seq >= 0"
+
+  static let unknown = #"""
+    SELECT name, '' FROM unnest(string_to_array($1, E'\n')) AS name
+    WHERE NOT EXISTS (SELECT FROM belay_runs WHERE run = name AND seq >= 0)
+    """#
 
   /// Makes another machine the writer, if the last record is still the one that it knows. It may run twice.
   static let takeOver = """
@@ -86,13 +129,18 @@ enum Schema {
 
   static let lines = "SELECT line FROM belay_records WHERE run = $1 AND seq >= $2 ORDER BY seq LIMIT 200"
 
-  static let rows = "SELECT run, listed FROM belay_runs WHERE listed IS NOT NULL"
-
   static let keepRow = "UPDATE belay_runs SET listed = $4 WHERE run = $1 AND writer = $2 AND head = $3"
 
   /// $1 is the beginning of an id.
   static let plans = """
     SELECT DISTINCT plan FROM belay_plan_files WHERE left(plan, length($1::text)) = $1::text ORDER BY plan LIMIT 1000
+    """
+
+  /// Only a plan that needs approvals has the signature of its author.
+  static let recentPlans = """
+    SELECT plan FROM belay_plan_files
+    WHERE name = 'plan' AND added > now() - interval '7 days' AND content LIKE '%END SSH SIGNATURE%'
+    ORDER BY added DESC LIMIT 50
     """
 
   static let planFiles = """

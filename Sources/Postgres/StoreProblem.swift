@@ -1,8 +1,9 @@
 /// Why the store did not do what it was asked.
-struct StoreProblem: Error {
+struct StoreProblem: Error, CustomStringConvertible {
   /// Five characters of SQL's standard; nil if the server gave no answer.
   var state: String?
   var message: String
+  var description: String { message }
 
   /// Whether the same may succeed later: no answer, or a server that starts, stops, is full or is not the primary.
   var isPassing: Bool {
@@ -13,6 +14,6 @@ struct StoreProblem: Error {
   /// Whether the connection is gone, so that a new one may help.
   var isOfConnection: Bool { state.map { ["57P01", "57P02"].contains($0) } ?? true }
 
-  var isDuplicate: Bool { state == "23505" || state == "42P07" }
+  var isDuplicate: Bool { ["23505", "42P07", "42710"].contains(state) }
   var isMissingTable: Bool { state == "42P01" }
 }

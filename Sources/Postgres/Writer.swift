@@ -16,6 +16,16 @@ enum Writer {
     return String(decoding: try readFile(path, limit: 1 << 10), as: UTF8.self)
   }
 
+  /// The writer of a run whose records were moved to this directory. No machine has this token.
+  static func ofArchive(_ directory: String) -> String { "\(archiveMark)\(Host.name):\(directory)" }
+
+  /// Where the records are; nil for the token of a machine.
+  static func archive(of token: String) -> String? {
+    token.hasPrefix(archiveMark) ? String(token.dropFirst(archiveMark.count)) : nil
+  }
+
+  static let archiveMark = "the archive/"
+
   static func place(of token: String) -> String {
     token.split(separator: "/").first.map(String.init) ?? "another machine"
   }

@@ -15,17 +15,27 @@ package final class PostgresFixture: Sendable {
       ? nil : "\(programs)/postgres is missing: apt-get install postgresql"
   }
 
-  package init() throws {
+  /// A standby is synchronous: the primary commits only what the standby has.
+  package init(standbyOf primary: PostgresFixture? = nil) throws {
     directory = try FixtureFiles.makeDirectory()
     port = try FixtureFiles.freePort(at: "127.0.0.1")
     // PostgreSQL refuses to run as root.
     if geteuid() == 0 { try FixtureProcess.run(["/usr/bin/chown", "postgres", directory]) }
-    try Self.run([
-      "initdb", "-D", "\(directory)/data", "-U", "belay", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8",
-      "--no-sync",
-    ])
+    let words =
+      primary.map { ["pg_basebackup", "-d", $0.address(of: "postgres"), "-R", "-c", "fast"] }
+      ?? ["initdb", "-U", "belay", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8"]
+    try Self.run(words + ["-D", "\(directory)/data", "--no-sync"])
     try start()
     try endWithThisProcess()
+    try primary?.run("ALTER SYSTEM SET synchronous_standby_names = '*'", in: "postgres")
+    try primary?.run("SELECT pg_reload_conf()", in: "postgres")
+  }
+
+  package func promote() throws { try Self.run(["pg_ctl", "-D", "\(directory)/data", "-w", "promote"]) }
+
+  /// The address of a database on the primary, with this standby as a second host.
+  package func withFailover(_ database: String) -> String {
+    database.replacing("@", with: "@127.0.0.1:\(port),") + "?target_session_attrs=read-write"
   }
 
   /// Swift does not deinitialize a fixture that all tests share. So a background process stops its server.

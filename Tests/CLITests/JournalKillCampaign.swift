@@ -73,6 +73,26 @@ struct JournalKillCampaign {
     #expect(missed <= strikes.count / 10)
   }
 
+  @Test(
+    "guarantee 3: after a kill or a disk failure, another machine continues from the store",
+    .enabled(if: WorkerBench.isPossible))
+  func withAStore() async throws {
+    let store = try WorkerBench.server.get().newDatabase()
+    let (steps, check, exit, lines) = Self.runbooks[1]
+    try await Campaign("journal-kill with a store", ci: 12, soak: 80).run { one in
+      let run = try await TracedRun(steps, check: check, store: store)
+      let strike = ["write:signal=SIGKILL", "fsync:signal=SIGKILL", "write:error=ENOSPC", "fsync:error=EIO"][
+        one.number % 4]
+      let struck = try await run.resume(
+        strike: "\(strike):when=\(Int.random(in: 1...12, using: &one.random))")
+      try one.expect([128 + 9, 11].contains(struck.exit), "\(strike): \(struck)")
+      let resumed = try await run.resumeElsewhere()
+      try one.expect(
+        resumed.exit == exit && run.lines.sorted() == lines, "\(strike): \(run.lines) \(resumed)")
+      return "taken over"
+    }
+  }
+
   /// The kernel may move the work to another thread. Then count again.
   private func calls(of runbook: Int) async throws -> [String: Int] {
     for _ in 0..<4 {
@@ -116,7 +136,8 @@ struct TracedRun {
     ["strace", "taskset"].allSatisfy { fileKind("/usr/bin/\($0)") == .file }
   }
 
-  init(_ steps: [String], check: String) async throws {
+  init(_ steps: [String], check: String, store: String? = nil) async throws {
+    if let store { _ = try scratch.write("store: \(store)\n", to: "belay.yaml") }
     let acts = steps.map { step in
       let parts = step.split(separator: " | ").map(String.init)
       return """
@@ -173,6 +194,14 @@ struct TracedRun {
     let belay = [MeasuredProgram.path, "resume", "last", "--approve", "go"]
     return try await execute(
       strike.map { Self.traced(journal, ["-e", "inject=\($0)", "-o", "/dev/null"]) + belay } ?? belay)
+  }
+
+  /// Resumes the run without the files of the first belay.
+  func resumeElsewhere() async throws -> Result {
+    let run = String(Path.name(of: journal).dropLast(".jsonl".count))
+    return try await execute([
+      "env", "BELAY_HOME=other", MeasuredProgram.path, "resume", run, "--approve", "go",
+    ])
   }
 
   /// The number of calls on the journal, by name; nil if several threads made them.

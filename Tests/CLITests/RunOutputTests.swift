@@ -91,7 +91,8 @@ import Testing
     let plan = try await plan()
     let out = scratch.path(of: "notice")
     let notifier = Notifier(
-      target: "cat > '\(out).part' && mv '\(out).part' '\(out)'; echo told", run: RunID("r1"), plan: plan,
+      target: "cat > '\(out).part' && mv '\(out).part' '\(out)'; echo told", run: RunID("r1"),
+      runbook: plan.runbook,
       mask: .none, log: scratch.path(of: "notify.log"))
     notifier.take(.unwinding(reason: "it's \"full\""))
     for _ in 0..<1000 where fileKind(out) == nil { try await Task.sleep(for: .milliseconds(10)) }
@@ -105,7 +106,7 @@ import Testing
     let scratch = ScratchDirectory(inMemory: true)
     let notifier = Notifier(
       target: "\(try await receiver.address())/hook?to=[ops]", run: RunID("r1"),
-      plan: try await plan(), mask: .none, log: scratch.path(of: "notify.log"))
+      runbook: RunbookName("mark"), mask: .none, log: scratch.path(of: "notify.log"))
     notifier.tell(.ended, "it's <!channel> & \"done\"")
     let post = try await receiver.post()
     #expect(post["path"] == "/hook?to=[ops]")
@@ -121,7 +122,8 @@ import Testing
     try machine.apply(.takenOver(by: "another run"))
     let out = scratch.path(of: "notice")
     let notifier = Notifier(
-      target: "cat > '\(out).part' && mv '\(out).part' '\(out)'", run: RunID("r1"), plan: machine.plan,
+      target: "cat > '\(out).part' && mv '\(out).part' '\(out)'", run: RunID("r1"),
+      runbook: machine.plan.runbook,
       mask: .none, log: scratch.path(of: "notify.log"))
     notifier.end(machine, machine.summary(exit: .busy, run: RunID("r1")), .busy)
     for _ in 0..<1000 where fileKind(out) == nil { try await Task.sleep(for: .milliseconds(10)) }

@@ -61,6 +61,46 @@ import Testing
     #expect(try await belay(as: "alice", "runs", "--state", "rolled back").out.contains(run))
   }
 
+  @Test func oldRunsMoveToAnArchive() async throws {
+    let stuck = String(decoding: try readFile(bench.scratch.path(of: "mark.yaml"), limit: 999), as: UTF8.self)
+    _ = try bench.scratch.write(
+      stuck.replacing("echo undone >> marks", with: "exit 1"), to: "stuck/mark.yaml")
+    #expect(
+      try await belay(as: "alice", "run", "./stuck/mark.yaml", "--yes", "--rehearse-failure", "mark:at").exit
+        == 6)
+    for _ in 1...2 { #expect(try await belay(as: "alice", "run", "./mark.yaml", "--yes").exit == 0) }
+    #expect(try await belay(as: "alice", "plan", "./mark.yaml", "--save").exit == 0)
+    let runs = try await belay(as: "bob", "runs").out.split(separator: "\n").map {
+      String($0.prefix { $0 != " " })
+    }
+    try #require(runs.count == 3)
+    #expect(try await belay(as: "bob", "runs", "--state", "not rolled", "--last", "1").out.hasPrefix(runs[0]))
+    #expect(
+      try await belay(
+        as: "alice", "journal", "seal", runs[1], "--key", bench.keyFile("alice"), "--out", "seal"
+      ).exit == 0)
+    #expect(try await belay(as: "dave", "journal", "verify", runs[1], "--head", "seal").exit == 0)
+    #expect(
+      try await belay(as: "dave", "journal", "export", runs[1], "--bundle", "--out", "all.tar").exit == 0)
+    try Self.server.get().run("DELETE FROM belay_records WHERE run = '\(runs[2])' AND seq > 1", in: database)
+
+    #expect(
+      try await belay(as: "bob", "archive", "old", "--older-than", "1d").err.contains(
+        "moved 0 runs and 0 plans"))
+    let moved = try await belay(as: "bob", "archive", "old", "--older-than", "0s")
+    #expect(moved.exit == 11 && moved.err.contains("moved 1 run and 1 plan"), "\(moved)")
+    #expect(moved.err.contains("\(runs[0]) stays") && moved.err.contains("\(runs[2]) stays"), "\(moved)")
+    let left = try await Subprocess(
+      "psql", [database, "-Atc", "SELECT DISTINCT run FROM belay_records ORDER BY run"]
+    ).run()
+    #expect(left.stdout.text == "\(runs[0])\n\(runs[2])\n")
+    #expect(try await belay(as: "carol", "runs").out.contains(runs[1]))
+    #expect(try await belay(as: "carol", "show", runs[1]).err.contains("was moved to the archive"))
+    #expect(try await belay(as: "old", "journal", "verify", runs[1], "--head", "seal").exit == 0)
+    let undo = try await belay(as: "alice", "rollback", runs[1], "--yes")
+    #expect(undo.err.contains("was moved to the archive") && !bench.marks.contains("undone"), "\(undo)")
+  }
+
   @Test func offlineRunsFollowLater() async throws {
     #expect(try await belay(as: "alice", "run", "./mark.yaml", "--yes", "--offline").exit == 0)
     #expect(try await belay(as: "bob", "runs").out.isEmpty)

@@ -102,7 +102,7 @@ import Testing
   }
 
   @Test func runsAreMetricsThatPrometheusAccepts() async throws {
-    let text = RunMetrics(try Self.names.map(replay)).text
+    let text = RunMetrics(try Self.names.map { RunRow(try replay($0)) }).text
     let labels = #"cluster="c",runbook="mini/test""#
     #expect(text.contains("belay_runs{\(labels),state=\"done\"} 1.0"), "\(text)")
     #expect(text.contains("belay_runs{\(labels),state=\"rolled back\"} 1.0"), "\(text)")

@@ -62,6 +62,10 @@ struct Writing {
 }
 
 extension JournalStore {
+  func runs() -> [String] { list(RunSearch()).map(\.run) }
+
+  func rows() -> [String: String] { list(RunSearch()).reduce(into: [:]) { $0[$1.run] = $1.row } }
+
   /// Returns when this process has closed the journal. The thread that sent its records ends a moment after `end()`.
   func release(_ run: String) async throws {
     let follower = try JournalFollower(journal(of: run))

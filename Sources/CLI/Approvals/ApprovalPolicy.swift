@@ -66,6 +66,15 @@ extension Workspace {
 }
 
 extension Plan {
+  /// For plans from the store. A plan without acts needs no approval, but its checks can run any command.
+  func refuseUnsigned(on cluster: Cluster?) throws {
+    guard approval == nil, let cluster, cluster.approvals != nil else { return }
+    throw Stop(
+      .refused,
+      "\(cluster.name) needs approvals, so other machines take only signed plans; nothing was changed",
+      help: changesSomething ? "make and review a new plan" : "this plan has no acts: run it yourself")
+  }
+
   /// Refuses plans that need an approval but are applied directly, without a saved file.
   func refuseWithoutApproval() throws {
     guard let approval else { return }

@@ -117,6 +117,7 @@ extension Workspace {
     guard JournalCopy.isOne(path) else { return }
     let plan = replay.machine.plan
     try refuseOlderRule(than: plan)
+    try plan.refuseUnsigned(on: cluster)
     guard let approval = plan.approval else { return }
     var check = JournalCheck(try JournalVerification.verify(path))
     check.replay(path)

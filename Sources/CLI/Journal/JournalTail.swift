@@ -16,10 +16,11 @@ extension JournalTask {
 extension Command {
   static let watch = Command(
     name: "watch", usage: "[RUN]",
-    summary: "follow a run on this machine as its operator sees it, by default the newest",
+    summary: "follow a run as its operator sees it, by default the newest of this machine",
     flags: [.verbose, .plain, .json]
   ) { arguments, session in
     guard arguments.positionals.count < 2 else { throw UsageError("belay watch takes one run") }
+    if let name = arguments.positionals.first { try await session.waitForWorker(of: RunID(name)) }
     let path = try RunStore().find(arguments.positionals.first ?? "last")
     let records = try JournalReader.read(path).records
     guard let first = records.first, let begun = try RunLog.Replay.begin(records)?.replay else {
@@ -31,7 +32,7 @@ extension Command {
 }
 
 /// Whether Ctrl-C was pressed.
-private final class StopRequest: Sendable {
+final class StopRequest: Sendable {
   private let flag = Mutex(false)
   func make() { flag.withLock { $0 = true } }
   var isMade: Bool { flag.withLock { $0 } }

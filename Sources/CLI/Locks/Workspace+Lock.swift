@@ -2,6 +2,7 @@ import Execution
 import Model
 import Planning
 import Platform
+import Postgres
 import Report
 import Synchronization
 
@@ -53,7 +54,7 @@ extension Workspace {
   func holdingCluster(
     acts: Bool, _ arguments: Arguments, _ session: Session, _ body: (Hold) async throws -> ExitCode
   ) async throws -> ExitCode {
-    let run = RunStore.newRunID()
+    let run = session.assignment?.entry.run ?? RunStore.newRunID()
     let names = (acts ? lockedClusters : [cluster].compactMap(\.self)).map(\.name)
     let locks = try names.map { try RunStore().lock($0, for: run) }
     defer { withExtendedLifetime(locks) {} }
@@ -89,6 +90,11 @@ extension Workspace {
       let seen = await observer?.observe().membership
       let lock = ClusterLock(next, seen: seen, lost: Set(lostMembers), through: transport)
       return try await taking.holding(lock, keeping: keeping) { held, before in
+        // The operator who unlocked the cluster has given this run up, and may have changed the cluster since.
+        if keeping, taking.session.assignment != nil, before.holding?.run != hold.run {
+          await held.prepareEnd(keeping: false, touched: [])
+          throw Stop(.needsPerson, "\(next.name) was unlocked during the run, so no worker continues it")
+        }
         hold.lock = held
         hold.after = before.lastNote?.unlocking
         return try await holding(clusters.dropFirst(), hold, taking, keeping, arguments, body)
@@ -139,7 +145,9 @@ private struct LockTaking {
     let start = ContinuousClock.now
     let taken: (fence: Fence, before: LockView)
     do {
-      taken = try await lock.take(claim, note: note) { RunStore().hasEnded($0, on: lock.cluster) }
+      taken = try await lock.take(claim, note: note) {
+        RunStore().hasEnded($0, on: lock.cluster, own: claim.run)
+      }
     } catch {
       var stop = Stop(error, cluster: lock.cluster)
       if let other { stop.details.append("\(other) depends on \(lock.cluster), so a run locks both") }

@@ -48,10 +48,11 @@ struct InventoryReader {
     let settings = readSettings(&keys)
     let approvals = readApprovals(&keys)
     let notify = keys.optional("notify", .string)
+    let queue = readQueue(&keys, inheriting: QueueSettings())
     let clusters = keys.required(
       "clusters",
       Shape("a mapping of names to clusters") { node, name, problems in
-        readEntries(node, name, problems).compactMap { readCluster($0, settings, approvals, notify) }
+        readEntries(node, name, problems).compactMap { readCluster($0, settings, approvals, notify, queue) }
       })
     keys.finish()
     return clusters ?? []
@@ -71,6 +72,22 @@ struct InventoryReader {
     }
   }
 
+  private func readQueue(_ outer: inout MappingReader, inheriting inherited: QueueSettings) -> QueueSettings {
+    guard let node = outer.node("queue"),
+      var keys = MappingReader(node, "\"queue\" of \(outer.subject)", problems)
+    else { return inherited }
+    let window = Shape.scalar("days, hours and a time zone, such as Mon-Fri 02:00-04:00 Europe/Berlin") {
+      scalar, _ in
+      MaintenanceWindow(scalar.text)
+    }
+    var queue = inherited
+    queue.windows = keys.optional("window", .oneOrMore(of: window)) ?? queue.windows
+    queue.site = keys.optional("site", .string) ?? queue.site
+    queue.runsPerSite = keys.optional("runs_per_site", .int(1...1000)) ?? queue.runsPerSite
+    keys.finish()
+    return queue
+  }
+
   private func readVariables(_ node: YAMLNode) -> Value.Object {
     let entries = readEntries(node, "\"vars\"", problems)
     return Value.Object(
@@ -81,7 +98,7 @@ struct InventoryReader {
   }
 
   private func readCluster(
-    _ entry: YAMLEntry, _ outer: Inherited, _ rule: ApprovalRule?, _ notify: String?
+    _ entry: YAMLEntry, _ outer: Inherited, _ rule: ApprovalRule?, _ notify: String?, _ queue: QueueSettings
   ) -> Cluster? {
     checkNodeName(entry.key, "the cluster")
     guard var keys = MappingReader(entry.value, "the cluster \(quoted(entry.key.value))", problems) else {
@@ -100,6 +117,7 @@ struct InventoryReader {
     let groups = keys.node("groups").map { readGroups($0, nodes: nodes ?? []) }
     let approvals = readApprovals(&keys) ?? rule
     let notify = keys.optional("notify", .string) ?? notify
+    let queue = readQueue(&keys, inheriting: queue)
     keys.finish()
     guard let system else { return nil }
     var cluster = Cluster(
@@ -107,6 +125,7 @@ struct InventoryReader {
       nodes: nodes ?? [], groups: groups ?? [], approvals: approvals, dialect: dialect, notify: notify,
       location: entry.key.location)
     cluster.depends = (depends ?? []).map { Located(ClusterName($0.value), at: $0.location) }
+    cluster.queue = queue
     return cluster
   }
 

@@ -171,5 +171,5 @@ private let reservedVerbs: Set<String> = [
   "run", "plan", "apply", "diagnose", "check", "graph", "runbooks", "inventory", "runs", "show", "resume",
   "rollback", "report", "approve", "journal", "quorum", "schema", "completions", "explain", "doctor",
   "version", "help", "lab", "diff", "locks", "unlock", "trust", "status", "exec", "init", "logs", "watch",
-  "validate",
+  "validate", "queue", "worker", "serve", "archive",
 ]

@@ -60,7 +60,7 @@ private func median(_ values: [Double]) -> Double? {
 }
 
 /// A duration in at most two units, for example hours and minutes.
-func roughly(_ seconds: Double) -> String {
+package func roughly(_ seconds: Double) -> String {
   guard seconds.isFinite, seconds < 1e9 else { return "very long" }
   if seconds < 1 { return "less than 1 s" }
   let whole = Int(seconds.rounded())

@@ -35,6 +35,7 @@ package struct RunHTML {
     var text = "<header>\n<h1>\(HTML.text(page.title))</h1>\n<p>\(HTML.text(page.summary))</p>\n"
     text +=
       "<p class=\"verdict\(style)\"><strong>\(HTML.text(state)).</strong> \(HTML.text(page.happened))</p>\n"
+    if !page.progress.isEmpty { text += HTML.block(page.progress) }
     if !page.undone.isEmpty {
       text +=
         "<p class=\"note\"><strong>undone:</strong> \(HTML.text(page.undone.joined(separator: ", then ")))</p>\n"

@@ -1,6 +1,4 @@
-package import Execution
 import Model
-import Planning
 import Platform
 
 /// Runs as metrics, for the textfile collector of Prometheus' node exporter.
@@ -8,24 +6,22 @@ package struct RunMetrics {
   private var lines: [String] = []
 
   /// `runs`: oldest first.
-  package init(_ runs: [RunLog.Replay]) {
-    let groups = Dictionary(grouping: runs) { replay in
-      let plan = replay.machine.plan
-      return Self.label("cluster", plan.cluster?.rawValue ?? "") + ","
-        + Self.label("runbook", plan.runbook.rawValue)
+  package init(_ runs: [RunRow]) {
+    let groups = Dictionary(grouping: runs) { run in
+      Self.label("cluster", run.cluster?.rawValue ?? "") + "," + Self.label("runbook", run.runbook.rawValue)
     }.sorted { $0.key < $1.key }
     let states = groups.flatMap { labels, runs in
-      Dictionary(grouping: runs) { Self.label("state", Self.state(of: $0.machine)) }
+      Dictionary(grouping: runs) { Self.label("state", Self.state(of: $0)) }
         .map { ("\(labels),\($0.key)", Double($0.value.count)) }.sorted { $0.0 < $1.0 }
     }
     add("belay_runs", "Runs that this machine has recorded.", states)
     add(
       "belay_runs_unfinished", "Runs with pending acts or undos.",
-      groups.map { ($0.key, Double($0.value.count { $0.machine.isOwing })) })
+      groups.map { ($0.key, Double($0.value.count { $0.isOwing })) })
     add(
       "belay_last_run_timestamp_seconds", "When the last run began.",
       groups.compactMap { labels, runs in
-        runs.last?.events.first.map { (labels, Double($0.time.millisecondsSince1970) / 1000) }
+        runs.last?.started.map { (labels, Double($0.millisecondsSince1970) / 1000) }
       })
     add(
       "belay_last_run_duration_seconds", "How long the last run took.",
@@ -40,9 +36,7 @@ package struct RunMetrics {
   }
 
   /// Only a few states, because each becomes a time series.
-  private static func state(of machine: RunMachine) -> String {
-    if case .ended = machine.phase { RunText.state(of: machine) } else { "not ended" }
-  }
+  private static func state(of run: RunRow) -> String { run.hasEnded ? run.state : "not ended" }
 
   private static func label(_ name: String, _ value: String) -> String {
     let value = value.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")

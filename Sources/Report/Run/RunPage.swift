@@ -1,7 +1,7 @@
 package import Execution
 import Model
 import Planning
-import Platform
+package import Platform
 
 /// Everything that a review of a run shows, in reading order. HTML and Markdown are made from this. Texts are raw: each
 /// format escapes them.
@@ -22,6 +22,8 @@ package struct RunPage: Sendable {
   var todo: [String]
   /// The next command to type.
   var next: String?
+  /// What runs now and next, as a terminal shows it.
+  var progress: [String] = []
   var steps: [StepPart]
   var timeline: Timeline
   /// Each time that the members, their votes or their health changed.
@@ -80,6 +82,22 @@ package struct RunPage: Sendable {
     self.journal = journal.map { label, text in
       Fact(label: label, text: text, tone: label == "found" ? .error : nil)
     }
+  }
+}
+
+extension RunPage {
+  /// For a run that may be going on. Its journal alone looks like that of an interrupted run.
+  package mutating func showProgress(of replay: RunLog.Replay, at now: Timestamp) {
+    guard state == "not ended", replay.machine.pause == nil, let first = replay.events.first,
+      let last = replay.events.last
+    else { return }
+    var live = LiveProgress(
+      machine: RunMachine(plan: replay.start.plan), paint: Paint(isOn: false), interrupt: nil, at: 0)
+    for (time, event) in replay.events { _ = live.take(event, at: seconds(from: first.time, to: time)) }
+    progress = live.area(at: seconds(from: first.time, to: now), width: 160)
+    happened = "Its last event was \(roughly(seconds(from: last.time, to: now))) ago."
+    next = "belay watch \(replay.start.run)"
+    (left, todo) = ([], [])
   }
 }
 

@@ -12,6 +12,7 @@ package struct RunRow: Hashable, Sendable {
   package var started: Timestamp?
   package var seconds: Double?
   package var operatorName: String
+  package var hasEnded: Bool
   /// Whether the run left something to do.
   package var isOwing: Bool
   /// How many undos are pending.
@@ -26,6 +27,7 @@ package struct RunRow: Hashable, Sendable {
     started = replay.events.first?.time
     seconds = replay.seconds
     operatorName = replay.start.operatorName
+    hasEnded = if case .ended = machine.phase { true } else { false }
     isOwing = machine.isOwing
     undoCount = isOwing ? machine.debts.count { $0.kind == .undo || $0.kind == .unknown } : 0
   }
@@ -43,11 +45,12 @@ package struct RunRow: Hashable, Sendable {
     started = row["started"]?.stringValue.flatMap { Timestamp($0) }
     seconds = row["milliseconds"]?.intValue.map { Double($0) / 1000 }
     operatorName = by
+    hasEnded = row["ended"] == true
     isOwing = row["owing"] == true
     self.undoCount = undoCount
   }
 
-  private static let version = 1
+  private static let version = 2
 
   package var json: String {
     let value: Value = [
@@ -55,8 +58,33 @@ package struct RunRow: Hashable, Sendable {
       "cluster": cluster.map { .string($0.rawValue) } ?? .null, "runbook": .string(runbook.rawValue),
       "started": started.map { .string($0.description) } ?? .null,
       "milliseconds": seconds.map { .number(($0 * 1000).rounded()) } ?? .null, "by": .string(operatorName),
-      "owing": .bool(isOwing), "undos": .number(Double(undoCount)),
+      "ended": .bool(hasEnded), "owing": .bool(isOwing), "undos": .number(Double(undoCount)),
     ]
     return value.json()
+  }
+}
+
+/// Chooses runs by their rows.
+package struct RunFilter: Sendable {
+  package var cluster: String?
+  /// The beginning of the state.
+  package var state: String?
+  package var isOwing: Bool
+
+  package init(cluster: String? = nil, state: String? = nil, isOwing: Bool = false) {
+    (self.cluster, self.state, self.isOwing) = (cluster, state?.lowercased(), isOwing)
+  }
+
+  package func matches(_ row: RunRow) -> Bool {
+    (cluster == nil || row.cluster?.rawValue == cluster) && row.state.hasPrefix(state ?? "")
+      && (row.isOwing || !isOwing)
+  }
+
+  /// The same for a store: texts that are in `json` exactly if the row matches.
+  package var marks: [String] {
+    [
+      cluster.map { "\"cluster\":\(Value.string($0).json())" },
+      state.map { "\"state\":\(Value.string($0).json().dropLast())" }, isOwing ? "\"owing\":true" : nil,
+    ].compactMap(\.self)
   }
 }

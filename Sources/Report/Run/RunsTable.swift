@@ -5,14 +5,20 @@ package import Platform
 
 /// Runs as a table, one line each. What matters most comes first, because a narrow terminal cuts the end.
 package struct RunsTable {
-  private let rows: [[String]]
+  let heading: [String]
+  let rows: [[String]]
   private let width: Int?
 
   /// `width`: of the terminal; nil if the output goes to a file or a program, which gets no heading either.
+  package init(heading: [String], rows: [[String]], width: Int?) {
+    (self.heading, self.rows, self.width) = (heading, rows.map { $0.map(visible) }, width)
+  }
+
   package init(_ runs: [RunRow], at now: Timestamp, width: Int?) {
-    let heading = ["RUN", "STATE", "CLUSTER", "RUNBOOK", "STARTED", "TOOK", "BY"]
-    rows = (width == nil ? [] : [heading]) + runs.map { Self.row($0, now) }
-    self.width = width
+    self.init(
+      heading: ["run", "state", "cluster", "runbook", "started", "took", "by"],
+      rows: runs.map { Self.row($0, now) },
+      width: width)
   }
 
   private static func row(_ run: RunRow, _ now: Timestamp) -> [String] {
@@ -21,7 +27,7 @@ package struct RunsTable {
       run.cluster?.rawValue ?? "-", run.runbook.rawValue,
       run.started.map { "\(age(seconds(from: $0, to: now))) ago" } ?? "-",
       run.seconds.map(roughly) ?? "-", run.operatorName,
-    ].map(visible)
+    ]
   }
 
   /// In one unit, such as `3 min`.
@@ -32,6 +38,7 @@ package struct RunsTable {
   }
 
   package var text: String {
+    let rows = (width == nil ? [] : [heading.map { $0.uppercased() }]) + rows
     let widths = (rows.first ?? []).indices.map { column in rows.map { columns(of: $0[column]) }.max() ?? 0 }
     return rows.map { row in
       let line = zip(row.dropLast(), widths).map { $0.padding(to: $1) } + row.suffix(1)
@@ -41,7 +48,7 @@ package struct RunsTable {
   }
 }
 
-func seconds(from start: Timestamp, to end: Timestamp) -> Double {
+package func seconds(from start: Timestamp, to end: Timestamp) -> Double {
   Double(end.millisecondsSince1970 - start.millisecondsSince1970) / 1000
 }
 
