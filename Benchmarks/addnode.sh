@@ -5,10 +5,14 @@ set -eu
 config=$1 name=$2 new=$3 member=$4
 shift 3
 sockets=$(mktemp -d)
-trap 'rm -rf "$sockets"' EXIT
+close() {
+  for socket in "$sockets"/*; do ssh -q -F none -S "$socket" -O exit node || :; done
+  rm -rf "$sockets"
+}
+trap close EXIT
 
 # shellcheck disable=SC2029 # the words are meant to be expanded here
-on() { ssh -F "$config" -S "$sockets/%C" -o ControlMaster=auto -o ControlPersist=5s "$@"; }
+on() { ssh -F "$config" -S "$sockets/%C" -o ControlMaster=auto -o ControlPersist=60s "$@"; }
 
 for address; do on "$new" "nc -z -w 3 $address 2380"; done
 on "$new" '! systemctl is-active --quiet etcd && [ ! -e /var/lib/etcd/default/member ]'

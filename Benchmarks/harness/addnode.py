@@ -15,20 +15,26 @@ HERE = pathlib.Path(__file__).resolve().parent.parent
 ROUND_TRIP = 0.1
 NEW = "n4"  # the lab's only spare, and its last node
 PLAN, RUN = "belay plan add-node", "belay add-node"
+# ssh's shared connections are waited for, so that their CPU counts. This ends them.
+WITH_CLOSING = """export ANSIBLE_SSH_CONTROL_PATH_DIR=$(mktemp -d); "$@"; status=$?
+for socket in "$ANSIBLE_SSH_CONTROL_PATH_DIR"/*; do ssh -q -F none -S "$socket" -O exit node; done
+rm -rf "$ANSIBLE_SSH_CONTROL_PATH_DIR"; exit $status"""
 
 
-def run(tools, farm, lab, runs):
+def run(tools, lab, runs):
     """Costs by round trip in ms and program."""
     *members, new = lab.addresses
     settings = on(lab, new, "cat /etc/default/etcd 2>/dev/null || true")
+    reset(lab, members[0], new, settings)
     found = {}
     for round_trip in (0, ROUND_TRIP):
         with Relays(lab.addresses, lab.port, round_trip) as relays:
             config = ssh_config(lab, relays)
-            environment = tools.environment(farm) | {
+            environment = tools.environment | {
                 "BELAY_RUNBOOKS": str(HERE.parent / "runbooks"),
-                # As Ansible does by itself; ssh's masters end soon after, and are waited for.
-                "ANSIBLE_SSH_ARGS": f"-F {config} -o ControlMaster=auto -o ControlPersist=5s",
+                # As Ansible does by itself.
+                "ANSIBLE_SSH_ARGS": f"-F {config} -o ControlMaster=auto -o ControlPersist=60s",
+                "ANSIBLE_PIPELINING": "true",
             }
 
             def once(command):
@@ -38,8 +44,10 @@ def run(tools, farm, lab, runs):
                     if "plan" not in command:
                         reset(lab, members[0], new, settings)
 
-            found[f"{round_trip * 1000:.0f}"] = measure.interleaved(
-                programs(tools, lab, members, new, config), runs, once)
+            # Only belay is held to a promise, so the others run once.
+            found[f"{round_trip * 1000:.0f}"] = {
+                name: measure.summary([once(command) for _ in range(runs if name in (PLAN, RUN) else 1)])
+                for name, command in programs(tools, lab, members, new, config).items()}
     return found
 
 
@@ -66,7 +74,8 @@ def programs(tools, lab, members, new, config):
     playbook = shutil.which("ansible-playbook")
     if playbook:
         hosts = lab.write("add-node.ini", "[members]\n" + "\n".join(members) + f"\n[new]\n{new}\n")
-        cases["Ansible playbook"] = [playbook, "-i", hosts, "-e", f"new_name={NEW}", str(HERE / "addnode.yaml")]
+        cases["Ansible playbook"] = [
+            "sh", "-c", WITH_CLOSING, "sh", playbook, "-i", hosts, "-e", f"new_name={NEW}", str(HERE / "addnode.yaml")]
     return cases
 
 
@@ -85,7 +94,7 @@ def reset(lab, member, new, settings):
         f"id=$(etcdctl member list | grep ':2380' | grep '//{new}:' | cut -d, -f1); "
         "[ -z \"$id\" ] || etcdctl member remove \"$id\""))
     restore = "cat >/etc/default/etcd" if settings else "rm -f /etc/default/etcd"
-    on(lab, new, f"systemctl disable --now etcd; rm -rf /var/lib/etcd/default/member*; {restore}", settings)
+    on(lab, new, f"systemctl --quiet disable --now etcd; rm -rf /var/lib/etcd/default/member*; {restore}", settings)
     on(lab, member, "sleep 6")
 
 

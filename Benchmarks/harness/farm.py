@@ -25,14 +25,15 @@ class Nodes:
         """A file with the first `count` addresses, one a line."""
         return self.write(f"hosts.{count}", "".join(f"{address}\n" for address in self.addresses[:count]))
 
-    def inventory(self, count, bastion=None):
-        """belay's inventory of the first `count` addresses."""
-        jump = f", jump: \"{bastion}\"" if bastion else ""
+    def inventory(self, count, config=None):
+        """belay's inventory of the first `count` addresses. `config`: an ssh_config that says how to log in."""
+        ssh = f"config: {config}" if config else (
+            f"config: none, user: {self.user}, port: {self.port}, identity: {self.key}, known_hosts: {self.known_hosts}")
         nodes = "".join(
             f"      n{number}: {{ address: {address} }}\n"
             for number, address in enumerate(self.addresses[:count], start=1))
-        return self.write(f"inventory.{count}{'.far' if bastion else ''}.yaml", (
-            f"ssh: {{ user: {self.user}, port: {self.port}, identity: {self.key}, known_hosts: {self.known_hosts}{jump} }}\n"
+        return self.write(f"inventory.{count}.{os.path.basename(config or 'plain')}.yaml", (
+            f"ssh: {{ {ssh} }}\n"
             f"clusters:\n  farm:\n    system: etcd\n    nodes:\n{nodes}"))
 
     def write(self, name, text):
@@ -69,7 +70,8 @@ class Farm(Nodes):
         try:
             for first in range(0, len(self.addresses), ADDRESSES_PER_SSHD):
                 self.start(first // ADDRESSES_PER_SSHD, self.addresses[first:first + ADDRESSES_PER_SSHD])
-            for address in self.addresses:
+            # sshd opens all its sockets before it accepts a connection.
+            for address in self.addresses[::ADDRESSES_PER_SSHD]:
                 wait_until_listening(address, self.port)
         except BaseException:
             self.__exit__()
@@ -111,7 +113,8 @@ def free_port(address):
 def wait_until_listening(address, port):
     for _ in range(500):
         try:
-            socket.create_connection((address, port), timeout=1).close()
+            with socket.create_connection((address, port), timeout=1) as connection:
+                connection.recv(1)
             return
         except OSError:
             time.sleep(0.01)

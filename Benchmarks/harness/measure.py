@@ -41,13 +41,13 @@ def run(measure, command, environment, expected=0):
     return Cost(float(fields[0]), float(fields[1]), int(fields[2]) / 1024)
 
 
-def interleaved(cases, runs, once):
+def interleaved(cases, runs, once, is_warm=False):
     """Every case in turn, `runs` times over, so that a busy moment of the machine hits all of them alike.
 
-    `cases` maps names to commands; `once` runs a command. The first round warms caches and is not counted.
+    `cases` maps names to commands; `once` runs a command. Unless `is_warm`, a first round warms caches and is not counted.
     """
     costs = {name: [] for name in cases}
-    for round_number in range(runs + 1):
+    for round_number in range(1 if is_warm else 0, runs + 1):
         for name, command in cases.items():
             cost = once(command)
             if round_number > 0:

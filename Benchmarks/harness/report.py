@@ -1,16 +1,26 @@
 """Figures to Markdown and JSON, and the promises that they are held to."""
 
-import json
 import os
 import platform
 import re
 import subprocess
 
 from harness import addnode
-from harness.tools import BASTION_NODES
+
+TITLES = {
+    "start-up": "Start-up", "connect": "Connect to many nodes and run one command on each", "fleet": "A large fleet",
+    "bastion": "Behind one bastion", "add-node": "Add a member to a cluster of etcd", "peers": "Other tools",
+    "planning": "Planning", "checking": "Checking", "journal": "The journal", "acts": "What is kept of an act"}
+INTRODUCTION = """# What belay costs
+
+Written by `make bench`. The figures of one section come from one invocation. CPU and memory are the client's, with every
+process that it starts; memory is that of its largest process. The servers share the machine, so wall times say more about
+sshd than about clients.
+"""
 
 FACTOR_MAX = 2  # belay may cost this many times what the least C program costs
 MANY_FACTOR_MAX = 1.2  # the same for 200 nodes, where what belay does once counts less
+CONFIG_FACTOR_MAX = 1.1  # its CPU with an ssh_config, as a ratio to that without
 FAR_PLAN_SECONDS_MAX = 1.3  # what `belay plan add-node` may take with a round trip of 100 ms
 FAR_ADDED_SECONDS_MAX = 2.5  # what that round trip may add to `belay add-node`
 CHECK_MIB_MAX = 100  # what `belay check` of the most runbooks may hold at once
@@ -22,37 +32,58 @@ ACT_RATIO_MAX = 1.1  # what an act with journal, receipt and lock takes, as a ra
 CHECK_GROWTH_MAX = 1.3  # its time per byte for the most runbooks, as a ratio to that for the fewest
 
 
-def verdicts(results):
-    """What was promised and what came out.
+def start_up(table):
+    """Judged by the least wall time: a start does the same thing each time, and the rest are other processes."""
+    found = verdict("Start-up of `belay version`", table["belay version"]["wall_min"], table["C that links libssh"]["wall_min"])
+    return [found], start_up_table(table, "C that links libssh")
 
-    CPU is judged by medians. A start is judged by its least wall time: it does the same thing each time, and
-    whatever is above the least are other processes.
-    """
-    found = []
-    fan_out = results["fan_out"].get("50")
-    if fan_out:
-        found.append(verdict(
-            "Client CPU of connecting to 50 nodes and running one command",
-            fan_out["belay plan"]["cpu_median"], fan_out["C on libssh"]["cpu_median"]))
-    many = results["fan_out"].get("200")
-    if many:
-        found.append(verdict(
-            "The same for 200 nodes, at the least,", many["belay plan"]["cpu_min"], many["C on libssh"]["cpu_min"],
-            MANY_FACTOR_MAX))
-    start_up = results["start_up"]
-    found.append(verdict(
-        "Start-up of `belay version`", start_up["belay version"]["wall_min"],
-        start_up["C that links libssh"]["wall_min"]))
-    for shape, plan in results["plan"].items():
+
+def connect(tables):
+    (few, small), (more, large) = tables.items()
+    plain = large["belay plan"]["cpu_min"]
+    ratio = max(cost["cpu_min"] for name, cost in large.items() if "Host" in name) / plain
+    return [
+        verdict(f"Client CPU for {few} nodes", small["belay plan"]["cpu_median"], small["C on libssh"]["cpu_median"]),
+        verdict(f"Client CPU for {more} nodes, at the least,", plain, large["C on libssh"]["cpu_min"], MANY_FACTOR_MAX),
+        {"sentence": f"With an ssh_config it is {ratio:.2f} × that without, and may be {CONFIG_FACTOR_MAX} ×.",
+         "kept": ratio <= CONFIG_FACTOR_MAX},
+    ], ["`belay plan` does this for a runbook with one read-only step, and loads, plans and prints besides. Both programs",
+        "have 64 nodes in flight and check host keys. A `Host` for each node costs one `ssh -G` for each after a change of",
+        "the file; that first round is not counted.", *fan_out_tables(tables)]
+
+
+def fleet(tables):
+    (more, small), (most, large) = ((count, table["belay plan"]["resident_mib_max"]) for count, table in tables.items())
+    return [], [f"belay keeps its connections open. Each further node costs {(large - small) * 1024 / (most - more):.0f} KiB.",
+                *fan_out_tables(tables)]
+
+
+def bastion(count, table):
+    return [], [f"One command on each of {count} nodes, with the same ssh_config. belay logs in to the bastion once, `ssh` for each node.",
+                "", *cost_table(table)]
+
+
+def peers(tables, starts):
+    return [], [
+        "ssh's own key exchange (sntrup761) is one that libssh and pyinfra lack and that costs most of its time: curve25519 is",
+        "the like-for-like row. ansible's `raw` copies no module, and its connections are not kept.",
+        *fan_out_tables(tables), "", *start_up_table(starts, "C that links libssh")]
+
+
+def planning(acts, plans):
+    found, lines = [], ["| | wall ms, median (least) | CPU ms | memory MiB |", "|---|---|---|---|"]
+    for name, cost in acts.items():
+        lines.append(f"| {name} | {milliseconds(cost)} | {cost['cpu_median'] * 1000:.0f} | {cost['resident_mib_max']:.0f} |")
+    lines += ["", "Of acts with undos, each on 25 of 1,000 nodes, every second one looked at by a step of its own; and of a loop of ten"]
+    lines += ["steps over up to 1,000 nodes, one after the other:"]
+    for shape, plan in plans.items():
         found += plan_verdicts(shape, plan)
-    return found + check_verdicts(results["check"]) + [
-        journal_verdict(results["journal"]), *act_verdicts(results["acts"]), *far_verdicts(results.get("add_node"))]
+        lines += plan_table(shape, plan)
+    return found, lines
 
 
-def far_verdicts(found):
+def add_node(found):
     """Operators work over a VPN."""
-    if not found:
-        return []
     plan = found[max(found, key=int)][addnode.PLAN]["wall_median"]
     added = addnode.added(found, addnode.RUN)
     return [
@@ -60,7 +91,7 @@ def far_verdicts(found):
          "kept": plan <= FAR_PLAN_SECONDS_MAX},
         {"sentence": f"It makes `{addnode.RUN}` {added:.1f} s longer, and may make it {FAR_ADDED_SECONDS_MAX} s longer.",
          "kept": added <= FAR_ADDED_SECONDS_MAX},
-    ]
+    ], add_node_table(found)
 
 
 def act_verdicts(acts):
@@ -124,72 +155,35 @@ def verdict(subject, belay, baseline, most=FACTOR_MAX):
         "sentence": f"{subject} is {ratio:.2f} × the least C program's, and may be {most} ×.", "kept": ratio <= most}
 
 
-def machine(tools):
+def machine(tools, part):
     """In general terms: enough to compare two results, nothing about where they were made."""
     versions = [("belay", [tools.belay, "version"]), ("libssh", [tools.startup]), ("OpenSSH", ["ssh", "-V"])]
-    versions += [
-        (program, [path, "--version"])
-        for program, path in (("pyinfra", tools.pyinfra), ("clush", tools.clush), ("ansible", tools.ansible)) if path]
-    return {
-        "cores": os.cpu_count(), "architecture": platform.machine(), "kernel": platform.release().split("-")[0],
-        "system": platform.freedesktop_os_release().get("PRETTY_NAME", "Linux"),
-        "versions": {name: version(name, command) for name, command in versions},
-    }
+    peers = {"peers": ["pyinfra", "clush", "ansible"], "add-node": ["ansible"]}.get(part, [])
+    versions += [(name, [getattr(tools, name), "--version"]) for name in peers if getattr(tools, name)]
+    system = platform.freedesktop_os_release().get("PRETTY_NAME", "Linux")
+    facts = [version(name, command) for name, command in versions] + [why for why in tools.missing if part == "peers" or why.startswith(tuple(peers))]
+    return f"{system}, {platform.machine()}, {os.cpu_count()} cores; {'; '.join(facts)}."
 
 
 def version(name, command):
-    result = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     line = (result.stdout.splitlines() or ["unknown"])[0]
     number = re.search(r"\d+(\.\w+)+", line)
     return f"{name} {number.group() if number else line}"
 
 
-def markdown(results):
-    facts = results["machine"]
-    lines = [
-        "# What belay costs", "",
-        "Written by `make bench`: every figure of one invocation, the programs taking turns, after one round that is",
-        "not counted. CPU and memory are the client's, with every process that it starts; memory is that of its",
-        "largest process. The servers share the machine, so that wall times say more about sshd than about clients.",
-        "", f"{facts['system']}, kernel {facts['kernel']}, {facts['architecture']}, {facts['cores']} cores; "
-        + "; ".join(facts["versions"].values()) + ".", "", "## Promises", ""]
-    for found in results["verdicts"]:
-        lines.append(f"- {'kept' if found['kept'] else '**broken**'}: {found['sentence']}")
-    for count, table in results["fan_out"].items():
-        lines += ["", f"## Connect to {count} nodes and run one command on each", ""]
-        lines += fan_out_table(table, "C on libssh")
-    if "bastion" in results:
-        lines += ["", f"## Connect to {BASTION_NODES} nodes through one bastion", "", *cost_table(results["bastion"])]
-    lines += [
-        "", "`belay plan` does this for a runbook with one read-only step, and loads, plans and prints besides. All tools",
-        "have 64 nodes in flight and check host keys. ssh's own key exchange (sntrup761) is one that libssh and pyinfra",
-        "lack and that costs most of its time: curve25519 is the like-for-like row. ansible's `raw` copies no module, and",
-        "its connections are not kept, since each run would otherwise use those of the one before.",
-        "", "## Start-up", ""]
-    lines += start_up_table(results["start_up"], "C that links libssh")
-    lines += ["", "## Planning", "", "| | wall ms, median (least) | CPU ms | memory MiB |", "|---|---|---|---|"]
-    for name, cost in results["planning"].items():
-        lines.append(f"| {name} | {milliseconds(cost)} | {cost['cpu_median'] * 1000:.0f} | {cost['resident_mib_max']:.0f} |")
-    lines += ["", "Of acts with undos, each on 25 of 1,000 nodes, every second one looked at by a step of its own; and of a loop of ten"]
-    lines += ["steps over up to 1,000 nodes, one after the other:"]
-    for shape, plan in results["plan"].items():
-        lines += plan_table(shape, plan)
-    lines += ["", "## Checking", ""]
-    lines += check_table(results["check"])
-    lines += ["", "## The journal", ""]
-    lines += journal_table(results["journal"])
-    lines += ["", "## What is kept of an act", ""]
-    lines += acts_table(results["acts"])
-    if "add_node" in results:
-        lines += ["", "## Add a member to a cluster of etcd", "", *add_node_table(results["add_node"])]
-    if results["missing"]:
-        lines += ["", "## Not measured", ""] + [f"- {reason}" for reason in results["missing"]]
-    return "\n".join(lines) + "\n"
+def section(verdicts, lines, tools, part):
+    promises = [f"- {'kept' if found['kept'] else '**broken**'}: {found['sentence']}" for found in verdicts]
+    return "\n\n".join("\n".join(block) for block in (promises, lines, [machine(tools, part)]) if block) + "\n"
 
 
-def fan_out_table(table, yardstick):
-    base = table[yardstick]
-    yield "| | wall s, median (least) | client CPU s, median (least) | memory MiB | CPU ÷ C | wall ÷ C | runs |"
+def fan_out_tables(tables):
+    return [line for count, table in tables.items() for line in ("", *fan_out_table(count, table))]
+
+
+def fan_out_table(count, table):
+    base = table["C on libssh"]
+    yield f"| {count:,} nodes | wall s, median (least) | client CPU s, median (least) | memory MiB | CPU ÷ C | wall ÷ C | runs |"
     yield "|---|---|---|---|---|---|---|"
     for name, cost in table.items():
         yield (
@@ -288,6 +282,8 @@ def milliseconds(cost):
     return f"{cost['wall_median'] * 1000:.1f} ({cost['wall_min'] * 1000:.1f})"
 
 
-def write(results, markdown_path, json_path):
-    markdown_path.write_text(markdown(results))
-    json_path.write_text(json.dumps(results, indent=1) + "\n")
+def write(part, text, path):
+    """Replaces one section of the page, and keeps the others."""
+    old = path.read_text().split("\n## ")[1:] if path.exists() else []
+    sections = dict(each.split("\n\n", 1) for each in old) | {TITLES[part]: text}
+    path.write_text(INTRODUCTION + "".join(f"\n## {title}\n\n{sections[title]}" for title in TITLES.values() if title in sections))

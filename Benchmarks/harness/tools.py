@@ -1,14 +1,14 @@
 """The programs that are compared: where they come from and how each runs one command on many nodes."""
 
+import functools
 import pathlib
 import shutil
 import subprocess
 import sys
 
 IN_FLIGHT = "64"  # nodes at once, for every tool
-BASTION_NODES = 200
-EVERY_TOOL_NODES_MAX = 200  # beyond, only belay and the C program
 SSH_KEY_EXCHANGE_NODES_MAX = 50  # beyond, ssh's default key exchange takes minutes and teaches nothing new
+CURVE = "KexAlgorithms=curve25519-sha256"
 PYINFRA = "pyinfra>=3,<4"
 
 PYINFRA_INVENTORY = """\
@@ -30,7 +30,16 @@ class Tools:
         self.build(root / "Benchmarks")
         self.clush = self.debian("clush", "clustershell")
         self.ansible = self.debian("ansible", "ansible-core")
-        self.pyinfra = self.install_pyinfra()
+        # Nothing of the user who measures: no agent, no configuration. And no terminals, which an ordinary user's sshd
+        # cannot hand out.
+        home = self.work / "home"
+        shutil.rmtree(home, ignore_errors=True)
+        home.mkdir()
+        self.environment = {
+            "PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": str(home), "LANG": "C.UTF-8",
+            "BELAY_HOME": str(home / "belay"), "ANSIBLE_HOME": str(home / "ansible"),
+            "ANSIBLE_SSH_ARGS": f"-F {self.work}/farm/ssh_config", "ANSIBLE_SSH_USETTY": "false",
+        }
 
     def build(self, sources):
         for name in ("measure", "startup", "baseline", "events"):
@@ -46,7 +55,8 @@ class Tools:
             self.missing.append(f"{package} is not installed (`scripts/install-dependencies bench` installs it)")
         return path
 
-    def install_pyinfra(self):
+    @functools.cached_property
+    def pyinfra(self):
         """In an environment of its own, made once."""
         environment = self.work / "pyinfra"
         program = environment / "bin" / "pyinfra"
@@ -60,37 +70,36 @@ class Tools:
                 return None
         return str(program)
 
-    def environment(self, farm):
-        """Nothing of whoever measures: no agent, no configuration, a home of the farm's own. And no terminals,
-        which an ordinary user's sshd cannot hand out."""
+    def plan(self, inventory, command):
+        return [self.belay, "plan", self.runbook_with(command), "-i", inventory, "--limit", "farm", "--forks", IN_FLIGHT]
+
+    def fan_out(self, farm, count, command="true"):
+        """Connect to `count` nodes and run one command on each: a command line for every tool."""
         return {
-            "PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": str(farm.home), "LANG": "C.UTF-8",
-            "BELAY_HOME": str(farm.home / "belay"), "ANSIBLE_HOME": str(farm.home / "ansible"),
-            "ANSIBLE_SSH_ARGS": f"-F {farm.ssh_config}", "ANSIBLE_SSH_USETTY": "false",
+            "C on libssh": [
+                self.baseline, "-h", farm.hosts(count), "-p", str(farm.port), "-u", farm.user, "-i", farm.key, "-k",
+                farm.known_hosts, "-w", IN_FLIGHT, command],
+            "belay plan": self.plan(farm.inventory(count), command),
         }
 
-    def fan_out(self, farm, count, command="true", quick=False):
-        """Connect to `count` nodes and run one command on each: a command line for every tool."""
+    def with_ssh_config(self, farm, count, command="true"):
+        """The inventory has only addresses, and ssh_config the rest."""
+        blocks = "".join(f"Host {address}\n  HostName {address}\n" for address in farm.addresses)
+        each = farm.write("each.ssh_config", blocks + farm.client_configuration())
+        return self.fan_out(farm, count, command) | {
+            "belay plan, one `Host` for all": self.plan(farm.inventory(count, farm.ssh_config), command),
+            "belay plan, a `Host` for each": self.plan(farm.inventory(count, each), command)}
+
+    def with_peers(self, farm, count, command="true"):
         hosts = farm.hosts(count)
-        cases = {
-            "C on libssh": [
-                self.baseline, "-h", hosts, "-p", str(farm.port), "-u", farm.user, "-i", farm.key, "-k",
-                farm.known_hosts, "-w", IN_FLIGHT, command],
-            "belay plan": [
-                self.belay, "plan", self.runbook_with(command), "-i", farm.inventory(count), "--limit", "farm",
-                "--forks", IN_FLIGHT],
-        }
-        if count > EVERY_TOOL_NODES_MAX:
-            return cases
+        cases = self.fan_out(farm, count, command)
         if self.pyinfra:
             inventory = farm.write(f"inventory.{count}.py", PYINFRA_INVENTORY.format(
                 hosts=farm.addresses[:count], user=farm.user, port=farm.port, key=farm.key,
                 known_hosts=farm.known_hosts))
             cases["pyinfra exec"] = [
                 self.pyinfra, "-y", "--parallel", IN_FLIGHT, inventory, "exec", "--", command]
-        if quick:
-            return cases
-        curve = "-o KexAlgorithms=curve25519-sha256"
+        curve = f"-o {CURVE}"
         if self.clush:
             clush = [self.clush, "-q", "-S", "--hostfile", hosts, "-f", IN_FLIGHT, "-o"]
             if count <= SSH_KEY_EXCHANGE_NODES_MAX:
@@ -101,18 +110,14 @@ class Tools:
             cases["ansible raw (ssh, curve25519)"] = [*ansible, f"--ssh-common-args={curve}"]
         return cases
 
-    def through_bastion(self, farm, command="true"):
+    def through_bastion(self, farm, count, command="true"):
         """The same through the farm's last address."""
-        bastion = f"{farm.user}@{farm.addresses[-1]}:{farm.port}"
-        cases = {
-            "belay plan": [
-                self.belay, "plan", self.runbook_with(command), "-i", farm.inventory(BASTION_NODES, bastion), "--limit",
-                "farm", "--forks", IN_FLIGHT]}
-        if self.clush:
-            cases["clush (ssh -J, 8 at a time)"] = [
-                self.clush, "-q", "-S", "--hostfile", farm.hosts(BASTION_NODES), "-f", "8", "-o",
-                f"-F {farm.ssh_config} -J {bastion}", command]
-        return cases
+        gate = farm.addresses[-1]
+        config = farm.write("jump.ssh_config", f"{CURVE}\nHost * !{gate}\n  ProxyJump {gate}\n" + farm.client_configuration())
+        return {
+            "belay plan": self.plan(farm.inventory(count, config), command),
+            "ssh -J (curve25519)": [
+                "xargs", "-a", farm.hosts(count), "-P", IN_FLIGHT, "-I", "{}", "ssh", "-n", "-F", config, "{}", command]}
 
     def runbook_with(self, command):
         if command == "true":
@@ -123,7 +128,10 @@ class Tools:
         return str(path)
 
     def start_up(self):
-        cases = {"C that links libssh": [self.startup], "belay version": [self.belay, "version"]}
+        return {"C that links libssh": [self.startup], "belay version": [self.belay, "version"]}
+
+    def start_up_of_peers(self):
+        cases = self.start_up()
         if self.clush:
             cases["clush --version"] = [self.clush, "--version"]
         if self.pyinfra:
