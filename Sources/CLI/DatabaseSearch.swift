@@ -1,3 +1,4 @@
+import Execution
 import Model
 import Platform
 import SSH
@@ -41,7 +42,7 @@ enum DatabaseSearch {
     on nodes: [Node], known: [String], _ arguments: Arguments, _ session: Session
   ) async throws -> String {
     let transport = try SSHTransport(try await SSHEndpoint.all(nodes, arguments), arguments, session)
-    let answers = try await inParallel(nodes) { node -> (found: Set<String>, problem: String?) in
+    let answers = await inParallel(nodes) { node -> (found: Set<String>, problem: String?) in
       do throws(TransportFailure) {
         let result = try await transport.run(
           CommandRequest(node: node.name, command: question, timeout: .seconds(30)))

@@ -20,7 +20,7 @@ extension Command {
       session.print("\(cluster.name)")
       let (checkups, observation) = try await cluster.withAccess(arguments, session) { access in
         let transport = access.transport
-        let checkups = try await inParallel(nodes) { node in
+        let checkups = try await inParallel(nodes, atMost: arguments.forks()) { node in
           await NodeCheckup.examine(node, through: transport) {
             Int(Timestamp.now.millisecondsSince1970 / 1000)
           }

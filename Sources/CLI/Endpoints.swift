@@ -12,49 +12,65 @@ extension SSHEndpoint {
       }
       return written
     }
-    let configs = try await configs(of: nodes)
+    var endpoints = try await withoutRoutes(nodes, timeout: timeout)
+    var routes: [Way: [SSHEndpoint]] = [:]
+    for (index, node) in nodes.enumerated() where endpoints[index].client != .openssh {
+      guard !endpoints[index].bastions.isEmpty else { continue }
+      let way = Way(endpoints[index].bastions, of: node.ssh)
+      let route =
+        if let known = routes[way] { known } else {
+          try await route(way, at: node.location, timeout: timeout)
+        }
+      routes[way] = route
+      if route.contains(where: { $0.client == .openssh }) {
+        endpoints[index].client = .openssh
+      } else {
+        endpoints[index].route = route
+      }
+    }
+    return endpoints
+  }
+
+  /// The settings of each bastion, the nearest first. As with `ssh -J`, ssh_config may name further bastions before the
+  /// first one.
+  private static func route(_ way: Way, at location: SourceLocation, timeout: Duration?) async throws
+    -> [SSHEndpoint]
+  {
+    var route: [SSHEndpoint] = []
+    var names = way.names
+    while let name = names.popLast() {
+      guard route.count < 16 else {
+        throw Stop(
+          .invalid, "the bastion \(name) is behind itself, or behind more than 15 others",
+          help: "correct ProxyJump in your ssh_config")
+      }
+      let given = GivenHost(name)
+      let ssh = SSHSettings(
+        port: given.port, user: given.user, configFile: way.configFile, jump: names.isEmpty ? nil : names)
+      let node = Node(
+        name: NodeName(name), address: given.host, state: .spare, ssh: ssh, variables: [:], location: location
+      )
+      var bastion = try await withoutRoutes([node], timeout: timeout ?? way.timeout)[0]
+      if route.count < way.names.count {
+        bastion.identityFiles =
+          way.identityFiles + bastion.identityFiles.filter { !way.identityFiles.contains($0) }
+        bastion.knownHostsFiles = way.knownHostsFiles + bastion.knownHostsFiles
+      }
+      if !nodesWithHostCertificates([bastion]).isEmpty { bastion.client = .openssh }
+      route.insert(bastion, at: 0)
+      names = bastion.bastions
+    }
+    return route
+  }
+
+  private static func withoutRoutes(_ nodes: [Node], timeout: Duration?) async throws -> [SSHEndpoint] {
+    let configs = try await ClientConfig.all(of: nodes)
     var endpoints = nodes.map { SSHEndpoint($0, configs[$0.name] ?? ClientConfig(""), timeout: timeout) }
     let certified = nodesWithHostCertificates(endpoints)
     for index in endpoints.indices where certified.contains(endpoints[index].node) {
       endpoints[index].client = .openssh
     }
     return endpoints
-  }
-
-  /// What `ssh` says of each node. One answer serves all nodes with the same settings.
-  private static func configs(of nodes: [Node]) async throws -> [NodeName: ClientConfig] {
-    let hasConfig = ClientConfig.exists
-    let nodes = nodes.filter { $0.ssh.needsConfig(hasConfig) }
-    var families: [String?: ConfigFamilies] = [:]
-    // For a few nodes, the extra question would cost more than it saves.
-    if let host = nodes.first?.ssh.host ?? nodes.first?.address, nodes.count > 8 {
-      for file in Set(nodes.map(\.ssh.configFile)) {
-        families[file] = await ConfigFamilies(file: file, host: host)
-      }
-    }
-    let questions = Dictionary(grouping: nodes) { node in
-      let host = node.ssh.host ?? node.address
-      let family = families[node.ssh.configFile]?.key(of: host)
-      return ConfigQuestion(
-        arguments: node.ssh.clientArguments, file: node.ssh.configFile, family: family,
-        host: family == nil ? host : nil)
-    }
-    let answers = try await inParallel(Array(questions), atMost: 16) { entry in
-      let (question, nodes) = (entry.key, entry.value)
-      do {
-        let host = question.host ?? nodes[0].ssh.host ?? nodes[0].address
-        var config = try await ClientConfig.ask(question.arguments, file: question.file, host: host)
-        if question.host == nil { config.forgetHost() }
-        return (nodes, config)
-      } catch {
-        throw Stop(
-          .invalid, "\(nodes[0].name): \(error)",
-          help: "correct it, or leave it out with `ssh: { config: none }` in the inventory")
-      }
-    }
-    var configs: [NodeName: ClientConfig] = [:]
-    for (nodes, config) in answers { for node in nodes { configs[node.name] = config } }
-    return configs
   }
 
   private init(_ node: Node, _ config: ClientConfig, timeout: Duration?) {
@@ -76,8 +92,6 @@ extension SSHEndpoint {
     let isForClient =
       config.needsClient || identities.contains(where: certificateNeedsClient)
       || !identities.isEmpty && identities.allSatisfy { $0.hasSuffix("_sk") }
-    var client = ssh.client ?? (isForClient ? .openssh : nil)
-    if let jump = ssh.jump, jump != ["none"] { client = .openssh }
     self.init(
       node: node.name, host: config["hostname"] ?? host,
       port: ssh.port ?? config["port"].flatMap(Int.init) ?? 22,
@@ -91,31 +105,42 @@ extension SSHEndpoint {
       connectTimeout: timeout ?? .seconds(written ?? 10),
       keepalive: .seconds(
         config["serveraliveinterval"].flatMap(Int.init).flatMap { $0 > 0 ? $0 : nil } ?? 15),
-      client: client, clientArguments: ssh.clientArguments,
+      client: ssh.client ?? (isForClient ? .openssh : nil), clientArguments: ssh.clientArguments,
       clientConfig: ssh.configFile, clientHost: host, become: ssh.become)
+    keepaliveCount = min(max(config["serveralivecountmax"].flatMap(Int.init) ?? 3, 1), 127)
     clientSettings = ssh.bastionSettings
     let way = ssh.jump ?? config["proxyjump"]?.split(separator: ",").map(String.init) ?? []
     // Only `ssh` knows what its tokens, such as `%r`, stand for.
-    if way != ["none"], !way.contains(where: { $0.contains("%") || $0.contains("/") }) { bastions = way }
+    if way.contains(where: { $0.contains("%") || $0.contains("/") }) {
+      client = .openssh
+    } else if way != ["none"] {
+      bastions = way
+    }
   }
 }
 
-/// `host` is nil for all hosts of one family.
-private struct ConfigQuestion: Hashable {
-  var arguments: [String]
-  var file: String?
-  var family: [Bool]?
-  var host: String?
+/// The bastions of a node, and those of its settings that hold for them too.
+private struct Way: Hashable {
+  var names: [String]
+  var configFile: String?
+  var timeout: Duration?
+  var identityFiles: [String] = []
+  var knownHostsFiles: [String] = []
+
+  init(_ names: [String], of ssh: SSHSettings) {
+    self.names = names
+    configFile = ssh.configFile
+    timeout = ssh.connectTimeoutSeconds.map { .seconds($0) }
+    // The inventory's keys are only for the bastions that it names.
+    if ssh.jump != nil {
+      (identityFiles, knownHostsFiles) = (ssh.identityFiles ?? [], ssh.knownHostsFiles ?? [])
+    }
+  }
 }
 
 extension SSHSettings {
-  /// Whether `ssh` has to be asked for its configuration.
-  fileprivate func needsConfig(_ hasConfig: Bool) -> Bool {
-    configFile.map { $0 != "none" } ?? hasConfig
-  }
-
   /// The inventory's settings as arguments of `ssh`. They win over ssh_config.
-  fileprivate var clientArguments: [String] {
+  var clientArguments: [String] {
     var words: [String] = []
     if let port { words += ["-p", "\(port)"] }
     if let user { words += ["-l", user] }

@@ -105,7 +105,8 @@ final class LiveRun: Sendable {
 extension LiveRun.Nodes {
   func look(at act: RunMachine.RunningAct) async -> Receipt.Progress? {
     let request = CommandRequest(
-      node: act.node, command: act.receipt.peekCommand, timeout: .seconds(10), outputLimit: 4096)
+      node: act.node, command: act.receipt.peekCommand, timeout: .seconds(10), outputLimit: 4096,
+      rootFor: act.become)
     // The request's own time limit begins only when the connection has room for it.
     let result = await withTaskGroup(of: CommandResult?.self) { group in
       group.addTask { try? await transport.run(request) }

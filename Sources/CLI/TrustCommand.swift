@@ -1,3 +1,4 @@
+import Execution
 import Model
 import Platform
 import SSH
@@ -21,7 +22,7 @@ extension Command {
     var new: [ShownHostKey] = []
     var code = ExitCode.done
     // Each question is a process.
-    let answers = try await inParallel(endpoints, atMost: 16) { endpoint in
+    let answers = await inParallel(endpoints, atMost: 16) { endpoint in
       do throws(TransportFailure) {
         return Result<ShownHostKey, TransportFailure>.success(try await endpoint.shownHostKey())
       } catch {

@@ -26,6 +26,7 @@ struct Workspace: Sendable {
   /// The clusters that `cluster` depends on.
   private(set) var dependencies: [Cluster] = []
   let secrets: Secrets
+  private let forks: Int
 
   init(_ request: Request, _ arguments: Arguments, _ session: Session) async throws {
     let inventoryPaths = session.inventoryPaths(arguments)
@@ -92,6 +93,7 @@ struct Workspace: Sendable {
     let endpoints = try await SSHEndpoint.all(cluster?.nodes ?? [], arguments)
     let wire = ControllerTransport(nodes: try SSHTransport(endpoints, arguments, session))
     self.secrets = secrets
+    forks = try arguments.forks()
     transport = secrets.values.isEmpty ? wire : MaskingTransport(wire, mask: secrets.mask)
     hostKeys = recordedHostKeys(for: endpoints)
     if let system = loaded.system, let cluster {
@@ -107,8 +109,10 @@ struct Workspace: Sendable {
     // Runs in parallel with the planning, which does not need the result.
     async let mixedUp =
       planner.runbook.acts ? await MixedUpNode.find(among: cluster?.nodes ?? [], through: transport) : []
-    var plan = try await Survey(transport: transport, observer: observer, secrets: secrets.values)
-      .plan(with: planner, hostKeys: hostKeys)
+    var plan = try await Survey(
+      transport: transport, observer: observer, secrets: secrets.values, atOnce: forks
+    )
+    .plan(with: planner, hostKeys: hostKeys)
     try refuseSilence(plan.before)
     try secrets.refuseCollisions(with: plan)
     if planner.runbook.acts {

@@ -49,10 +49,14 @@ package struct Observer: Sendable {
   /// the inventory. If none of them lists members, it asks all other nodes.
   package func observe() async -> Observation {
     let expected = cluster.nodes.filter { $0.state == .member }.map(\.name)
-    var reports = await ask(expected)
+    // A node that this run has added is asked at once, to save a round trip. Its report counts only if it is listed.
+    let first = await ask(expected + changes.joined.subtracting(changes.gone).subtracting(expected).sorted())
+    let members = Set(expected)
+    var reports = first.filter { members.contains($0.node) }
     let lists = reports.compactMap { $0.view?.members }
     let others = lists.isEmpty ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
-    reports += await ask(others.subtracting(expected).sorted())
+    reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
+    reports += await ask(others.subtracting(first.map(\.node)).sorted())
     var observation = agree(reports.sorted { $0.node < $1.node }, voting: voting)
     observation.noteAbsent(of: expected, except: changes, listsDead: rules.listsDead)
     return observation

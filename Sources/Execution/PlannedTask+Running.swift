@@ -45,19 +45,7 @@ extension PlannedCommand {
   func prepared(_ rendered: String, in scope: Scope) throws -> String {
     let whole = try scope.preceded(
       by: before, rendered, programs: dataPrograms ?? [], known: beforeValues ?? [:])
-    guard let user = become.map(shellWord) else { return whole }
-    // Only root: another user could not end the command when its time is up.
-    return """
-      set -- sh -c \(shellQuoted(whole))
-      [ "$(id -un)" != \(user) ] || exec "$@"
-      if [ "$(id -u)" != 0 ]; then
-        echo "only root can run this as "\(user)"; set ssh: { become: root } in the inventory" >&2
-        exit 1
-      fi
-      HOME=$(getent passwd \(user) | cut -d: -f6)
-      export HOME
-      exec runuser -u \(user) -- "$@"
-      """
+    return whole.run(as: become)
   }
 }
 

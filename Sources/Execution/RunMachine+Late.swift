@@ -159,6 +159,9 @@ extension RunMachine {
         if let effect = step.effect, effect.kind == .remove, isDone(task), undos[task] != .undone {
           changes.gone.insert(effect.node)
         }
+        if let effect = step.effect, effect.kind == .addLearner || effect.kind == .addVoter, isDone(task) {
+          changes.joined.insert(effect.node)
+        }
         if let effect = step.undo.effect, effect.kind == .remove, undos[task] == .undone {
           changes.gone.insert(effect.node)
         }

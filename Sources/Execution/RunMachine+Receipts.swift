@@ -20,6 +20,7 @@ extension RunMachine {
     package var task: TaskKey
     package var node: NodeName
     package var receipt: Receipt
+    package var become: String?
   }
 
   /// The first one of this step; nil if none runs.
@@ -28,10 +29,10 @@ extension RunMachine {
     for key in step.tasks.indices.map({ TaskKey(id, $0) }) {
       if undos[key] == .running, let node = undoSentTo[key] {
         let receipt = receipt(of: key, undoAttempt: undoAttempts[key] ?? 1, in: run)
-        return RunningAct(task: key, node: node, receipt: receipt)
+        return RunningAct(task: key, node: node, receipt: receipt, become: step.become)
       }
       if tasks[key] == .running, let node = sentTo[key] {
-        return RunningAct(task: key, node: node, receipt: receipt(of: key, in: run))
+        return RunningAct(task: key, node: node, receipt: receipt(of: key, in: run), become: step.become)
       }
     }
     return nil

@@ -143,7 +143,8 @@ extension Runner {
     if let act = task.work.act {
       let site = site(key)
       return NodeOrder(
-        display: act.display, command: try act.command(in: site), stdin: try act.content(in: site))
+        display: act.display, command: try act.command(in: site).run(as: task.become),
+        stdin: try act.content(in: site))
     }
     guard case .command(let command) = task.work else {
       throw MissingValue(description: "an act without a command")
@@ -252,7 +253,8 @@ extension Runner {
     let limit = Duration.seconds(max(60, step.timeoutSeconds + 15))
     var patience = Patience(limit, clock: world.clock)
     while canAct {
-      let request = CommandRequest(node: node, command: receipt.askCommand, timeout: limit)
+      let request = CommandRequest(
+        node: node, command: receipt.askCommand, timeout: limit, rootFor: step.become)
       let start = patience.now
       if let result = try? await world.transport.run(request), case .status = result.exit {
         return Receipt.read(result)

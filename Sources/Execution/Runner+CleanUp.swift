@@ -8,8 +8,8 @@ extension Runner {
     // An array keeps the same order each time; a set does not.
     var commands: [CleanUp] = []
     var known: Set<CleanUp> = []
-    func add(_ node: NodeName, _ command: String) {
-      let cleanUp = CleanUp(node: node, command: command)
+    func add(_ node: NodeName, _ command: String, _ user: String?) {
+      let cleanUp = CleanUp(node: node, command: command, user: user)
       if known.insert(cleanUp).inserted { commands.append(cleanUp) }
     }
     for step in plan.steps where step.role == .act {
@@ -17,10 +17,10 @@ extension Runner {
         let key = TaskKey(step.id, index)
         guard let node = machine.sentTo[key] else { continue }
         for node in [node, machine.undoSentTo[key] ?? node] {
-          add(node, Receipt.forgetCommand(run: world.run, fence: fence(for: node)))
+          add(node, Receipt.forgetCommand(run: world.run, fence: fence(for: node)), step.become)
         }
         if let command = task.work.act?.forgetCommand(in: site(key)) {
-          add(node, command)
+          add(node, command.run(as: step.become), step.become)
         }
       }
     }
@@ -29,7 +29,8 @@ extension Runner {
       for cleanUp in commands {
         group.addTask {
           _ = try? await transport.run(
-            CommandRequest(node: cleanUp.node, command: cleanUp.command, timeout: .seconds(10)))
+            CommandRequest(
+              node: cleanUp.node, command: cleanUp.command, timeout: .seconds(10), rootFor: cleanUp.user))
         }
       }
     }
@@ -38,5 +39,6 @@ extension Runner {
   private struct CleanUp: Hashable {
     var node: NodeName
     var command: String
+    var user: String?
   }
 }

@@ -55,7 +55,7 @@ extension Runner {
       node: node,
       command: receipt.runCommand(
         order.command, timeoutSeconds: seconds, fence: fence(for: node), inputSize: order.stdin.count),
-      stdin: order.stdin, timeout: .seconds(seconds + 15), endsOnNode: false)
+      stdin: order.stdin, timeout: .seconds(seconds + 15), endsOnNode: false, rootFor: step.become)
     // The request may have to wait for its turn or for a new connection.
     if basis.isObserved { request.startBefore = basis.time + Self.freshness }
     let result = try await world.transport.run(request)

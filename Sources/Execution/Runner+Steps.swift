@@ -60,7 +60,7 @@ extension Runner {
       exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.pause == nil
       || machine.isBetweenTurns
     guard isThrough, machine.hasActed, let observer else { return }
-    let observation = await observer.observe()
+    let observation = if let justSeen { justSeen } else { await observer.observe() }
     remember(observation)
     record(.observed(purpose: "at the end", observation: observation))
   }
@@ -74,6 +74,7 @@ extension Runner {
         task: key, node: checker.node(of: task.place, in: scope), command: task.work.display,
         attempt: nextAttempt(key)))
     await secure()
+    let eventsBefore = eventCount
     var checker = checker
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }
@@ -87,6 +88,7 @@ extension Runner {
     if let observation = attempt.observation { remember(observation, from: attempt.lookedAt) }
     if attempt.outcome == .done { remember(attempt.output.out, of: key) }
     record(.finished(task: key, outcome: attempt.outcome, output: attempt.output))
+    if task.work == .query, eventCount == eventsBefore + 1 { justSeen = attempt.observation }
   }
 
   func nextAttempt(_ key: TaskKey) -> Int { (machine.attempts[key] ?? 0) + 1 }

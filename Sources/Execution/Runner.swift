@@ -68,6 +68,9 @@ package actor Runner {
   var lookedAt: ContinuousClock.Instant?
   /// When the observation in `scope.now` began.
   private var seenAt: ContinuousClock.Instant?
+  private(set) var eventCount = 0
+  /// The observation of a check that ran alone and has just ended; nil after any further event.
+  var justSeen: Observation?
   /// Whether the journal already says that no node can be reached.
   var isOffline = false
   /// All nodes were unreachable for too long. The run does and records nothing more, as if belay had died.
@@ -212,6 +215,8 @@ package actor Runner {
       // before it.
       try journal.append(try RunLog.entry(event), durable: !JournalFormat.mayShareSync(event.kind))
       machine = next
+      eventCount += 1
+      justSeen = nil
       event.notePrinted(in: &printed)
       world.progress(event)
     } catch {

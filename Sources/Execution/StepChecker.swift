@@ -67,7 +67,9 @@ package struct StepChecker: Sendable {
         attempt.outcome = .failed(reason: "\(why); \(attempt.reason)")
         return attempt
       }
-      let sleep = await patience.pause(.seconds(step.poll?.everySeconds ?? 1))
+      // A slow network does not stretch the time for which `steady:` wants the check to hold.
+      let spent = inARow > 0 ? patience.now - start : .zero
+      let sleep = await patience.pause(max(.seconds(step.poll?.everySeconds ?? 1) - spent, .zero))
       headway?.forgive(sleep)
     }
   }
@@ -93,8 +95,9 @@ package struct StepChecker: Sendable {
       let text = try command.prepared(command.rendered(in: local), in: local)
       let result = try await transport.run(
         CommandRequest(
-          node: node, command: text, stdin: try command.input(secrets), timeout: .seconds(step.timeoutSeconds)
-        ))
+          node: node, command: text, stdin: try command.input(secrets),
+          timeout: .seconds(step.timeoutSeconds),
+          rootFor: command.become))
       var attempt = judge(step, task, result, in: scope)
       // A check changes nothing, so its unknown outcome is only a missing answer.
       if case .unknown(let reason) = attempt.outcome {

@@ -6,23 +6,18 @@ import Transport
 
 /// Looks at paths, services and the controller's files, without showing their contents.
 extension Survey {
-  func look(at sights: Set<Sight>) async -> [(Sight, SightResult)] {
-    await withTaskGroup(of: (Sight, SightResult).self) { group in
-      for sight in sights {
-        group.addTask { (sight, await look(at: sight)) }
-      }
-      return await group.reduce(into: []) { $0.append($1) }
-    }
+  func look(at sights: [Sight: String?]) async -> [(Sight, SightResult)] {
+    await inParallel(Array(sights), atMost: atOnce) { ($0.key, await look(at: $0.key, for: $0.value)) }
   }
 
-  private func look(at sight: Sight) async -> SightResult {
+  private func look(at sight: Sight, for user: String?) async -> SightResult {
     switch sight {
     case .path(let place):
-      await ask(place.node, NodeScript.sight.command([place.path, ""])) {
+      await ask(place.node, NodeScript.sight.command([place.path, ""]), for: user) {
         RemotePath.read($0).map { .path($0) }
       }
     case .exactPath(let place):
-      await ask(place.node, NodeScript.sight.command([place.path, "exactly"])) {
+      await ask(place.node, NodeScript.sight.command([place.path, "exactly"]), for: user) {
         RemotePath.read($0).map { .path($0) }
       }
     case .service(let node, let name):
@@ -33,9 +28,11 @@ extension Survey {
     }
   }
 
-  private func ask(_ node: NodeName, _ command: String, read: (String) -> SightResult?) async -> SightResult {
+  private func ask(
+    _ node: NodeName, _ command: String, for user: String? = nil, read: (String) -> SightResult?
+  ) async -> SightResult {
     do {
-      let result = try await transport.run(CommandRequest(node: node, command: command))
+      let result = try await transport.run(CommandRequest(node: node, command: command, rootFor: user))
       guard result.exit.isSuccess else { return .failed(reason: result.failureText) }
       if let truncation = result.stdout.truncation { return .failed(reason: truncation) }
       return read(result.stdout.text) ?? .failed(reason: "the answer could not be read")

@@ -9,11 +9,14 @@ package struct Survey: Sendable {
   private let observer: Observer?
   private let secrets: [String: Secret]
   private let clock: any RunClock
+  /// On how many nodes a step may run at the same time.
+  let atOnce: Int
 
   package init(
     transport: any CommandTransport, observer: Observer?, secrets: [String: Secret] = [:],
-    clock: any RunClock = SystemClock()
+    clock: any RunClock = SystemClock(), atOnce: Int = .max
   ) {
+    self.atOnce = atOnce
     self.clock = clock
     self.secrets = secrets
     self.transport = transport
@@ -22,8 +25,7 @@ package struct Survey: Sendable {
 
   /// Makes a plan, looks at what the plan names, and plans again until the plan names nothing new.
   package func plan(with planner: Planner, hostKeys: [NodeName: [String]]) async throws -> Plan {
-    // Members are asked first. A node that joins is asked later, and logging in takes eight round trips.
-    transport.connect(to: planner.inputs.values.compactMap { $0.nodes }.joined().sorted())
+    transport.connect(toInputsOf: planner)
     var facts = PlanningFacts(hostKeys: hostKeys)
     facts.observation = await observer?.observeSettled(patience: .seconds(3))
     // Ends, because each round finishes at least one step or file.
@@ -32,9 +34,12 @@ package struct Survey: Sendable {
       facts.observation = draft.before
       let steps = dueSteps(in: draft, facts: facts)
       let files = dueFiles(in: draft, facts: facts)
-      let sights = Set(draft.steps.filter { !$0.isSkipped }.flatMap { $0.tasks.flatMap(\.sights) })
-        .filter { facts.sights[$0] == nil }
-      if steps.isEmpty && files.isEmpty && sights.isEmpty { return draft }
+      let sights = due(in: draft) { $0.sights.filter { facts.sights[$0] == nil } }
+      if steps.isEmpty && files.isEmpty && sights.isEmpty {
+        var plan = draft
+        await checkUsers(of: &plan)
+        return plan
+      }
       async let seen = look(at: sights)
       async let read = look(at: files)
       let results = await diagnose(steps, of: draft, facts: facts, planner: planner)
@@ -64,29 +69,28 @@ package struct Survey: Sendable {
     return due
   }
 
-  private func dueFiles(in draft: Plan, facts: PlanningFacts) -> [FilePlace] {
-    var places: Set<FilePlace> = []
-    for step in draft.steps where !step.isSkipped {
-      for task in step.tasks {
-        if case .file(let file) = task.work, case .node(let node) = task.place {
-          places.insert(FilePlace(node: node, path: file.path))
-        }
-      }
+  private func dueFiles(in draft: Plan, facts: PlanningFacts) -> [FilePlace: String?] {
+    due(in: draft) { task in
+      guard case .file(let file) = task.work, case .node(let node) = task.place else { return [] }
+      return [FilePlace(node: node, path: file.path)].filter { facts.files[$0] == nil }
     }
-    return places.filter { facts.files[$0] == nil }
   }
 
-  private func look(at places: [FilePlace]) async -> [(FilePlace, PreviousFile)] {
-    await withTaskGroup(of: (FilePlace, PreviousFile).self) { group in
-      for place in places {
-        group.addTask {
-          switch await RemoteFile.look(at: place.path, on: place.node, through: transport) {
-          case .file(let file): (place, file)
-          case .failed: (place, .unknown)
-          }
-        }
+  /// What the tasks need belay to look at, each with the `become:` of a task that has one.
+  private func due<Place>(in draft: Plan, _ places: (PlannedTask) -> [Place]) -> [Place: String?] {
+    let tasks = draft.steps.lazy.filter { !$0.isSkipped }.flatMap(\.tasks)
+    var due: [Place: String?] = [:]
+    for task in tasks { due.merge(places(task).map { ($0, task.become) }) { $0 ?? $1 } }
+    return due
+  }
+
+  private func look(at places: [FilePlace: String?]) async -> [(FilePlace, PreviousFile)] {
+    await inParallel(Array(places), atMost: atOnce) { entry in
+      let place = entry.key
+      switch await RemoteFile.look(at: place.path, on: place.node, for: entry.value, through: transport) {
+      case .file(let file): return (place, file)
+      case .failed: return (place, .unknown)
       }
-      return await group.reduce(into: []) { $0.append($1) }
     }
   }
 
@@ -104,18 +108,15 @@ package struct Survey: Sendable {
     }
   }
 
-  /// Asks all of the step's nodes at once, and judges the answers in the step's order. So the same answers always give
+  /// Asks the step's nodes in parallel, and judges the answers in the step's order. So the same answers always give
   /// the same plan.
   private func result(of step: PlannedStep, in scope: Scope, _ checker: StepChecker) async -> SurveyResult {
-    let attempts = await withTaskGroup(of: (Int, StepChecker.Attempt).self) { group in
-      for (index, task) in step.tasks.enumerated() {
-        group.addTask { (index, await checker.check(step, task, in: scope) { Task.isCancelled }) }
-      }
-      return await group.reduce(into: []) { $0.append($1) }
+    let attempts = await inParallel(step.tasks, atMost: atOnce) { task in
+      await checker.check(step, task, in: scope) { Task.isCancelled }
     }
     var outputs = StepOutputs()
     var failures = 0
-    for (index, attempt) in attempts.sorted(by: { $0.0 < $1.0 }) {
+    for (index, attempt) in attempts.enumerated() {
       guard case .done = attempt.outcome else {
         failures += 1
         if failures <= step.tolerates { continue }
@@ -128,5 +129,12 @@ package struct Survey: Sendable {
         on: checker.node(of: step.tasks[index].place, in: scope))
     }
     return .passed(out: outputs[step.id] ?? [:])
+  }
+}
+
+extension CommandTransport {
+  /// Members are asked first. A node that joins is asked later, and logging in takes six round trips.
+  package func connect(toInputsOf planner: Planner) {
+    connect(to: planner.inputs.values.compactMap { $0.nodes }.joined().sorted())
   }
 }

@@ -8,6 +8,8 @@ package struct GivenHost: Hashable, Sendable {
     let parts = text.split(separator: "@", maxSplits: 1).map(String.init)
     if parts.count == 2 { user = parts[0] }
     host = parts.last ?? text
+    // The pattern is compiled for each use, which a large inventory would feel.
+    guard host.utf8.contains(UInt8(ascii: ":")) || host.hasPrefix("[") else { return }
     // An IPv6 address has more than one colon; with a port it stands in brackets.
     if let match = host.wholeMatch(of: /\[([^\]]+)\](?::(\d+))?|([^:]+):(\d+)/) {
       port = (match.2 ?? match.4).flatMap { Int($0) }

@@ -152,6 +152,8 @@ package struct PlannedTask: Codable, Hashable, Sendable {
   package var undo: PlannedCommand?
   /// Tasks of a later batch wait for the earlier batches.
   package var batch = 0
+  /// The user of a built-in act and its undo. A command names its own.
+  package var become: String?
 
   package enum Place: Codable, Hashable, Sendable {
     case node(NodeName)

@@ -48,7 +48,8 @@ extension PlanDraft {
       case .file(let file): .file(self.file(file, in: local, on: here))
       case .own(let act): self.work(act, in: local, at: place, step: step)
       }
-    let task = PlannedTask(place: place, loop: loop, work: work, undo: undo)
+    var task = PlannedTask(place: place, loop: loop, work: work, undo: undo)
+    task.become = if case .command = work { nil } else { step.become }
     remember(task)
     return task
   }

@@ -31,15 +31,15 @@ package enum Socket {
     #endif
   }
 
-  /// A peer that does not answer for about four intervals breaks the connection.
-  package static func keepAlive(_ descriptor: Int32, everySeconds interval: Int32) {
+  /// A peer that answers none of `count` probes breaks the connection.
+  package static func keepAlive(_ descriptor: Int32, everySeconds interval: Int32, count: Int32) {
     set(descriptor, SOL_SOCKET, SO_KEEPALIVE, 1)
     set(descriptor, tcp, TCP_KEEPINTVL, interval)
-    set(descriptor, tcp, TCP_KEEPCNT, 3)
+    set(descriptor, tcp, TCP_KEEPCNT, count)
     #if os(Linux)
       set(descriptor, tcp, TCP_KEEPIDLE, interval)
       // Keepalive probes stop while sent data is not acknowledged. This is the same limit for that case.
-      set(descriptor, tcp, TCP_USER_TIMEOUT, interval.multipliedReportingOverflow(by: 4000).partialValue)
+      set(descriptor, tcp, TCP_USER_TIMEOUT, Int32(clamping: Int(interval) * (Int(count) + 1) * 1000))
     #else
       set(descriptor, tcp, TCP_KEEPALIVE, interval)
     #endif

@@ -2,7 +2,7 @@ internal import CSSH
 import Glibc
 import Transport
 
-/// The channel of one command, and the command's output. It keeps its session alive.
+/// The channel of one command or tunnel, and what has arrived on it. It keeps its session alive.
 @safe final class Channel {
   private let session: Session
   private let raw: ssh_channel
@@ -15,6 +15,8 @@ import Transport
   private(set) var stderr = CapturedOutput()
   fileprivate(set) var exit: CommandExit?
   fileprivate(set) var isClosed = false
+  /// Whether the server will send no more output.
+  fileprivate(set) var isAtEnd = false
 
   init?(session: Session) {
     guard let raw = unsafe ssh_channel_new(session.raw) else { return nil }
@@ -27,6 +29,7 @@ import Transport
     unsafe callbacks.pointee.channel_data_function = dataArrived
     unsafe callbacks.pointee.channel_exit_status_function = exitStatusArrived
     unsafe callbacks.pointee.channel_exit_signal_function = exitSignalArrived
+    unsafe callbacks.pointee.channel_eof_function = endArrived
     unsafe callbacks.pointee.channel_close_function = closeArrived
     unsafe ssh_set_channel_callbacks(raw, callbacks)
   }
@@ -40,6 +43,16 @@ import Transport
 
   func open() -> Session.Progress {
     progress(unsafe ssh_channel_open_session(raw))
+  }
+
+  /// Opens the channel as a TCP connection from the server to this host.
+  func forward(to host: String, port: Int) -> Session.Progress {
+    progress(unsafe ssh_channel_open_forward(raw, host, Int32(clamping: port), "127.0.0.1", 65535))
+  }
+
+  func takeOutput() -> [UInt8] {
+    defer { stdout = CapturedOutput() }
+    return stdout.bytes
   }
 
   func request(_ command: String) -> Session.Progress {
@@ -110,4 +123,9 @@ private func exitSignalArrived(
 
 private func closeArrived(session: ssh_session?, raw: ssh_channel?, context: UnsafeMutableRawPointer?) {
   unsafe channel(context)?.isClosed = true
+  unsafe channel(context)?.isAtEnd = true
+}
+
+private func endArrived(session: ssh_session?, raw: ssh_channel?, context: UnsafeMutableRawPointer?) {
+  unsafe channel(context)?.isAtEnd = true
 }

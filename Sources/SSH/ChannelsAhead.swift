@@ -17,6 +17,9 @@ struct ChannelsAhead {
     if slowOnes > 1 { isWorthIt = true }
   }
 
+  /// For a connection that opens before its first command: it has time to open channels too.
+  mutating func expectCommands() { (isWorthIt, wanted) = (true, max(wanted, 6)) }
+
   /// The oldest one, because it is the first to be open.
   mutating func take() -> Channel? {
     while !channels.isEmpty {

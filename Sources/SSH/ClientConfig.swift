@@ -6,13 +6,30 @@ package struct ClientConfig: Sendable, Equatable {
   private var values: [String: [String]] = [:]
 
   /// `text`: lines such as `hostname 10.0.0.1`.
-  package init(_ text: String) {
+  package init(_ text: String) { apply(text) }
+
+  /// Replaces the settings that the lines name. A line without a value removes its setting.
+  package mutating func apply(_ text: String) {
+    var changes: [String: [String]] = [:]
     for line in text.split(separator: "\n") {
       let parts = line.split(separator: " ", maxSplits: 1)
-      guard parts.count == 2 else { continue }
-      values[parts[0].lowercased(), default: []].append(String(parts[1]))
+      guard let key = parts.first?.lowercased() else { continue }
+      changes[key, default: []] += parts.dropFirst().map(String.init)
     }
+    for (key, new) in changes { values[key] = new.isEmpty ? nil : new }
   }
+
+  /// The text for `apply` that turns the old settings into these.
+  package func changes(from old: ClientConfig) -> String {
+    Set(values.keys).union(old.values.keys).filter { values[$0] != old.values[$0] }
+      .flatMap { key in (values[key] ?? [""]).map { "\(key) \($0)\n" } }.joined()
+  }
+
+  private static let files = ["identityfile", "userknownhostsfile", "globalknownhostsfile", "identityagent"]
+  private static let unknownToLibssh = [
+    "proxycommand", "certificatefile", "pkcs11provider", "bindaddress", "bindinterface", "knownhostscommand",
+    "revokedhostkeys",
+  ]
 
   /// Nil if it is not set, or `none`.
   package subscript(_ key: String) -> String? { values[key]?.first { $0 != "none" } }
@@ -30,13 +47,8 @@ package struct ClientConfig: Sendable, Equatable {
 
   /// Whether libssh cannot log in with these settings. `ssh -G` leaves tokens such as `%h` in the names of files.
   package var needsClient: Bool {
-    let unknownToLibssh = [
-      "proxyjump", "proxycommand", "certificatefile", "pkcs11provider", "bindaddress", "bindinterface",
-      "knownhostscommand", "revokedhostkeys",
-    ]
-    let files = ["identityfile", "userknownhostsfile", "globalknownhostsfile", "identityagent"]
-    return unknownToLibssh.contains { self[$0] != nil }
-      || files.contains { all($0)?.contains { $0.contains("%") || $0.contains("$") } == true }
+    Self.unknownToLibssh.contains { self[$0] != nil }
+      || Self.files.contains { all($0)?.contains { $0.utf8.contains(where: "%$".utf8.contains) } == true }
       || self["addressfamily"].map { $0 != "any" } == true
   }
 
@@ -58,6 +70,16 @@ package struct ClientConfig: Sendable, Equatable {
   package static var exists: Bool {
     if let home = Host.loginDirectory, fileKind(Path.join(home, ".ssh/config")) != nil { return true }
     return ((try? listDirectory("/etc/ssh/ssh_config.d")) ?? []).contains { $0.hasSuffix(".conf") }
+      || !isAsShipped((try? readFile("/etc/ssh/ssh_config", limit: 1 << 20)) ?? [])
+  }
+
+  /// Whether the system's ssh_config has only the lines that distributions put there.
+  static func isAsShipped(_ file: [UInt8]) -> Bool {
+    let usual = ["#", "host ", "sendenv", "hashknownhosts", "gssapi", "include /etc/ssh/ssh_config.d/*.conf"]
+    return file.split(separator: UInt8(ascii: "\n")).allSatisfy { line in
+      let text = String(decoding: line.drop { $0 <= 32 }, as: UTF8.self).lowercased()
+      return text.isEmpty || usual.contains { text.hasPrefix($0) }
+    }
   }
 }
 

@@ -11,8 +11,14 @@ package struct ConfigFamilies: Sendable {
   }
 
   private var blocks: [Block] = []
+  /// Hosts whose own `Host` line has a `HostName`. A fleet has hundreds of these lines.
+  private var singles: Set<String> = []
+  /// False if `Match` decides by other settings too.
+  private var isByName = true
+  /// The answers of `ssh` stay the same while these texts do.
+  package private(set) var basis: [String] = []
 
-  /// Nil if the files cannot be read, or decide by more than the name of the host.
+  /// Nil if the files cannot be read, or let a program, the network or the environment decide.
   /// `file`: an ssh_config file; nil means the user's own. `host`: any host.
   package init?(file: String?, host: String) async {
     // With `-v`, ssh names each file that it reads, also for other hosts.
@@ -20,6 +26,7 @@ package struct ConfigFamilies: Sendable {
     let label = "debug1: Reading configuration data "
     guard let result = try? await Subprocess("ssh", options, timeout: .seconds(20)).run(), result.isSuccess
     else { return nil }
+    basis += [result.stdout.text, Host.name, Host.userName]
     for line in result.stderr.text.split(whereSeparator: \.isNewline) where line.hasPrefix(label) {
       guard let bytes = try? readFile(String(line.dropFirst(label.count)), limit: 1 << 20),
         read(String(decoding: bytes, as: UTF8.self))
@@ -28,29 +35,42 @@ package struct ConfigFamilies: Sendable {
   }
 
   private mutating func read(_ text: String) -> Bool {
+    basis.append(text)
     var block = Block(patterns: ["*"])
-    for line in text.split(whereSeparator: \.isNewline) {
-      let words = line.split { " \t=\"".contains($0) }.map(String.init)
+    let blanks = Array(" \t\r=\"".utf8)
+    for line in Array(text.utf8).split(separator: UInt8(ascii: "\n")) {
+      let words = line.split(whereSeparator: blanks.contains).map { String(decoding: $0, as: UTF8.self) }
       switch words.first?.lowercased() {
       case "host":
-        blocks.append(block)
+        add(block)
         block = Block(patterns: Array(words.dropFirst()))
       case "match":
-        guard words.dropFirst().map({ $0.lowercased() }) == ["all"] else { return false }
-        blocks.append(block)
+        let criteria = words.dropFirst().map { $0.lowercased() }
+        if criteria.contains(where: { $0.hasSuffix("exec") || $0.hasSuffix("localnetwork") }) { return false }
+        if criteria != ["all"] { isByName = false }
+        add(block)
         block = Block(patterns: ["*"])
       case "canonicalizehostname": if words.last?.lowercased() != "no" { return false }
       case "hostname": block.isByHost = true
-      case "user": block.isByHost = block.isByHost || line.contains("%")
+      case "user": block.isByHost = block.isByHost || line.contains(UInt8(ascii: "%"))
+      case "include": if line.contains(UInt8(ascii: "%")) { return false }
+      case "proxycommand": continue
       default: break
       }
+      if line.contains(UInt8(ascii: "$")), words.first?.hasPrefix("#") == false { return false }
     }
-    blocks.append(block)
+    add(block)
     return true
+  }
+
+  private mutating func add(_ block: Block) {
+    let isPlain = !block.patterns.contains { $0.utf8.contains(where: "*?!".utf8.contains) }
+    if block.isByHost, isPlain { singles.formUnion(block.patterns) } else { blocks.append(block) }
   }
 
   /// Equal for hosts with the same settings. Nil if the host has settings of its own.
   package func key(of host: String) -> [Bool]? {
+    guard isByName, !singles.contains(host) else { return nil }
     var key: [Bool] = []
     for block in blocks {
       let matches = block.patterns.map { glob($0.hasPrefix("!") ? String($0.dropFirst()) : $0, host) }

@@ -112,6 +112,8 @@ extension Connection {
       case .accepted:
         releaseSlot()
         phase = .ready(session)
+        probe(session, .now)
+        for node in takeWaitingNodes() { reactor.requestSlot(node.index) }
         return advanceCommands()
       case .pending:
         phase = .authenticating(session, authentication)

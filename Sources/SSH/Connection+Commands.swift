@@ -18,10 +18,13 @@ extension Connection {
       for command in commands { step(command, session) }
       commands.removeAll(where: \.isDone)
       guard case .ready = phase else { return }
-      ahead.fill(session, besides: max(inUse, channelCount), limit: channelLimit)
+      if !endpoint.isBastion { ahead.fill(session, besides: max(inUse, channelCount), limit: channelLimit) }
+      let isBusy = advanceTunnels(session)
+      let wasBlocked = session.wantsToWrite
       if session.wantsToWrite && !session.pump() || !session.isConnected { return lose(session) }
       // Any call may have read data for another channel, so repeat until nothing new was read.
-      if session.bytesRead == before && !canStartQueued { return settle(session) }
+      let mayCarryMore = isBusy || wasBlocked && !session.wantsToWrite && !tunnels.isEmpty
+      if session.bytesRead == before && !canStartQueued && !mayCarryMore { return settle(session) }
     }
     settle(session)
     reactor.lookAgain(index)
@@ -192,9 +195,13 @@ extension Connection {
   }
 
   /// The connection broke. Commands that certainly did not start are tried once more, on a new session.
-  private func lose(_ session: Session) {
-    let reason = "the connection to \(endpoint.place) was lost: \(session.errorText)"
+  func lose(_ session: Session, because cause: String? = nil) {
+    let reason = "the connection to \(endpoint.place) was lost: \(cause ?? session.errorText)"
+    for tunnel in tunnels { tunnel.deliver() }
+    let behind = tunnels.compactMap(\.node)
+    lastLoss = reason
     drop()
+    for node in behind { node.bastionWasLost(reason) }
     for command in commands {
       switch command.stage {
       case .opening where !command.wasMoved:

@@ -12,10 +12,12 @@ extension Connection {
     if isSilent { dialLimit = min(dialLimit, SSHEndpoint.silentNodeTimeout) }
     dialErrors = []
     phase = .resolving
-    // A numeric address needs no name server, and so no thread.
-    if case .success(let addresses) = SocketAddress.resolve(
+    if let bastion {
+      openTunnel(through: bastion)
+    } else if case .success(let addresses) = SocketAddress.resolve(
       host: endpoint.host, port: endpoint.port, numericOnly: true)
     {
+      // A numeric address needs no name server, and so no thread.
       dial(addresses[...])
     } else {
       let (mailbox, index, attempt) = (reactor.mailbox, index, attempt)
@@ -44,7 +46,7 @@ extension Connection {
   func dial(_ addresses: ArraySlice<SocketAddress>) {
     var remaining = addresses
     while let address = remaining.popFirst() {
-      switch address.dial(keepalive: endpoint.keepalive) {
+      switch address.dial(keepalive: endpoint.keepalive, count: endpoint.keepaliveCount) {
       case .failure(let error):
         dialErrors.append(errnoText(error.code))
       case .success(let socket):
@@ -64,6 +66,8 @@ extension Connection {
 
   func finishDial(_ socket: Int32, _ remaining: ArraySlice<SocketAddress>) {
     let code = connectionError(socket)
+    // `lookAgain` may wake a connection whose socket is not ready.
+    guard code != EINPROGRESS else { return }
     isSilent = code == EHOSTUNREACH || code == ETIMEDOUT
     guard code == 0 else {
       dialErrors.append(errnoText(code))
@@ -72,7 +76,14 @@ extension Connection {
       dial(remaining)
       return noteHandshakeDeadline()
     }
-    ahead.isWorthIt = Socket.roundTripTime(socket) >= endpoint.farAway
+    if Socket.roundTripTime(socket) >= endpoint.farAway { ahead.isWorthIt = true }
+    beginSession(on: socket)
+  }
+
+  /// Takes over the connected socket.
+  func beginSession(on socket: Int32) {
+    // A failure closes the socket of this phase.
+    phase = .dialling(socket, remaining: [], until: handshakeDeadline)
     do throws(TransportFailure) {
       let known = try reactor.credentials.hostKeys(for: endpoint)
       let algorithms = try endpoint.algorithms(for: known)
@@ -122,6 +133,9 @@ extension Connection {
     for command in waiting {
       command.ticket.remedy = remedy
       command.ticket.answer(.failure(failure))
+    }
+    for node in takeWaitingNodes() {
+      node.failHandshake(node.endpoint.failure(of: endpoint, failure), remedy: remedy)
     }
   }
 }

@@ -8,12 +8,15 @@ import Transport
 /// thread uses it, and nothing here blocks.
 ///
 ///     idle ▸ waiting for a slot ▸ resolving ▸ dialling ▸ exchanging keys ▸ authenticating ▸ ready ▸ idle
+///
+/// Behind a bastion, it waits for the bastion before the slot, and a tunnel replaces resolving and dialling.
 final class Connection {
   typealias Instant = ContinuousClock.Instant
 
   enum Phase {
     case idle, waiting, resolving
     case dialling(Int32, remaining: ArraySlice<SocketAddress>, until: Instant)
+    case tunnelling(until: Instant)
     case exchangingKeys(Session)
     case authenticating(Session, Authentication)
     /// The agent has a timeout of its own: an operator may have to touch a key.
@@ -44,7 +47,20 @@ final class Connection {
   /// Channels for the next commands, if the node is far away.
   var ahead = ChannelsAhead()
 
-  init(endpoint: SSHEndpoint, index: Int, reactor: Reactor) {
+  /// The last bastion on the way. It owns the tunnel.
+  let bastion: Connection?
+  weak var tunnel: Tunnel?
+  /// Whether this handshake has lost its bastion once already.
+  var wasRerouted = false
+  var probing: (next: Instant, bytesRead: UInt64, unanswered: Int)?
+
+  /// Only a bastion has these.
+  var tunnels: [Tunnel] = []
+  var waitingNodes: [Connection] = []
+  var lastLoss = ""
+
+  init(endpoint: SSHEndpoint, index: Int, reactor: Reactor, bastion: Connection?) {
+    self.bastion = bastion
     self.endpoint = endpoint
     self.index = index
     self.reactor = reactor
@@ -57,7 +73,8 @@ final class Connection {
     default: true
     }
   }
-  var isIdle: Bool { if case .ready = phase { commands.isEmpty } else { false } }
+  var isReady: Bool { if case .ready = phase { true } else { false } }
+  var isIdle: Bool { isReady && commands.isEmpty }
 
   // MARK: Called by the loop
 
@@ -81,7 +98,7 @@ final class Connection {
   func wake() {
     let descriptor = watched?.descriptor
     switch phase {
-    case .idle, .waiting, .resolving: return
+    case .idle, .waiting, .resolving, .tunnelling: return
     case .dialling(let socket, let remaining, _): finishDial(socket, remaining)
     case .exchangingKeys(let session): exchangeKeys(session)
     case .authenticating(let session, let authentication): authenticate(session, authentication)
@@ -89,7 +106,9 @@ final class Connection {
       if session.pump() { settle(session) } else { failHandshake(hungUpWhileAskingAgent(session)) }
     case .ready: advanceCommands()
     }
-    if let descriptor, watched?.descriptor == descriptor { Socket.acknowledgeQuickly(descriptor) }
+    if let descriptor, bastion == nil, watched?.descriptor == descriptor {
+      Socket.acknowledgeQuickly(descriptor)
+    }
   }
 
   func takeSlot() { holdsSlot = true }
@@ -102,13 +121,17 @@ final class Connection {
   func queueHandshake() {
     phase = .waiting
     attempt += 1
-    reactor.requestSlot(index)
+    guard let bastion, !bastion.isReady else { return reactor.requestSlot(index) }
+    bastion.waitingNodes.append(self)
+    bastion.open()
   }
 
   /// Handles all deadlines that have passed, and notes the next ones.
   func expire(_ now: Instant) {
     switch phase {
-    case .idle, .waiting, .ready, .askingAgent: break
+    case .idle, .waiting, .askingAgent: break
+    case .ready(let session): probe(session, now)
+    case .tunnelling(let until): if until <= now { failHandshake(lateness()) }
     case .dialling(let socket, let remaining, let until) where until <= now && handshakeDeadline > now:
       dialErrors.append("no answer")
       unwatch()
@@ -125,6 +148,7 @@ final class Connection {
     switch phase {
     case .idle, .waiting, .ready, .askingAgent: break
     case .dialling(_, _, let until): reactor.note(min(until, handshakeDeadline))
+    case .tunnelling(let until): reactor.note(until)
     default: reactor.note(handshakeDeadline)
     }
   }
@@ -137,6 +161,7 @@ final class Connection {
     default: releaseSlot()
     }
     drop()
+    waitingNodes = []
     let ended = commands
     commands = []
     for command in ended {
@@ -166,8 +191,11 @@ final class Connection {
   /// Closes the socket or the session, if there is one.
   func drop() {
     ahead.channels = []
+    wakeTunnel()
+    tunnel?.node = nil
+    (tunnel, tunnels, probing, wasRerouted) = (nil, [], nil, false)
     switch phase {
-    case .idle, .waiting, .resolving:
+    case .idle, .waiting, .resolving, .tunnelling:
       break
     case .dialling(let socket, _, _):
       unwatch()
@@ -183,5 +211,12 @@ final class Connection {
   /// Waits for the session's socket, for writing only if libssh has something left to write.
   func settle(_ session: Session) {
     if session.ownsDescriptor { _ = watch(session.descriptor, writing: session.wantsToWrite) }
+    wakeTunnel()
+  }
+
+  private func wakeTunnel() {
+    guard let bastion, let tunnel else { return }
+    tunnel.isDue = true
+    reactor.lookAgain(bastion.index)
   }
 }

@@ -63,7 +63,7 @@ extension SSHEndpoint {
     do {
       try makeDirectory(directory)
       try replaceFile(config, with: Array(clientRules.utf8))
-      let call = client == .libssh ? ["-p", "\(port)", "--", host] : clientCall
+      let call = client == .libssh && route.isEmpty ? ["-p", "\(port)", "--", host] : clientCall
       result = try await Subprocess(
         "ssh", options + call + ["exit"], timeout: connectTimeout * 2 + .seconds(5)
       ).run()

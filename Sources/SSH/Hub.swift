@@ -5,15 +5,31 @@ import Transport
 final class Hub {
   private let reactor: Reactor
   private let connections: [Connection]
+  /// Without the bastions, which stay open.
+  private let nodes: [Connection]
   private let indexes: [NodeName: Int]
   private let connectionLimit: Int
 
   init(endpoints: [SSHEndpoint], reactor: Reactor, connectionLimit: Int) {
     self.connectionLimit = connectionLimit
     self.reactor = reactor
-    connections = endpoints.enumerated().map { Connection(endpoint: $1, index: $0, reactor: reactor) }
-    indexes = Dictionary(
-      connections.map { ($0.endpoint.node, $0.index) }, uniquingKeysWith: { first, _ in first })
+    var all: [Connection] = []
+    func add(_ endpoint: SSHEndpoint, behind bastion: Connection?) -> Connection {
+      let connection = Connection(endpoint: endpoint, index: all.count, reactor: reactor, bastion: bastion)
+      all.append(connection)
+      return connection
+    }
+    var bastions: [[SSHEndpoint]: Connection] = [:]
+    func end(of route: [SSHEndpoint]) -> Connection? {
+      guard var last = route.last else { return nil }
+      last.isBastion = true
+      let bastion = bastions[route] ?? add(last, behind: end(of: route.dropLast()))
+      bastions[route] = bastion
+      return bastion
+    }
+    nodes = endpoints.map { add($0, behind: end(of: $0.route)) }
+    connections = all
+    indexes = Dictionary(nodes.map { ($0.endpoint.node, $0.index) }, uniquingKeysWith: { first, _ in first })
   }
 
   func run() {
@@ -41,9 +57,8 @@ final class Hub {
   /// Whether one more connection can open. If no descriptor is free, this closes the connection that was idle for
   /// longest.
   private func hasRoom() -> Bool {
-    let open = connections.count(where: \.isOpen)
-    if open < connectionLimit { return true }
-    guard let idle = connections.filter(\.isIdle).min(by: { $0.lastUse < $1.lastUse }) else { return false }
+    if nodes.count <= connectionLimit || nodes.count(where: \.isOpen) < connectionLimit { return true }
+    guard let idle = nodes.filter(\.isIdle).min(by: { $0.lastUse < $1.lastUse }) else { return false }
     idle.drop()
     return true
   }
@@ -61,7 +76,9 @@ final class Hub {
       guard let index = indexes[ticket.request.node] else { return }
       connections[index].cancel(ticket)
     case .connect(let node):
-      if let index = indexes[node] { connections[index].open() }
+      guard let index = indexes[node] else { return }
+      connections[index].ahead.expectCommands()
+      connections[index].open()
     case .resolved(let connection, let attempt, let answer):
       connections[connection].resolved(answer, attempt: attempt)
     case .agentAnswered(let connection, let attempt, let answer):

@@ -40,16 +40,16 @@ struct KnownHosts {
   init(texts: [(file: String, text: String)]) {
     for (file, text) in texts {
       var number = 0
-      for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
+      for line in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
         number += 1
-        add(line, file: file, number: number)
+        add(Substring(line), file: file, number: number)
       }
     }
   }
 
   /// Skips invalid lines, as ssh does. The host of such a line stays unknown, so belay refuses to connect.
   private mutating func add(_ line: Substring, file: String, number: Int) {
-    var fields = line.split(whereSeparator: { $0 == " " || $0 == "\t" || $0 == "\r" || $0 == "\r\n" })[...]
+    var fields = line.utf8.split { $0 <= UInt8(ascii: " ") }.map { Substring($0) }[...]
     guard let first = fields.first, !first.hasPrefix("#") else { return }
     let marker = first.hasPrefix("@") ? first : nil
     if marker != nil { fields = fields.dropFirst() }
@@ -62,7 +62,7 @@ struct KnownHosts {
     // The key of an authority signs the keys of hosts. It is not the key of a host.
     if marker == "@cert-authority" {
       authorities.append(Line(hosts: hosts, key: key))
-    } else if hosts.contains(where: { "|*?!".contains($0) }) {
+    } else if hosts.utf8.contains(where: "|*?!".utf8.contains) {
       patterns.append(Line(hosts: hosts, key: key))
     } else {
       for name in hosts.split(separator: ",") { named[name.lowercased(), default: []].append(key) }

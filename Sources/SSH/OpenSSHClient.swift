@@ -2,7 +2,7 @@ import Model
 import Platform
 import Transport
 
-/// Runs commands through the OpenSSH client, for nodes that need what libssh cannot do: a bastion, a proxy command,
+/// Runs commands through the OpenSSH client, for nodes that need what libssh cannot do: a proxy command,
 /// certificates, Kerberos, security keys.
 ///
 /// Each node has one shared connection, which the client keeps in the background, and so has each bastion. A command goes

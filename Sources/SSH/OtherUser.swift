@@ -46,19 +46,19 @@ actor OtherUser {
   private let askPassword: @Sendable (String) async -> String?
   /// By question. One answer is for all nodes.
   private var passwords: [String: Task<String?, Never>] = [:]
-  private var searches: [NodeName: Search] = [:]
+  private var searches: [NodeName: [String: Search]] = [:]
   /// Nodes that did not take the password. Some lock a login after three wrong ones.
-  private var wrongPassword: [NodeName: TransportFailure] = [:]
+  private var wrongPassword: [NodeName: [String: TransportFailure]] = [:]
 
   init(password: @escaping @Sendable (String) async -> String?) { askPassword = password }
 
-  /// Found out once for each node: later a refusal by sudo would look like a failure of the command.
+  /// Found out once for each node and user: later a refusal by sudo would look like a failure of the command.
   func way(
     to user: String, on endpoint: SSHEndpoint, _ deliver: @escaping Deliver
   ) async throws(TransportFailure) -> Way {
-    if let failure = wrongPassword[endpoint.node] { throw failure }
+    if let failure = wrongPassword[endpoint.node]?[user] { throw failure }
     let search =
-      searches[endpoint.node]
+      searches[endpoint.node]?[user]
       ?? Search {
         do throws(TransportFailure) {
           return .success(try await find(user, endpoint, deliver))
@@ -66,10 +66,10 @@ actor OtherUser {
           return .failure(error)
         }
       }
-    searches[endpoint.node] = search
+    searches[endpoint.node, default: [:]][user] = search
     let result = await search.value
     // The next command tries again, as the node may be back by then.
-    if case .failure = result { searches[endpoint.node] = nil }
+    if case .failure = result { searches[endpoint.node]?[user] = nil }
     return try result.get()
   }
 
@@ -105,7 +105,7 @@ actor OtherUser {
     }
     if let refused = try await refusal(way(password), user, endpoint, deliver) {
       let failure = failure(refused, user, endpoint, help: "check the password, or \(help)")
-      wrongPassword[endpoint.node] = failure
+      wrongPassword[endpoint.node, default: [:]][user] = failure
       throw failure
     }
     return way(password)

@@ -57,7 +57,7 @@ final class Reactor {
   static let mailboxToken = -1
 
   func lookAgain(_ connection: Int) {
-    restless.append(connection)
+    if restless.last != connection { restless.append(connection) }
   }
 
   // MARK: Deadlines

@@ -25,7 +25,7 @@ extension SSHEndpoint {
   var clientRules: String {
     let rules = OpenSSHClient.rules + clientSettings
     return switch clientConfig {
-    case _ where client == .libssh, "none"?: rules
+    case _ where client == .libssh && route.isEmpty, "none"?: rules
     case let file?: rules + "Include \"\(file)\"\n"
     case nil: rules + "Include ~/.ssh/config\nInclude /etc/ssh/ssh_config\n"
     }

@@ -32,25 +32,27 @@ extension SSHEndpoint {
       ("Could not resolve", .unreachable), ("unreachable", .unreachable), ("closed by", .unreachable),
     ]
     let kind = kinds.first { kind in messages.contains { $0.contains(kind.0) } }?.1 ?? .broken
-    let file = clientConfig.map { ["-F", $0] } ?? []
-    let call = (["ssh"] + file + clientArguments + [clientHost ?? host]).map(shellWord).joined(separator: " ")
     let message = "ssh could not log in to \(place): \(why)"
+    guard kind == .authentication else { return failure(kind, message, help: helpByHand(for: kind)) }
+    let keys = OfferedKeys(lines)
+    return failure(
+      kind, message + keys.summary,
+      help: keys.accepted == nil
+        ? helpByHand(for: kind)
+        : "if the key has a passphrase, unlock it with `ssh-add`. If not, see: \(call)")
+  }
+
+  func helpByHand(for kind: TransportFailure.Kind) -> String {
     switch kind {
-    case .hostKeyUnknown:
-      return failure(
-        kind, message, help: "log in once by hand, and compare the fingerprint before you type yes: \(call)")
-    case .hostKeyChanged:
-      return failure(
-        kind, message, help: "the node was reinstalled, or someone stands between. See: \(call)")
-    case .authentication:
-      let keys = OfferedKeys(lines)
-      return failure(
-        kind, message + keys.summary,
-        help: keys.accepted == nil
-          ? "try it by hand: \(call)"
-          : "if the key has a passphrase, unlock it with `ssh-add`. If not, see: \(call)")
-    default: return failure(kind, message, help: "try it by hand: \(call)")
+    case .hostKeyUnknown: "log in once by hand, and compare the fingerprint before you type yes: \(call)"
+    case .hostKeyChanged: "the node was reinstalled, or someone stands between. See: \(call)"
+    default: "try it by hand: \(call)"
     }
+  }
+
+  private var call: String {
+    let file = clientConfig.map { ["-F", $0] } ?? []
+    return (["ssh"] + file + clientArguments + [clientHost ?? host]).map(shellWord).joined(separator: " ")
   }
 }
 

@@ -73,6 +73,7 @@ extension Connection {
       switch phase {
       case .resolving: "the host name \(endpoint.host) was not resolved within \(limit)"
       case .dialling: "\(endpoint.place) did not answer within \(limit)"
+      case .tunnelling: "\(endpoint.place) did not answer its bastion within \(durationText(dialLimit))"
       case .exchangingKeys:
         "\(endpoint.place) took the connection but did not finish the key exchange within \(limit)"
       default: "\(endpoint.place) did not finish the login of \(printable(endpoint.user)) within \(limit)"

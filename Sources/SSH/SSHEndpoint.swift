@@ -2,7 +2,7 @@ package import Model
 import Transport
 
 /// All settings for reaching one node.
-package struct SSHEndpoint: Sendable, Equatable {
+package struct SSHEndpoint: Sendable, Hashable {
   package var node: NodeName
   /// A name or a numeric address, without user or port.
   package var host: String
@@ -20,9 +20,11 @@ package struct SSHEndpoint: Sendable, Equatable {
   package var hostKeyAlias: String?
   /// The timeout for everything until commands can run: name lookup, connection, key exchange and authentication.
   package var connectTimeout: Duration
-  /// After this much silence, the kernel asks whether the node is still there. Three unanswered probes end the
-  /// connection. If nil, only the timeout of each command notices a dead node.
+  /// After this much silence, belay asks whether the node is still there.
+  /// If nil, only the timeout of each command notices a dead node.
   package var keepalive: Duration?
+  /// This many unanswered probes end the connection.
+  package var keepaliveCount = 3
   /// From this round-trip time on, belay opens channels before commands need them.
   package var farAway = Duration.milliseconds(5)
   /// Who logs in: libssh with the settings above, or the OpenSSH client with those below. Nil: libssh, and if it cannot
@@ -39,6 +41,9 @@ package struct SSHEndpoint: Sendable, Equatable {
   /// The hosts on the way to the node, as `ssh -J` takes them. The OpenSSH client opens one connection to them for all
   /// nodes. Empty if there are none, or if the client has to find the way by itself.
   package var bastions: [String] = []
+  /// The bastions for libssh, the nearest first. Nodes with an equal route share the connections to them.
+  package var route: [SSHEndpoint] = []
+  var isBastion = false
   /// The user that commands run as, through `sudo`; nil means the user that logs in.
   package var become: String?
 
@@ -90,6 +95,9 @@ extension SSHEndpoint {
   /// Refuses a name with a leading dash, which a program could take for an option, and one with a line break, which
   /// would make a second line in a log.
   func validate() throws(TransportFailure) {
+    for bastion in route {
+      do { try bastion.validate() } catch { throw failure(of: bastion, error) }
+    }
     try check(host, is: "host")
     try check(user, is: "user")
     if let become { try check(become, is: "user of `become:`") }

@@ -59,7 +59,13 @@ package final class SSHTransport: CommandTransport {
       throw endpoint.failure(
         .configuration, "the command contains a NUL character", help: "remove it from the step or its inputs")
     }
-    guard let user = endpoint.become else { return try await deliver(request, to: endpoint) }
+    var (request, user) = (request, endpoint.become)
+    let usual = user ?? endpoint.user
+    if let wanted = request.rootFor, wanted != usual, usual != "root" {
+      request.command = "export BELAY_USER=\(shellWord(usual))\n\(request.command)"
+      user = endpoint.user == "root" ? nil : "root"
+    }
+    guard let user else { return try await deliver(request, to: endpoint) }
     let way = try await otherUser.way(to: user, on: endpoint) { (request) throws(TransportFailure) in
       try await self.deliver(request, to: endpoint)
     }
@@ -180,9 +186,12 @@ private struct LoopStart: Sendable {
 
   init(endpoints: [SSHEndpoint], handshakeLimit: Int) throws(SystemError) {
     self.endpoints = endpoints
-    let room = DescriptorRoom(connections: endpoints.count)
+    let bastions = Set(endpoints.map(\.route)).reduce(0) { $0 + $1.count }
+    // A tunnel takes two descriptors.
+    let each = bastions == 0 ? 1 : 2
+    let room = DescriptorRoom(connections: (endpoints.count + bastions) * each)
     self.handshakeLimit = min(handshakeLimit, room.handshakes)
-    connectionLimit = room.connections
+    connectionLimit = max(1, room.connections / each - bastions)
     mailbox = try Mailbox()
     poller = try Poller()
     guard poller.add(mailbox.wakeUp.descriptor, token: Reactor.mailboxToken, writing: false) else {

@@ -73,8 +73,9 @@ import Transport
   var errorText: String {
     guard let text = unsafe ssh_get_error(UnsafeMutableRawPointer(raw)) else { return "unknown error" }
     let message = unsafe String(cString: text)
-    // This error is the refusal of `AgentStandIn`. libssh keeps it until the next error.
-    let isNone = message.isEmpty || message.hasPrefix("ssh_userauth_agent")
+    // These errors are the refusal of `AgentStandIn` and the answer to a keepalive. libssh keeps them until the next error.
+    let isNone =
+      message.isEmpty || message.hasPrefix("ssh_userauth_agent") || message.hasPrefix("Global request")
     return isNone ? "the connection broke" : printable(message)
   }
 
@@ -149,6 +150,11 @@ import Transport
     }
     // If the server hangs up after too many keys, libssh still says that the answer is pending.
     return isConnected ? .pending : .failed
+  }
+
+  /// If the last question was answered, libssh's first call only takes that answer.
+  func askForSignOfLife() {
+    for _ in 0..<2 { unsafe ssh_send_keepalive(raw) }
   }
 
   /// Reads and writes as much as the socket allows, and calls the channels back. False if the connection is lost.

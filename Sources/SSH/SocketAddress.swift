@@ -37,13 +37,13 @@ struct SocketAddress: Sendable {
   }
 
   /// Starts to connect a socket to this address. Once the socket is writable, `connectionError` tells the result.
-  func dial(keepalive: Duration?) -> Result<Int32, DialError> {
+  func dial(keepalive: Duration?, count: Int) -> Result<Int32, DialError> {
     let descriptor = Socket.open(family: Int32(storage.ss_family))
     guard descriptor >= 0 else { return .failure(DialError(code: errno)) }
     Socket.sendAtOnce(descriptor)
     if let keepalive {
       let interval = Int32(clamping: min(max(keepalive.milliseconds / 1000, 1), 32_767))
-      Socket.keepAlive(descriptor, everySeconds: interval)
+      Socket.keepAlive(descriptor, everySeconds: interval, count: Int32(clamping: count))
     }
     let status = unsafe withUnsafeBytes(of: storage) { bytes in
       guard let address = unsafe bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self) else {
@@ -68,8 +68,10 @@ struct DialError: Error {
   var code: Int32
 }
 
-/// The result of connecting a socket: 0 if it is connected.
+/// The result of connecting a socket: 0 if it is connected, EINPROGRESS if there is none yet.
 func connectionError(_ descriptor: Int32) -> Int32 {
+  var question = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
+  guard unsafe poll(&question, 1, 0) > 0 else { return EINPROGRESS }
   var code: Int32 = 0
   var length = socklen_t(MemoryLayout<Int32>.size)
   guard unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length) == 0 else { return errno }

@@ -7,8 +7,10 @@ extension CommandRequest {
   package var lineForNode: String {
     guard endsOnNode else { return command }
     let limit = max(timeout, .zero).milliseconds / 1000 + 2
-    return "exec timeout -k 5 \(limit) sh -c \(shellWord(Self.limited)) belay \(shellWord(command))"
+    return "exec timeout -k 5 \(limit) sh -c \(Self.limitedWord) belay \(shellWord(command))"
   }
+
+  private static let limitedWord = shellWord(limited)
 
   /// busybox's `timeout` ends only the process that it started, and coreutils' `timeout` waits for no other process. So
   /// the shell signals its whole process group, if that group belongs to the command. `timeout` signals twice, and the

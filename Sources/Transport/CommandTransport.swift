@@ -29,10 +29,13 @@ package struct CommandRequest: Sendable {
   /// Whether the node itself ends the command after `timeout`, even without a connection. False for a command that
   /// outlives its connection and has a timeout of its own.
   package var endsOnNode: Bool
+  /// The user of a step's `become:`. Unless belay works as this user on the node, the command runs as root. If belay
+  /// becomes root only for this, `BELAY_USER` names the user that it works as.
+  package var rootFor: String?
 
   package init(
     node: NodeName, command: String, stdin: [UInt8] = [], timeout: Duration = .seconds(60),
-    outputLimit: Int = 1 << 20, endsOnNode: Bool = true
+    outputLimit: Int = 1 << 20, endsOnNode: Bool = true, rootFor: String? = nil
   ) {
     self.node = node
     self.command = command
@@ -40,6 +43,7 @@ package struct CommandRequest: Sendable {
     self.timeout = timeout
     self.outputLimit = outputLimit
     self.endsOnNode = endsOnNode
+    self.rootFor = rootFor
   }
 }
 

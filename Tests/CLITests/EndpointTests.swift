@@ -41,6 +41,7 @@ import Transport
         IdentitiesOnly yes
         IdentityAgent none
         HostKeyAlias alias
+        ServerAliveCountMax 5
         UserKnownHostsFile \(here)/known
         GlobalKnownHostsFile none
       Host token
@@ -53,6 +54,16 @@ import Transport
         BindAddress 127.0.0.1
       Host proxied
         ProxyCommand nc gate %p
+      Host deep
+        ProxyJump ann@middle:23,proxied
+      Host middle
+        ProxyJump db1
+      Host hidden
+        ProxyJump proxied
+      Host hen
+        ProxyJump egg
+      Host egg
+        ProxyJump hen
       Host revoked
         RevokedHostKeys \(here)/revoked
 
@@ -68,6 +79,7 @@ import Transport
       "hostname \(endpoint.host)", "port \(endpoint.port)", "user \(endpoint.user)",
       "identityfile \(endpoint.identityFiles.joined())", "hostkeyalias \(endpoint.hostKeyAlias ?? "")",
       "userknownhostsfile \(endpoint.knownHostsFiles.joined())", "identityagent none", "identitiesonly yes",
+      "serveralivecountmax \(endpoint.keepaliveCount)",
       "connecttimeout \(Int(endpoint.connectTimeout / .seconds(1)))",
     ] {
       #expect(lines.contains(line), "\(line) in \(printed)")
@@ -109,7 +121,7 @@ import Transport
     #expect(await ConfigFamilies(file: matching, host: "db1") == nil)
   }
 
-  @Test(arguments: ["token", "certified", "touched", "bound", "proxied", "revoked"])
+  @Test(arguments: ["token", "certified", "touched", "bound", "proxied", "hidden", "revoked"])
   func whatLibsshCannotDoIsForTheOpenSSHClient(host: String) async throws {
     #expect(try await endpoint(host, config: try writeConfig()).client == .openssh)
   }
@@ -117,11 +129,46 @@ import Transport
   @Test func theInventoryNamesBastions() async throws {
     let config = try writeConfig()
     let far = try await endpoint("db1", config: "none", ssh: "jump: [ops@gate, inner]")
-    #expect(far.client == .openssh && far.clientArguments == ["-o", "ProxyJump=ops@gate,inner"])
+    #expect(
+      far.route.map(\.host) == ["gate", "inner"] && far.clientArguments == ["-o", "ProxyJump=ops@gate,inner"])
     #expect(try await endpoint("proxied", config: config, ssh: "jump: none").client == nil)
   }
+
+  /// As with `ssh -J`, only the first bastion's own proxy counts.
+  @Test func eachBastionHasItsOwnSettings() async throws {
+    let config = try writeConfig()
+    let deep = try await endpoint("deep", config: config, ssh: "user: bob")
+    let hops = deep.route.map { "\($0.user)@\($0.host):\($0.port)" }
+    #expect(hops == ["matched@db1.example.com:2222", "ann@middle:23", "\(Host.userName)@proxied:22"])
+    #expect(deep.client == nil && deep.route.first?.hostKeyAlias == "alias")
+    await #expect(throws: Stop.self) { try await endpoint("hen", config: config) }
+  }
+
+  @Test func answersAreRememberedWhileTheFilesAreUnchanged() async throws {
+    let blocks = (1...9).map { "Host db\($0)\n  HostName 192.0.2.\($0)\n" }.joined()
+    let config = try scratch.write(
+      "Include \(scratch.path)/*.conf\nHost db2\n  HostKeyAlias two\n" + blocks, to: "config")
+    let names = (1...9).map { "db\($0): {}" }.joined(separator: ", ")
+    let text = "ssh: { config: \(config) }\nclusters: { lab: { system: x, nodes: { \(names) } } }"
+    let loaded = loadInventory([SourceFile(path: "/i.yaml", text: text)], home: "/")
+    let nodes = try #require(loaded.value?.clusters.first?.nodes)
+    let cache = scratch.path + "/cache"
+    func answers() async throws -> [NodeName: ClientConfig] {
+      try await ClientConfig.all(of: nodes, cache: cache)
+    }
+    let asked = try await answers()
+    #expect(try await answers() == asked)
+
+    let file = Path.join(cache, try #require(try listDirectory(cache).first))
+    let kept = String(decoding: try readFile(file, limit: 1 << 20), as: UTF8.self)
+    try replaceFile(file, with: Array(kept.replacing("192.0.2.5", with: "remembered").utf8))
+    #expect(try await answers()[NodeName("db5")]?["hostname"] == "remembered")
+    _ = try scratch.write("Host db5\n  HostName moved\n", to: "new.conf")
+    #expect(try await answers()[NodeName("db5")]?["hostname"] == "moved")
+  }
+
   /// Only the inventory has the keys of the bastion.
-  @Test func aNodeMayBeTheBastionOfAnother() async throws {
+  @Test(arguments: SSHClient.allCases) func aNodeMayBeTheBastionOfAnother(client: SSHClient) async throws {
     let gate = try SSHDFixture()
     let inner = try SSHDFixture()
     let endpoints = try await endpoints(
@@ -132,6 +179,7 @@ import Transport
         agent: false
         identity: [\(gate.identityFile), \(inner.identityFile)]
         known_hosts: [\(gate.knownHostsFile), \(inner.knownHostsFile)]
+        client: \(client)
         jump: gate
       clusters:
         lab:
@@ -140,7 +188,7 @@ import Transport
             gate: { address: \(gate.addresses[0]), ssh: { port: \(gate.port) } }
             db: { address: \(inner.addresses[0]), ssh: { port: \(inner.port) } }
       """)
-    #expect(endpoints.map(\.client) == [nil, .openssh])
+    #expect(endpoints.map(\.route.count) == [0, client == .libssh ? 1 : 0])
     let transport = SSHTransport(endpoints: endpoints)
     let result = try await transport.run(
       CommandRequest(node: NodeName("db"), command: "echo in", timeout: .seconds(20)))

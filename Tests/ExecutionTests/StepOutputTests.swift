@@ -70,8 +70,12 @@ import Transport
     try machine.install("id", script: "case $1 in -u) echo 0 ;; *) echo ${AS:-root} ;; esac")
     try machine.install(
       "runuser", script: #"[ "$1 $3" = '-u --' ] || exit 9; AS=$2; export AS; shift 3; exec "$@""#)
-    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    // The answer is lost, so belay must ask for the receipt as the same user.
+    let transport = bench.transport { $0.stdin.isEmpty ? .none : .loseAnswer }
+    #expect(try await bench.start(transport) == .rolledBack)
     #expect(bench.acts() == ["ann given", "ann"])
+    #expect(
+      transport.requests.filter { $0.command.contains("one.0") }.map(\.rootFor) == ["ann", "ann", "ann"])
   }
 
   @Test func theLastNodeCountsWhoeverAnswersLast() throws {

@@ -27,7 +27,9 @@ extension SSHTests {
       transport.connect(to: [NodeName("n1"), NodeName("nobody")])
       #expect(await eventually { server.log().contains("Accepted publickey") })
       #expect(try await transport.run("echo in").stdout.text == "in\n")
-      #expect(server.log().split(whereSeparator: \.isNewline).count { $0.contains("Connection from") } == 1)
+      #expect(
+        server.log().split(whereSeparator: \.isNewline).count { $0.contains("Connection from") }
+          == (client == .tunnel ? 2 : 1))
       await transport.close()
     }
 

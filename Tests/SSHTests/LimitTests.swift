@@ -8,22 +8,25 @@ import Transport
 extension SSHTests {
   /// Too few descriptors, and commands that do not end.
   @Suite struct LimitTests {
-    @Test func reachesMoreNodesThanItHasDescriptors() async throws {
-      let count = 60
+    @Test(arguments: [false, true]) func reachesMoreNodesThanItHasDescriptors(hasBastion: Bool) async throws {
+      let count = hasBastion ? 30 : 60
       let server = try SSHDFixture(addressCount: count)
       let words = [server.user, server.identityFile, server.knownHostsFile] + server.addresses
       let reaper = FixtureProcess.reapForgottenChildren()
       defer { reaper.cancel() }
-      await #expect(processExitsWith: .success) { [words = words as [String], port = server.port as Int] in
+      await #expect(processExitsWith: .success) {
+        [words = words as [String], port = server.port as Int, hasBastion = hasBastion as Bool] in
         var limit = rlimit(rlim_cur: 48, rlim_max: 48)
         guard unsafe setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { exit(2) }
         let addresses = words.dropFirst(3)
-        let transport = SSHTransport(
-          endpoints: addresses.map { address in
-            SSHEndpoint(
-              node: NodeName(address), host: address, port: port, user: words[0], identityFiles: [words[1]],
-              useAgent: false, knownHostsFiles: [words[2]], connectTimeout: .seconds(60))
-          })
+        var endpoints = addresses.map { address in
+          SSHEndpoint(
+            node: NodeName(address), host: address, port: port, user: words[0], identityFiles: [words[1]],
+            useAgent: false, knownHostsFiles: [words[2]], connectTimeout: .seconds(60))
+        }
+        let route = hasBastion ? [endpoints[0]] : []
+        for index in endpoints.indices { endpoints[index].route = route }
+        let transport = SSHTransport(endpoints: endpoints)
         // Twice: in the second round, most connections have been closed for others.
         for _ in 0..<2 {
           let answers = try await withThrowingTaskGroup(of: Bool.self) { group in

@@ -12,7 +12,10 @@ extension SSHTests {
         "user ann\nhostname 10.0.0.1\nproxyjump none\nidentityfile ~/a b\nidentityfile ~/c\n")
       #expect(config["user"] == "ann" && config["hostname"] == "10.0.0.1" && config["proxyjump"] == nil)
       #expect(config.all("identityfile") == ["~/a b", "~/c"] && !config.needsClient)
-      #expect(ClientConfig("proxyjump gate\n").needsClient)
+      #expect(ClientConfig("proxycommand nc gate 22\n").needsClient)
+      let shipped = "# ProxyJump gate\nInclude /etc/ssh/ssh_config.d/*.conf\n\nHost *\n  SendEnv LANG\n"
+      #expect(ClientConfig.isAsShipped(Array(shipped.utf8)))
+      #expect(!ClientConfig.isAsShipped(Array((shipped + "  ProxyJump gate\n").utf8)))
     }
 
     /// The node's host key is checked too, and not only that of the bastion.
@@ -24,7 +27,7 @@ extension SSHTests {
         bastion.configuration(as: "gate") + node.configuration(as: "node") + "  ProxyJump gate\n"
       try FixtureFiles.write(text, to: config)
       let asked = try await ClientConfig.ask([], file: config, host: "node")
-      #expect(asked.needsClient && asked["port"] == "\(node.port)")
+      #expect(asked["proxyjump"] == "gate" && asked["port"] == "\(node.port)")
       let transport = node.transport { endpoint in
         endpoint.client = .openssh
         endpoint.clientConfig = config

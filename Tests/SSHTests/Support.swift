@@ -34,8 +34,9 @@ extension SSHDFixture {
   }
 }
 
-/// All ways to a node must behave alike. `far`: libssh, with channels opened ahead.
-enum Client: CaseIterable { case libssh, far, openSSH }
+/// All ways to a node must behave alike. `far`: libssh, with channels opened ahead. `tunnel`: libssh, with the
+/// server as its own bastion.
+enum Client: CaseIterable { case libssh, far, tunnel, openSSH }
 
 extension SSHDFixture {
   /// The settings of an inventory as arguments of `ssh`.
@@ -54,6 +55,7 @@ extension SSHDFixture {
         endpoint.clientConfig = "none"
       }
       if client == .far { endpoint.farAway = .zero }
+      if client == .tunnel { endpoint.route = [self.endpoint()] }
       change(&endpoint)
     }
   }

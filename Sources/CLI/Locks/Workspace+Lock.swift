@@ -4,6 +4,7 @@ import Planning
 import Platform
 import Report
 import Synchronization
+import Transport
 
 /// A run's lock on its cluster.
 struct Hold: Sendable {
@@ -86,9 +87,16 @@ extension Workspace {
     guard let next = clusters.first else { return try await body(hold) }
     var hold = hold
     if next.name == cluster?.name {
+      transport.connect(toInputsOf: planner)
+      // The inventory's members are nearly always the observed ones, so belay reads their lock in the same round trip.
+      let (expected, claim) = (ClusterLock(next, lost: Set(lostMembers), through: transport), taking.claim)
+      let start = ContinuousClock.now
+      async let reading = expected.read(claim)
       let seen = await observer?.observe().membership
+      let view = await reading
+      let early = ContinuousClock.now - start < .seconds(5) ? view : nil
       let lock = ClusterLock(next, seen: seen, lost: Set(lostMembers), through: transport)
-      return try await taking.holding(lock, keeping: keeping) { held, before in
+      return try await taking.holding(lock, early: early, keeping: keeping) { held, before in
         hold.lock = held
         hold.after = before.lastNote?.unlocking
         return try await holding(clusters.dropFirst(), hold, taking, keeping, arguments, body)
@@ -132,14 +140,16 @@ private struct LockTaking {
   let session: Session
 
   func holding(
-    _ lock: ClusterLock, keeping: Bool = false, neededBy other: ClusterName? = nil,
+    _ lock: ClusterLock, early: LockView? = nil, keeping: Bool = false, neededBy other: ClusterName? = nil,
     _ body: (HeldLock, LockView) async throws -> ExitCode
   ) async throws -> ExitCode {
     let note = LockNote.ofThisProcess(run: claim.run)
     let start = ContinuousClock.now
     let taken: (fence: Fence, before: LockView)
     do {
-      taken = try await lock.take(claim, note: note) { RunStore().hasEnded($0, on: lock.cluster) }
+      taken = try await lock.take(claim, note: note, early: early) {
+        RunStore().hasEnded($0, on: lock.cluster)
+      }
     } catch {
       var stop = Stop(error, cluster: lock.cluster)
       if let other { stop.details.append("\(other) depends on \(lock.cluster), so a run locks both") }
@@ -163,10 +173,10 @@ private struct LockTaking {
 extension ClusterLock {
   /// Like `take`. If the lock holder has ended but could not tell the nodes, this releases its lock and tries again.
   fileprivate func take(
-    _ claim: LockClaim, note: LockNote, releasingIf hasEnded: (LockView.Holding) -> Bool
+    _ claim: LockClaim, note: LockNote, early: LockView?, releasingIf hasEnded: (LockView.Holding) -> Bool
   ) async throws(LockRefusal) -> (fence: Fence, before: LockView) {
     do throws(LockRefusal) {
-      return try await take(claim, note: note)
+      return try await take(claim, note: note, early: early)
     } catch {
       guard case .held(let holding) = error, hasEnded(holding) else { throw error }
       await letGo(Fence(cluster: cluster, token: holding.token), run: holding.run)

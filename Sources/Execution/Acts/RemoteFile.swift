@@ -10,11 +10,14 @@ package enum RemoteFile {
     NodeScript.file.command(["look", path])
   }
 
-  package static func look(at path: String, on node: NodeName, through transport: any CommandTransport)
+  package static func look(
+    at path: String, on node: NodeName, for user: String? = nil, through transport: any CommandTransport
+  )
     async -> LookResult
   {
     do {
-      let result = try await transport.run(CommandRequest(node: node, command: lookCommand(path)))
+      let result = try await transport.run(
+        CommandRequest(node: node, command: lookCommand(path), rootFor: user))
       guard result.exit.isSuccess else { return .failed(result.failureText) }
       if let truncation = result.stdout.truncation { return .failed(truncation) }
       let bytes = result.stdout.bytes

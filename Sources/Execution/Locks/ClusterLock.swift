@@ -44,10 +44,11 @@ package struct ClusterLock: Sendable {
   }
 
   /// Takes the lock or throws the reason. After a lost race it restores the previous records.
+  /// `early`: a recent result of `read`. It is safe if it is out of date, because each node compares the tokens itself.
   package func take(
-    _ claim: LockClaim, note: LockNote, leaseSeconds: Int = ClusterLock.leaseSeconds
+    _ claim: LockClaim, note: LockNote, leaseSeconds: Int = ClusterLock.leaseSeconds, early: LockView? = nil
   ) async throws(LockRefusal) -> (fence: Fence, before: LockView) {
-    let before = await read(claim)
+    let before = if let early, Set(early.members) == Set(members) { early } else { await read(claim) }
     if case .begin = claim, let held = before.held(on: lost) { throw .held(held) }
     let ticket = try before.decide(claim) { note in
       guard note.host == Host.name, let process = note.processID else { return false }

@@ -73,12 +73,14 @@ struct UndoPreparation {
     if let act = task.work.act {
       let site = ActSite(run: run, task: "\(key)", secrets: secrets)
       guard machine.reopening != nil else {
-        return NodeOrder(display: act.undoDisplay, command: try act.undoCommand(in: site))
+        return NodeOrder(
+          display: act.undoDisplay, command: try act.undoCommand(in: site).run(as: task.become))
       }
       let facts = LateUndoFacts(
         wasDone: machine.tasks[key] == .done, isForgotten: machine.hasEndedWell)
       let late = try act.lateUndo(in: site, facts)
-      return NodeOrder(display: act.undoDisplay, command: late.command, stdin: late.stdin)
+      return NodeOrder(
+        display: act.undoDisplay, command: late.command.run(as: task.become), stdin: late.stdin)
     }
     guard let undo = task.undo else {
       throw MissingValue(description: "step \(step.id) has no undo command")

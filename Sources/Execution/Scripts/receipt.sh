@@ -119,7 +119,15 @@ if [ -n "$fence" ] && [ "$token" != "$mine" ]; then
 fi
 trap : HUP INT TERM
 # Another login could not see the receipts, and would take the acts for ones that never began.
-if [ "$first" ] && [ "$fence" ]; then mark=$k/by-$own; (umask 022; : > "$mark") || drop 70; fi
+# If belay is root only for this step, the mark belongs to the user of the other steps.
+if [ "$first" ] && [ "$fence" ]; then
+  mark=$k/by-$own
+  (
+    umask 022
+    if [ -z "${BELAY_USER-}" ]; then : > "$mark"
+    else new=$(mktemp "$k/mark.XXXXXX") && chown -h -- "$BELAY_USER" "$new" && mv -fT -- "$new" "$mark"; fi
+  ) || drop 70
+fi
 printf '%s\n' "$boot" > "$d.boot" || drop 70
 { (sync "$d.boot" "$runs/$2" ${mark:+"$mark" "$k"} && passes && echo) || rm -f -- "$d.boot"; } |
   timeout -k 5 "$6" sh -c "read -r _ <&3 || exit; exec 3<&- 9>&-

@@ -3,7 +3,8 @@ package import Model
 extension RunbookLibrary {
   package var verbs: [String] { Set(entries().compactMap(verb)).sorted() }
 
-  package func knows(verb wanted: String) -> Bool { entry(giving: wanted) != nil }
+  /// A name or path with a slash is no verb. Finding that out by a search would read every runbook.
+  package func knows(verb wanted: String) -> Bool { !wanted.contains("/") && entry(giving: wanted) != nil }
 
   /// The runbook with this verb. Runbooks named like the verb are tried first, which usually saves reading the others.
   package func entry(giving wanted: String, of system: SystemName? = nil) -> Entry? {

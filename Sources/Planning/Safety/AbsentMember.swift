@@ -21,6 +21,8 @@ package struct MembershipChanges: Hashable, Sendable {
   package var removed: Set<NodeName> = []
   /// Nodes that the run has already removed. They have no vote any more.
   package var gone: Set<NodeName> = []
+  /// Nodes that the run has already added.
+  package var joined: Set<NodeName> = []
 
   package init() {}
 

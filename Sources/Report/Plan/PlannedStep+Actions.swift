@@ -45,7 +45,9 @@ extension PlannedStep {
 }
 
 extension PlannedTask {
-  var placeText: String { place.text + (loop.map { " for \($0.node)" } ?? "") }
+  var placeText: String {
+    place.text + (loop.map { " for \($0.node)" } ?? "") + (become.map { " as \($0)" } ?? "")
+  }
 }
 
 extension PlannedTask.Place {

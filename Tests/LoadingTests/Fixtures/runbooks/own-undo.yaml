@@ -70,13 +70,3 @@ steps:
     at: ${node}
     copy: { path: /etc/x, mode: "999" }
   mine: { diagnose: Become without a command, become: nobody, expect: $cluster.agreed }
-  theirs:
-    act: A file has an owner
-    at: ${node}
-    become: postgres
-    file: { path: /etc/x.toml, content: x }
-  moved:
-    act: Only one user can undo it
-    at: ${node}
-    become: postgres
-    move-aside: { path: /srv/old }

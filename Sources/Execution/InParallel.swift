@@ -1,7 +1,7 @@
 /// The results in the order of the items, with at most so many at the same time.
-func inParallel<Item: Sendable, Result: Sendable>(
+package func inParallel<Item: Sendable, Result: Sendable>(
   _ items: [Item], atMost limit: Int = .max, _ body: @escaping @Sendable (Item) async throws -> Result
-) async throws -> [Result] {
+) async rethrows -> [Result] {
   try await withThrowingTaskGroup(of: (Int, Result).self) { group in
     var results: [Int: Result] = [:]
     for (index, item) in items.enumerated() {
