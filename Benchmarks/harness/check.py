@@ -11,10 +11,11 @@ STEPS = 40
 SYSTEM = """\
 system: made
 summary: A system that exists only here.
+data_programs: [put]
 node: { port: 2379, url: "http://${address}:${port}", data_dir: /var/lib/made }
 observe:
   ask: { status: { run: "status --at=${here.url}", parse: json } }
-  view: '{cluster: .status.id, self: .status.self, leader: .status.leader, members: .status.members}'
+  view: '{cluster: .status.id, self: .status.self, leader: .status.leader, members: .status.members, healthy: true, term: 1}'
   identify: $member.name == $node.name
 """
 
@@ -49,12 +50,12 @@ TEN_STEPS = """\
       content: |
         name = ${{node.name}}
         url = ${{node.url}}
-        files = ${{steps.look{n}.files}}
-        version = ${{steps.read{n}.version}}
+        data = ${{node.data_dir}}/part-{n}
+        listen = ${{node.address}}:${{node.port}}
   change{n}:
     act: Change it
     at: leader
-    run: set --at=${{leader.url}} part-{n} "files of ${{node.name}}, ${{steps.look{n}.files}}" '$${{not.a.reference}}'
+    run: put --at=${{leader.url}} part-{n} "files of ${{node.name}}, ${{steps.look{n}.files}}" '$${{not.a.reference}}'
     timeout: 30s
     rollback:
       run: unset --at=${{leader.url}} part-{n}
