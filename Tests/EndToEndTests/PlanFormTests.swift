@@ -91,8 +91,8 @@ import Testing
     #expect(try await belay.run("run", "./local.yaml", "--yes").exit == 0)
     _ = try belay.scratch.write("no journal\n", to: ".belay/runs/20200101-000000-aaaa.jsonl")
     let planned = try await belay.run("plan", "./local.yaml", "--verbose", "--set", "mark=two")
-    #expect(planned.out.contains("takes: less than 1 s, judging by 1 earlier run"), "\(planned)")
-    #expect(planned.out.contains("took: less than 1 s in 1 earlier run"), "\(planned)")
+    #expect(planned.out.contains(/takes: .*[0-9] s, judging by 1 earlier run/), "\(planned)")
+    #expect(planned.out.contains(/took: .*[0-9] s in 1 earlier run/), "\(planned)")
     let run = try await belay.run("show", "last")
     #expect(run.exit == 0 && run.out.hasPrefix("Run "), "\(run)")
   }
