@@ -10,7 +10,8 @@ from harness import addnode
 TITLES = {
     "start-up": "Start-up", "connect": "Connect to many nodes and run one command on each", "fleet": "A large fleet",
     "bastion": "Behind one bastion", "add-node": "Add a member to a cluster of etcd", "peers": "Other tools",
-    "planning": "Planning", "checking": "Checking", "journal": "The journal", "acts": "What is kept of an act"}
+    "planning": "Planning", "checking": "Checking", "journal": "The journal", "acts": "What is kept of an act",
+    "store": "The store of a team"}
 INTRODUCTION = """# What belay costs
 
 Written by `make bench`. The figures of one section come from one invocation. CPU and memory are the client's, with every
