@@ -14,7 +14,7 @@ struct Contract {
 
   var commands: [String: [Form]] = [:]
   var routes: [String] = []
-  /// Names in the requests that are sent.
+  /// Names in requests and answers.
   var fields: Set<String> = []
   var metrics: Set<String> = []
   var settings: Set<String> = []

@@ -22,17 +22,20 @@ import Testing
     #expect(contract.unfounded == [], "these do not say where they come from")
     let definition = try #require(library.loadSystem(SystemName(system)).value)
     let functions = Usage.functions(in: definition.beforeRun?.text ?? "")
+    let cache = SystemCache()
     var undocumented: [String] = []
     for entry in library.entries() where entry.name.system?.rawValue == system {
-      let runbook = try #require(library.loadRunbook(entry.path).value?.runbook, "\(entry.path)")
+      let runbook = try #require(library.loadRunbook(entry, systems: cache).value?.runbook, "\(entry.path)")
       let source = try readTextFile(entry.path).text
       undocumented +=
         Usage(of: runbook, functions).undocumented(in: contract)
         + unknownNames(in: source, contract, entry.path)
+      undocumented += Self.unknownFields(in: runbook, contract)
     }
     let path = "\(Self.root)/runbooks/\(system)/system.yaml"
     undocumented += Usage(of: definition, functions).undocumented(in: contract)
     undocumented += unknownNames(in: try readTextFile(path).text, contract, path)
+    undocumented += Self.unknownFields(in: definition, contract)
     let list = undocumented.map { $0.replacing("\(Self.root)/", with: "") }.joined(separator: "\n")
     #expect(undocumented.isEmpty, "no document of \(system) shows:\n\(list)")
   }

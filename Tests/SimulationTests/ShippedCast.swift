@@ -91,7 +91,7 @@ struct ShippedCast {
     "flaredb/rotate-certs": ["same", "new"].map { Part(with: ["authority": $0]) },
     "flaredb/tune": ["ingest", "slow-disk"].map { Part(with: ["profile": $0]) },
     "ledger/force-remove": [Part(granted: ["ledger/force-remove:dead"])],
-    "ledger/install": [Part(with: ["archive": "$certs/programs.tar.gz"])],
+    "ledger/start-node": [Part(with: ["archive": "$certs/programs.tar.gz"])],
     "ledger/add-node": [Part(granted: metrics), Part(cluster: "pods", granted: metrics)],
     "ledger/remove-node": [
       Part(with: ["node": "blocks-3"], joined: ["blocks-4"], granted: metrics),

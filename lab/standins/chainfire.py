@@ -90,12 +90,18 @@ def noisy():
     return fault_here("noisy") is not None or lab()["settings"].get("noisy") == "1"
 
 
+def assumed(name):
+    """Whether an assumption of the contract holds."""
+    return name not in faults().get("without", [])
+
+
 def understood(program, words):
     """The operands and flags of a command that the documents show, or that is assumed in this lab; else nothing."""
     contract = read_json(CONTRACT)
-    assumed = (["client-certificate"] if lab()["tls"] else []) + faults().get("assume", [])
-    more = [form for name in assumed for form in contract["assumptions"][name].get("commands", {}).get(program, [])]
+    names = filter(assumed, ["version"] + ["client-certificate"] * lab()["tls"])
+    more = [form for name in names for form in contract["assumptions"][name].get("commands", {}).get(program, [])]
     everywhere = [flag for form in more if form["use"] == "*" for flag in form["flags"]]
+    everywhere += [] if assumed("client-certificate") else ["--identity NAME"]
     for form in contract["commands"][program] + [form for form in more if form["use"] != "*"]:
         takes_value = {flag.split()[0]: " " in flag for flag in form["flags"] + everywhere}
         operands, flags, rest = [], {}, list(words)
@@ -644,10 +650,14 @@ class Server:
     def run(self):
         network = self.config["network"]
         listen(network["raft_addr"], self.listening, self.answer_peer)
-        listen(network["gossip_addr"], None, lambda connection: None)
+        if assumed("gossip-protocol"):
+            listen(network["gossip_addr"], None, lambda connection: None)
+        else:
+            self.gossip = socket.socket(type=socket.SOCK_DGRAM)
+            self.gossip.bind(("", int(network["gossip_addr"].rpartition(":")[2])))
         listen(network["api_addr"], self.listening, self.answer_client)
         if fault_here("no-metrics") is None:
-            listen(network.get("metrics_addr", "0.0.0.0:9091"), None, self.answer_metrics)
+            listen("0.0.0.0:9091" if assumed("metrics-address") else "0.0.0.0:9191", None, self.answer_metrics)
         say("INFO", "api", f"Serving, id={self.id}")
         if self.corrupt:
             say("ERROR", "storage", f"corrupted log entry, index={self.state['index'] + 1}")
@@ -695,6 +705,8 @@ def client_answer(words):
         return 2, "error: --endpoint needs a URL"
     body = {name[2:].replace("-", "_"): value for name, value in flags.items()}
     body.update(zip(("key", "value"), operands), kind="learner" if "learner" in body else "voter")
+    if own := body.get("identity"):
+        body.update(ca_file=f"{CERTS}/ca.crt", cert_file=f"{CERTS}/{own}.crt", key_file=f"{CERTS}/{own}.key")
     if command.startswith("member-") and command != "member-list" and not body.get("node_id", "").isdigit():
         return 2, f"error: '{command}' needs a number as --node-id"
     if command == "member-add" and "peer_url" not in body:

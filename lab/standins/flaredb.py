@@ -267,7 +267,8 @@ def state_of(store):
 
 def shown(stores, with_tombstones=False):
     listed = [dict(store, id=int(key), state=state_of(store)) for key, store in stores.items()]
-    listed = sorted((s for s in listed if with_tombstones or s["state"] != "Tombstone"), key=lambda s: s["id"])
+    hidden = ["Tombstone"] if assumed("emptying") else ["Tombstone", "Offline"]
+    listed = sorted((s for s in listed if with_tombstones or s["state"] not in hidden), key=lambda s: s["id"])
     if settings()["profile"] == "documented":
         kept = ["id", "state", "capacity", "available"]
         kept += ["address"] * assumed("store-address") + ["region_count"] * assumed("region-count")
@@ -303,7 +304,7 @@ def move_regions(there, budget):
         # Each region has replicas on as many different stores: fewer stores take nothing from those that leave.
         if givers and len(takers) < there["replicas"]:
             givers = []
-        if not givers and "balance-region-scheduler" in there["schedulers"] and len(takers) > 1:
+        if not givers and {"balance-region-scheduler", "spread"} & set(there["schedulers"]) and len(takers) > 1:
             givers = [k for k in takers[-1:] if stores[k]["region_count"] - stores[takers[0]]["region_count"] > 1]
         if not givers:
             break
@@ -424,7 +425,7 @@ class PlacementDriver(Answers):
                 there["schedulers"].append(given.get("name"))
             return 200, "The scheduler is created."
         for key, value in given.items():
-            if key == "schedulers" and settings()["profile"] == "documented":
+            if key == "schedulers" and settings()["profile"] == "documented" and assumed("scheduler-list"):
                 there["schedulers"] = value
             elif key not in SCHEDULE or type(value) is not int or value < 0:
                 return 400, f"config item {key} not found or of another type"
@@ -605,7 +606,7 @@ def store_server(path):
     say(f"INFO flaredb_service: serving, store_id={store.id}, addr={store.address}")
     metrics = None
     while True:
-        refused = (fault_here("metrics") or [""])[0] == "refused"
+        refused = (fault_here("metrics") or [""])[0] == "refused" or not assumed("metrics-address")
         if refused and metrics:
             metrics.shutdown()
             metrics.server_close()
@@ -870,7 +871,8 @@ def snapshot():
         there = read("truth.json", {})
     for key, store in sorted(there["stores"].items()):
         if store["state"] != "Tombstone":
-            print(f"store {key} {store['address']} {state_of(store)} {store['region_count']} regions")
+            state = state_of(store).replace("Disconnected", "Down")     # time alone makes the one into the other
+            print(f"store {key} {store['address']} {state} {store['region_count']} regions")
     print(json.dumps([there["schedule"], there["schedulers"]], sort_keys=True))
     for path in sorted(ETC.rglob("*")):
         if path.is_file():
@@ -899,6 +901,10 @@ def inject(words):
         faults = read("faults.json", {}) | {name: rest}
         if rest == ["stale"]:
             faults["stale-stores"] = there["stores"]
+        if name == "without" and "scheduler-list" in rest:
+            there["schedulers"] = ["spread"]
+        if name == "without" and "replicas" in rest:
+            there["replicas"] = 2
         if name == "scheduler-off":
             there["schedule"] |= {"max-snapshot-count": 0, "max-pending-peer-count": 0}
             there["schedulers"], there["begun"] = ["balance-leader-scheduler"], 120

@@ -13,6 +13,7 @@ on whom it can reach: each pings the others, and one that cannot reach the leade
 
 Faults (`standin fault NAME …`), some of them for single nodes:
   noisy                        200 ms more for each answer, with fields, metrics and log lines that no document shows
+  without ASSUMPTION …         these assumptions of the contract do not hold
   snake                        fields are spelled as the document reads them: node_id, numbers as numbers
   answers KIND [NODE …]        garbage, html, nothing, 500, half or stale in place of an answer
   hang METHOD, lost-answer METHOD, false-success, no-transfer, no-election, move-leader [NODE], two-leaders NODE …
@@ -144,11 +145,16 @@ class Usage(Exception):
     """A command that the contract does not have."""
 
 
+def assumed(name):
+    return name not in (SHARE.fault("without") or [])
+
+
 def understood(program, words):
     """The operands and flags of a command, if the contract has one like it."""
     with open(CONTRACT) as file:
         contract = json.load(file)
-    parts = [contract, *contract["assumptions"].values()]
+    wrong = set(SHARE.fault("without") or []) - {"reflection"}     # its flag is for servers without it
+    parts = [contract, *(part for name, part in contract["assumptions"].items() if name not in wrong)]
     forms = [form for part in parts for form in part.get("commands", {}).get(program, [])]
     for form in forms:
         if form["use"] == "*":
@@ -192,6 +198,8 @@ class Server:
         self.profile = profile(self.place)
         if not self.metrics and self.profile == "documented":
             self.metrics = f"0.0.0.0:{METRICS}"
+        if not assumed("metrics-address"):
+            self.metrics = "0.0.0.0:9100"
         self.me = next(n for n in self.place["nodes"] if n["name"] == self.place["node"])
         self.seen = {}
         self.said = None
@@ -271,7 +279,7 @@ class Server:
                          term=truth.get("term", 0) + 1, leader=None, lease=0)
 
     def single(self):
-        if self.profile == "actual" and self.known["members"]:
+        if (self.profile == "actual" or not assumed("single")) and self.known["members"]:
             print("INFO raft: resuming the cluster found in the data directory", flush=True)
             return
 
@@ -558,6 +566,7 @@ class Server:
             if voters == [known]:
                 return {"success": False, "message": "Cannot remove the last voter from cluster"}
             truth["members"].remove(known)
+            truth["left"] = time.time()
             truth["index"] = truth.get("index", 0) + 1
             if truth.get("leader") == node:
                 truth.update(leader=None, lease=0)
@@ -598,9 +607,11 @@ class Server:
             name = f"inferadb_ledger_raft_{name}"
             text += f"# TYPE {name} gauge\n{name} {value}\n"
         now = int(time.time() * 10) % 10**6
-        done, failed = (4211, 1000 + now) if SHARE.fault("write-errors") is not None else (4211 + now, 1000)
-        text += (f'# TYPE ledger_writes_total counter\nledger_writes_total{{status="success"}} {done}\n'
-                 f'ledger_writes_total{{status="error"}} {failed}\n')
+        if assumed("failed-writes"):
+            text += f'# TYPE ledger_writes_total counter\nledger_writes_total{{status="success"}} {4211 + now}\n'
+            # Writes fail once a member has left. Prometheus clients show no series before its first event.
+            if SHARE.fault("write-errors") is not None and "left" in truth:
+                text += f'ledger_writes_total{{status="error"}} {int((time.time() - truth["left"]) * 10) + 1}\n'
         if SHARE.fault("noisy") is not None:
             time.sleep(0.2)
             text = re.sub(r"^(\w+)(\{|(?= ))", lambda m: f'{m[1]}{{zone="a"{"," if m[2] else "}"}', text, flags=re.M)
@@ -649,7 +660,7 @@ class Grpcurl:
             except OSError as error:
                 raise Stop(1, f'Failed to process proto descriptor sets: could not load protoset file '
                               f'"{self.flags["protoset"]}": {error.strerror}') from None
-        elif profile() == "actual":
+        elif profile() == "actual" or not assumed("reflection"):
             raise Stop(1, f'Error invoking method "{self.method}": failed to query for service descriptor '
                           f'"{service}": server does not support the reflection API')
         else:
@@ -711,6 +722,12 @@ class Grpcurl:
             raise Stop(64 + CODES[answer["code"]],
                        f"ERROR:\n  Code: {answer['code']}\n  Message: {answer['message']}")
         body = answer["body"]
+        if not assumed("answers"):
+            body.pop("term", None)
+            for member in body.get("members", []):
+                del member["role"], member["is_leader"]
+            if "status" in body:
+                body["status"] = "HEALTHY" if body["status"] == "SERVING" else "UNAVAILABLE"
         return json.dumps(body if SHARE.fault("snake") is not None else printed(body), indent=2)
 
 
@@ -1048,7 +1065,7 @@ def main():
     name, words = os.path.basename(sys.argv[0]), sys.argv[1:]
     os.umask(0)
     if name == "inferadb-ledger":
-        if words == ["--version"]:
+        if words == ["--version"] and assumed("version"):
             print("inferadb-ledger 0.1.0")
             return 0
         try:

@@ -16,6 +16,7 @@ Faults (`standin fault NAME …`, nodes by their StemeDB ids):
   metrics refuse|absent|nan|lag
   labels all|others        each member shows the lag of all, or of the others, by their ids; else its own without a label
   noisy                    200 ms more for each answer, with fields, labels and metrics that no document shows
+  without ASSUMPTION…      these assumptions of the contract do not hold
   no-quorum                the members say that they have none
   slow                     queries take long
   crash ID SECONDS         ID's server ends so long after it has joined
@@ -42,6 +43,7 @@ DATA = "/data/db/assertions.json"
 BINARY = "/usr/local/bin/stemedb-api"
 VERSION = "0.1.0"
 SERVICE = "/etc/systemd/system/stemedb-api.service"
+RENAMED = "/etc/systemd/system/claims.service"  # the unit where the assumption members-unit does not hold
 TOTAL, SHARDS, FACTOR = 10234, 12, 2
 UNIT = """[Unit]
 Description=StemeDB API
@@ -208,6 +210,9 @@ class Server:
 
     def faults(self):
         return json.loads(read(f"{SHARED}/truth.json") or "{}").get("faults", {})
+
+    def assumed(self, name):
+        return name not in self.faults().get("without", [])
 
     def is_noisy(self):
         return self.is_always_noisy or "noisy" in self.faults()
@@ -600,7 +605,11 @@ class Handler(BaseHTTPRequestHandler):
         return 200, {"status": "healthy" if len(up) == len(members) else "degraded", "quorum": has_quorum}
 
     def shown(self, shard):
-        return {key: shard[key] for key in ("id", "owner", "replicas", "rebalance_status")}
+        status, assumed = shard["rebalance_status"], self.server_of.assumed
+        if not assumed("shard-moves"):
+            status = {"none": None, "done": "completed", "failed": "aborted"}.get(status, "in_progress")
+        places = ["owner", "replicas"] if assumed("shard-places") else []
+        return {key: shard[key] for key in ["id", *places]} | {"rebalance_status": status}
 
     def shards(self, server, _):
         with Truth() as truth:
@@ -643,8 +652,12 @@ class Handler(BaseHTTPRequestHandler):
             return 400, {"error": "a node does not remove itself: ask another one"}
         statuses = {member["id"]: member["status"] for member in server.members()}
         if id not in statuses:
-            return 404, {"error": f"{id} is not a member"}
+            return 404 if server.assumed("answer-codes") else 400, {"error": f"{id} is not a member"}
+        if force and not server.assumed("forced-removal"):
+            return 400, {"error": "force is not supported"}
         with Truth() as truth:
+            if id in truth["draining"] and not server.assumed("answer-codes"):
+                return 409, {"error": f"{id} is being removed"}
             sole = [s["id"] for s in truth["shards"] if not any(
                 r != id and statuses.get(r) == "UP" for r in s["replicas"])]
             if sole and not force and statuses[id] != "UP":
@@ -744,6 +757,8 @@ def aws(words):
 
     with Truth() as truth:
         cloud = truth["aws"]
+        if "aws-beyond" in truth["faults"].get("without", []) and not operation.startswith(("run", "authorize")):
+            refuse("UnauthorizedOperation", "You are not authorized to perform this operation.")
         if not operation.startswith("describe") and "aws" in truth["faults"]:
             reason = truth["faults"].pop("aws")[0]
             write(f"{SHARED}/truth.json", json.dumps(truth, sort_keys=True))
@@ -949,6 +964,9 @@ def reset():
     node = next(n for n in here["nodes"] if n["name"] == here["node"])
     subprocess.run(["systemctl", "disable", "--quiet", "stemedb-api"], capture_output=True)
     subprocess.run(["systemctl", "stop", "stemedb-api", "nginx"], capture_output=True)
+    if os.path.exists(RENAMED):
+        subprocess.run(["systemctl", "disable", "--now", "claims"], capture_output=True)
+        os.unlink(RENAMED)
     subprocess.run(["systemctl", "reset-failed"], capture_output=True)
     os.umask(0)
     with Truth() as truth:

@@ -15,7 +15,7 @@ inputs:
   max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
   max_rtt: { type: int, default: 10, min: 1, help: how many milliseconds to a member and back are near enough }
   loss: { type: percent, default: 1%, max: 100%, help: how many packets to a member may get lost }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the node lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
 
 steps:
   reach:

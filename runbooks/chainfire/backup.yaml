@@ -7,15 +7,7 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
-  room:
-    diagnose: There is room for the backup, and for unpacking it
-    needs: []
-    at: ${node}
-    run: |
-      bytes=$(du -sB1 -- ${node.data_dir} | cut -f1) || exit
-      free=$({ df -P -B1 -- ${node.backups} 2>/dev/null || df -P -B1 /var; } | awk 'NR == 2 { print $4 }')
-      [ "$free" -gt "$((bytes * 2))" ] ||
-        { echo "there is no room for twice $bytes bytes in" ${node.backups} >&2; exit 1; }
+  room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
   lead:
     use: chainfire/step-down

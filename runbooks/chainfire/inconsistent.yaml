@@ -56,9 +56,13 @@ findings:
     means: the index of ${it.node} does not move, while others' do
     evidence: '"\($it.lag) entries behind"'
     mend: belay repair ${it.node}
+  backups:
+    severity: info
+    when: '[$steps.backups.nodes[] | select(.ok and .list != [])]'
+    means: ${it.node} has these backups
+    evidence: $it.list
   no_backup:
     severity: info
     when: '[$steps.backups.nodes[] | select(.ok)] | if length > 0 and all(.[]; .hours > $inputs.backup_age) then . else [] end'
     means: ${it.node} has no backup of the last ${backup_age} hours
-    evidence: $it.list
     mend: belay backup ${it.node}

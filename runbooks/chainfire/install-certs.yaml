@@ -7,7 +7,9 @@ inputs:
   certs: { type: string, pattern: '/[^\n]+', help: "the directory on this machine that `belay run chainfire/make-certs` filled" }
 
 steps:
-  sound: { use: chainfire/check-certs, with: { node: "${node}", certs: "${certs}" } }
+  sound:
+    use: common/check-certificate
+    with: { certs: "${certs}", name: "chainfire-node-${node.node_id}", address: "${node.address}", seconds: "2592000" }
 
   handed:
     diagnose: What its certificate and its authority are
@@ -65,23 +67,14 @@ steps:
     at: ${node}
     copy: { from: "${certs}/ca.crt", path: "${node.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
 
-  certificate:
-    act: Put its certificate there
-    at: ${node}
-    copy:
-      from: ${certs}/chainfire-node-${node.node_id}.crt
-      path: ${node.certs}/chainfire-node-${node.node_id}.crt
-      mode: "0644"
-      owner: "chainfire:chainfire"
-
-  key:                                      # its own and no other node's
-    act: Put its key there
-    at: ${node}
-    copy:
-      from: ${certs}/chainfire-node-${node.node_id}.key
-      path: ${node.certs}/chainfire-node-${node.node_id}.key
-      mode: "0600"
-      owner: "chainfire:chainfire"
+  pair:
+    use: common/copy-certificate
+    with:
+      node: ${node}
+      from: ${certs}/chainfire-node-${node.node_id}
+      certificate: ${node.certs}/chainfire-node-${node.node_id}.crt
+      key: ${node.certs}/chainfire-node-${node.node_id}.key
+      user: chainfire
 
   speak:                                    # without it the files lie there, and the node speaks no TLS
     act: Have Chainfire use them

@@ -11,15 +11,12 @@ inputs:
 # `repair` throws away what it cannot read: it comes after a check that found something and a copy that was made, and
 # the member is stopped only when the others keep their quorum.
 steps:
-  room:
-    diagnose: There is room for a copy beside the data
-    needs: []
+  tool:
+    diagnose: rocksdb_ldb is installed
     at: ${node}
-    run: |
-      bytes=$(du -sB1 -- ${node.data_dir} | cut -f1)
-      [ "$(df -P --block-size=1 -- "$(dirname -- ${node.data_dir})" | awk 'NR == 2 { print $4 }')" -gt "$bytes" ] ||
-        { echo "there is no room for a copy of $bytes bytes" >&2; exit 1; }
-      command -v rocksdb_ldb >/dev/null || { echo "rocksdb_ldb is not installed" >&2; exit 1; }
+    run: need rocksdb_ldb
+
+  room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.data_dir}.set-aside" } }
 
   lead:
     use: chainfire/step-down
@@ -71,7 +68,7 @@ steps:
   caught_up:
     verify: It has caught up with the leader
     expect: >-
-      $cluster.agreed and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
+      $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.members[] | select(.leader or .name == $inputs.node.name) | .index] | max - min <= $inputs.max_lag)
     within: ${patience}
     every: 500ms

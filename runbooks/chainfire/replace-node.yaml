@@ -6,7 +6,7 @@ inputs:
   old: { type: node, state: member, help: the member that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }
   patience: { type: duration, default: 5m, help: how long the new one may take to catch up }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the new one lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the new one lacks" }
   settle: { type: int, default: 120, min: 0, max: 1800, help: how many seconds after another removal this one waits }
 
 # The new one is a voter before the old one leaves, so that the cluster is never smaller than it was: a dead member

@@ -67,7 +67,7 @@ steps:
   caught_up:
     verify: It has caught up with the leader
     expect: >-
-      $cluster.agreed and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
+      $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.members[] | select(.leader or .name == $inputs.node.name) | .index] | max - min <= $inputs.max_lag)
     within: ${patience}
     every: 500ms

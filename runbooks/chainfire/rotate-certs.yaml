@@ -23,7 +23,9 @@ steps:
     needs: []
     for: { member: members }
     steps:
-      certificate: { use: chainfire/check-certs, with: { node: "${member}", certs: "${certs}" } }
+      new:
+        use: common/check-certificate
+        with: { certs: "${certs}", name: "chainfire-node-${member.node_id}", address: "${member.address}", seconds: "2592000" }
 
   authority:
     diagnose: The authority is the one that the nodes trust, if it is to stay the same
@@ -61,20 +63,12 @@ steps:
     for: { member: members }
     steps:
       lead: { use: chainfire/step-down, with: { node: "${member}" } }
-      certificate:
-        act: Put its new certificate in place
-        at: ${member}
-        copy:
-          from: ${certs}/chainfire-node-${member.node_id}.crt
-          path: ${member.certs}/chainfire-node-${member.node_id}.crt
-          mode: "0644"
-          owner: "chainfire:chainfire"
-      key:                                  # its own and no other node's
-        act: Put its new key in place
-        at: ${member}
-        copy:
-          from: ${certs}/chainfire-node-${member.node_id}.key
-          path: ${member.certs}/chainfire-node-${member.node_id}.key
-          mode: "0600"
-          owner: "chainfire:chainfire"
+      pair:
+        use: common/copy-certificate
+        with:
+          node: ${member}
+          from: ${certs}/chainfire-node-${member.node_id}
+          certificate: ${member.certs}/chainfire-node-${member.node_id}.crt
+          key: ${member.certs}/chainfire-node-${member.node_id}.key
+          user: chainfire
       restart: { use: chainfire/restart-node, with: { node: "${member}", patience: "${patience}" } }

@@ -5,7 +5,7 @@ covers: [CF2, FD1]
 inputs:
   node: { type: node, state: spare, help: the spare node that becomes a store }
   consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default of its namespaces }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz on this machine with flaredb-server and flaredb-client, if the node lacks them' }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz or .deb on this machine with flaredb-server and flaredb-client, if the node lacks them' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a directory that `belay run flaredb/make-certs` filled, if the node needs a certificate' }
   patience: { type: duration, default: 5m, help: how long PD may take to register it }
 

@@ -5,24 +5,41 @@ inputs:
   patience: { type: duration, default: 2m, help: how long each store may take to serve again }
 
 steps:
-  rolling:
-    for: { store: members }
-    steps:
-      modes:
-        act: Certificates for everybody, the key for its owner alone
-        at: ${store}
-        run: |
-          stat -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
-          chown -- ${store.user}: ${here.ca_file} ${here.cert_file} ${here.key_file} &&
-          chmod 644 -- ${here.ca_file} ${here.cert_file} &&
-          chmod 600 -- ${here.key_file}
-        idempotent: true
-        rollback:
-          run: |
-            [ -e ${here.certs}/.modes-before-${run.id} ] || exit 0
-            while read -r mode owner file; do
-              chown -- "$owner" "$file" && chmod -- "$mode" "$file" || exit
-            done <${here.certs}/.modes-before-${run.id}
-            rm -f -- ${here.certs}/.modes-before-${run.id}
+  modes:
+    act: Certificates for everybody, the key for its owner alone
+    at: members
+    run: |
+      stat -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
+      chown -- ${here.user}: ${here.ca_file} ${here.cert_file} ${here.key_file} &&
+      chmod 644 -- ${here.ca_file} ${here.cert_file} &&
+      chmod 600 -- ${here.key_file}
+    idempotent: true
+    rollback:
+      run: |
+        [ -e ${here.certs}/.modes-before-${run.id} ] || exit 0
+        while read -r mode owner file; do
+          chown -- "$owner" "$file" && chmod -- "$mode" "$file" || exit
+        done <${here.certs}/.modes-before-${run.id}
+        rm -f -- ${here.certs}/.modes-before-${run.id}
 
+  failed:                                   # wrong modes keep a store from starting, and no other store may stop then
+    for: { store: members - healthy }
+    empty: ok
+    steps:
+      # belay: allow all-at-once because these stores do not serve
+      start:
+        act: Start FlareDB on ${store}
+        at: ${store}
+        effect: { start: "${store}" }
+        service: { name: flaredb, state: restarted }
+
+  whole:
+    verify: Every store serves, with no replica incomplete
+    expect: $cluster.healthy and ($cluster.members | all(.pending == 0))
+    within: ${patience}
+
+  rolling:
+    for: { store: healthy }
+    empty: ok
+    steps:
       restart: { use: flaredb/restart-node, with: { node: "${store}", patience: "${patience}" } }

@@ -3,16 +3,15 @@ summary: Install what a FlareDB store needs on a node and is missing there.
 covers: [CF2, FD1]
 inputs:
   node: { type: node, help: the node that becomes a store }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz on this machine with flaredb-server and flaredb-client, if the node lacks them' }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz or .deb on this machine with flaredb-server and flaredb-client, if the node lacks them' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a directory that `belay run flaredb/make-certs` filled, if the node needs a certificate' }
 
 steps:
   missing:
-    diagnose: User, programs, unit and certificate are there, or can be installed
+    diagnose: Programs, unit and certificate are there, or can be installed
     needs: []
     at: ${node}
     run: |
-      id -u -- ${node.user} >/dev/null 2>&1 || echo user
       if systemctl cat flaredb >/dev/null 2>&1; then
         user=$(systemctl show --property=User --value flaredb)
         [ "$${user:-root}" = ${node.user} ] ||
@@ -30,50 +29,28 @@ steps:
       (contains("flaredb-") and $inputs.archive == "" or contains("certificate") and $inputs.certs == "") | not
 
   fits:
-    use: flaredb/check-certs
+    use: common/check-certificate
     when: $inputs.certs != ""
     needs: []
     with: { certs: "${certs}", name: "flaredb-node-${node.store_id}", address: "${node.address}" }
 
-  user:
-    act: Make the user ${node.user}
-    when: $steps.missing.list // "" | contains("user")
-    needs: [missing, fits]
-    at: ${node}
-    run: useradd --system --user-group --no-create-home --home-dir ${node.data_dir} --shell /usr/sbin/nologin -- ${node.user}
-    rollback: { run: "! id -u -- ${node.user} >/dev/null 2>&1 || userdel -- ${node.user}" }
-
-  archive:
-    act: Copy the archive there
-    when: $inputs.archive != ""
-    needs: [missing, fits]
-    at: ${node}
-    copy: { from: "${archive}", path: "/var/tmp/flaredb-install.tar.gz", mode: "0600" }
-
   programs:
-    act: Install the programs that are missing
+    use: common/install
     when: $inputs.archive != ""
-    at: ${node}
-    run: |
-      tar -xzf /var/tmp/flaredb-install.tar.gz -C /usr/local/bin --skip-old-files --no-same-owner \
-        --transform 's,.*/,,' --wildcards '*flaredb-server' '*flaredb-client' && rm -f -- /var/tmp/flaredb-install.tar.gz
-    rollback:
-      run: |
-        for end in server client; do
-          case ${steps.missing.list} in *"flaredb-$end"*) rm -f -- "/usr/local/bin/flaredb-$end" ;; esac
-        done
+    needs: [missing, fits]
+    with: { node: "${node}", programs: "flaredb-server,flaredb-client", archive: "${archive}" }
+
+  user: { use: common/add-user, with: { node: "${node}", user: "${node.user}" } }
 
   unit:
     act: Write the unit
     when: $steps.missing.list // "" | contains("unit")
-    needs: [missing, fits]
     at: ${node}
     file: { path: /etc/systemd/system/flaredb.service, template: flaredb.service }
 
   directory:
     act: Make the directory of certificates
     when: $inputs.certs != ""
-    needs: [user]
     at: ${node}
     run: install -d -- ${node.certs}
     idempotent: true
@@ -85,30 +62,14 @@ steps:
     at: ${node}
     copy: { from: "${certs}/ca.crt", path: "${node.ca_file}", mode: "0644" }
 
-  certificate:
-    act: Give it its certificate
+  pair:
+    use: common/copy-certificate
     when: $inputs.certs != ""
-    at: ${node}
-    copy: { from: "${certs}/flaredb-node-${node.store_id}.crt", path: "${node.cert_file}", mode: "0644" }
-
-  key:
-    act: Give it its key
-    when: $inputs.certs != ""
-    at: ${node}
-    copy: { from: "${certs}/flaredb-node-${node.store_id}.key", path: "${node.key_file}", mode: "0600" }
-
-  owner:
-    act: Let FlareDB read it
-    when: $inputs.certs != ""
-    at: ${node}
-    run: chown -- ${node.user} ${node.key_file}
-    idempotent: true
-    rollback: { covered-by: key }
+    with: { node: "${node}", from: "${certs}/flaredb-node-${node.store_id}", certificate: "${node.cert_file}", key: "${node.key_file}", user: "${node.user}" }
 
   sound:
     verify: Its certificate is of its CA, fits its key and is valid for a day at least, and PD takes it
     when: $inputs.node.scheme == "https"
-    needs: [missing, owner]
     at: ${node}
     run: |
       openssl verify -CAfile ${node.ca_file} ${node.cert_file} >&2 &&

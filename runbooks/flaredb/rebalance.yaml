@@ -41,9 +41,9 @@ steps:
     out:
       old: '(if type == "object" then {schedulers} else . end) | tojson'
       new: >-
-        "balance-region-scheduler" as $name
+        $here.scheduler as $name
         | (if type == "object" then {schedulers: ((.schedulers // []) - [$name] + [$name])} else {name: $name} end) | tojson
-      missing: '(if type == "object" then .schedulers // [] else . end) | index("balance-region-scheduler") == null'
+      missing: '(if type == "object" then .schedulers // [] else . end) | index($here.scheduler) == null'
 
   allow:
     act: Allow ${snapshots} snapshots and ${pending} incomplete replicas at a time
@@ -67,12 +67,12 @@ steps:
     rollback:
       run: |
         list=$(request --fail ${here.schedulers}) || exit
-        case $list in *balance-region-scheduler*) ;; *) exit 0 ;; esac     # PD did not switch it on
+        case $list in *${here.scheduler}*) ;; *) exit 0 ;; esac     # PD did not switch it on
         case ${here.dialect} in
           documented)
             request --fail-with-body -X POST -d ${steps.schedulers.old} ${here.schedulers} ;;
           *)
-            request --fail-with-body -X DELETE ${here.schedulers}/balance-region-scheduler ;;
+            request --fail-with-body -X DELETE ${here.schedulers}/${here.scheduler} ;;
         esac
 
   complete:

@@ -20,7 +20,7 @@ steps:
     at: any(members)
     run: request --fail ${here.pd_endpoint}/pd/api/v1/operators
     parse: json
-    out: { list: 'if . == null then [] else map(if type == "object" then "\(.desc): \(.status)" else tostring end) end' }
+    out: { list: 'if . == null then [] else map(tostring) end' }
 
   limits:
     diagnose: How much PD may do at a time
@@ -73,7 +73,7 @@ findings:
     mend: belay rebalance
   switched_off:
     severity: critical
-    when: $steps.schedulers.ok and ($steps.schedulers.list | index("balance-region-scheduler") == null)
+    when: $steps.schedulers.ok and ($steps.schedulers.list | index($nodes | map(.scheduler) | first) == null)
     means: the scheduler that balances regions is off
     evidence: '"on: \($steps.schedulers.list | join(", "))"'
     mend: belay rebalance

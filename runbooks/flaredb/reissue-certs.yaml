@@ -11,12 +11,12 @@ steps:
   pairs:
     for: { store: "${stores}" }
     steps:
-      sound: { use: flaredb/check-certs, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
+      sound: { use: common/check-certificate, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
 
   pd_pair:
     for: { machine: pd }
     steps:
-      sound: { use: flaredb/check-certs, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
+      sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
 
   handed:
     diagnose: What the new certificate of PD and its CA are
@@ -61,7 +61,7 @@ steps:
   stores:
     for: { store: "${stores}" }
     steps:
-      # belay: allow stop-without-effect, all-at-once because no store trusts another one, and no guard could be asked
+      # belay: allow stop-without-effect because no store trusts another one, and no guard could be asked
       stop:
         act: Stop FlareDB on ${store}
         at: ${store}
@@ -70,20 +70,9 @@ steps:
         act: Give ${store} the CA
         at: ${store}
         copy: { from: "${certs}/ca.crt", path: "${here.ca_file}", mode: "0644" }
-      certificate:
-        act: Give it its certificate
-        at: ${store}
-        copy: { from: "${certs}/flaredb-node-${store.store_id}.crt", path: "${here.cert_file}", mode: "0644" }
-      key:                                  # its own, and nobody else's
-        act: Give it its key
-        at: ${store}
-        copy: { from: "${certs}/flaredb-node-${store.store_id}.key", path: "${here.key_file}", mode: "0600" }
-      owner:
-        act: Let FlareDB read it
-        at: ${store}
-        run: chown -- ${store.user} ${store.key_file}
-        idempotent: true
-        rollback: { covered-by: key }
+      pair:
+        use: common/copy-certificate
+        with: { node: "${store}", from: "${certs}/flaredb-node-${store.store_id}", certificate: "${store.cert_file}", key: "${store.key_file}", user: "${store.user}" }
       start:
         act: Start it again
         at: ${store}

@@ -5,7 +5,8 @@ covers: [FD1, FD3]
 inputs:
   old: { type: node, state: member, help: the store that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'as for add-node: a .tar.gz of the programs, if the new one lacks them' }
+  consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default of its namespaces }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'as for add-node: a .tar.gz or .deb of the programs, if the new one lacks them' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'as for add-node: a directory of certificates, if it needs one' }
   patience: { type: duration, default: 2h, help: how long regions may take to move }
   stalled: { type: duration, default: 2m, help: after how long without a region moved it is given up }
@@ -14,7 +15,7 @@ inputs:
 steps:
   join:
     use: flaredb/add-node
-    with: { node: "${new}", archive: "${archive}", certs: "${certs}" }
+    with: { node: "${new}", consistency: "${consistency}", archive: "${archive}", certs: "${certs}" }
 
   settled:
     verify: Every replica is complete

@@ -16,13 +16,13 @@ steps:
     needs: []
     for: { store: members }
     steps:
-      sound: { use: flaredb/check-certs, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
+      sound: { use: common/check-certificate, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
 
   pd_pair:
     needs: []
     for: { machine: pd }
     steps:
-      sound: { use: flaredb/check-certs, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
+      sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
 
   bundle:
     diagnose: ca-bundle.crt vouches for the new certificates (and flaredb/trust looks whether for the old)

@@ -14,6 +14,7 @@ node:                         # what every node has, unless the inventory says o
   forget: ""                  # where PD forgets those that left, so that a number can be used again
   pending_peers: ${pd_endpoint}/pd/api/v1/stats/region
   schedulers: ${pd_endpoint}/pd/api/v1/config/schedule
+  scheduler: balance-region-scheduler
   store_url: ${scheme}://${address}:${store_port}
   metrics_url: ${scheme}://${address}:${metrics_port}/metrics
   user: flaredb               # who FlareDB runs as

@@ -92,17 +92,10 @@ steps:
         at: ${store}
         copy: { from: "${authorities}", path: "${here.ca_file}", mode: "0644" }
 
-      certificate:
-        act: Give it its new certificate
+      pair:
+        use: common/copy-certificate
         when: $inputs.certs != ""
-        at: ${store}
-        copy: { from: "${certs}/flaredb-node-${store.store_id}.crt", path: "${here.cert_file}", mode: "0644" }
-
-      key:
-        act: Give it the key
-        when: $inputs.certs != ""
-        at: ${store}
-        copy: { from: "${certs}/flaredb-node-${store.store_id}.key", path: "${here.key_file}", mode: "0600" }
+        with: { node: "${store}", from: "${certs}/flaredb-node-${store.store_id}", certificate: "${store.cert_file}", key: "${store.key_file}" }
 
       start: { use: flaredb/start-node, with: { node: "${store}", patience: "${patience}" } }
 

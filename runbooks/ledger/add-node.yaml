@@ -7,7 +7,7 @@ inputs:
   patience: { type: duration, default: 5m, max: 1h, help: how long it may take to copy the log; 2 to 5 minutes are usual }
   settle: { type: duration, default: 10s, max: 10m, help: how long the cluster has to stay well afterwards }
   stall: { type: duration, default: 30s, max: 10m, help: how long copying may stand still }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the node lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
   without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that need not serve, since it is replaced" }
 
 steps:

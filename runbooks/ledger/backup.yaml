@@ -7,15 +7,12 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
-  room:
-    diagnose: It runs under systemd, and there is room for the backup
-    needs: []
+  unit:
+    diagnose: It runs under systemd
     at: ${node}
-    run: |
-      systemctl is-active --quiet ledger || { echo "the unit ledger does not run there" >&2; exit 1; }
-      bytes=$(du -sB1 -- ${node.data_dir} | cut -f1)
-      free=$({ df -P -B1 -- ${node.backup_dir} 2>/dev/null || df -P -B1 /var; } | awk 'NR == 2 { print $4 }')
-      [ "$free" -gt "$bytes" ] || { echo "the backup needs $bytes bytes, and $free are free" >&2; exit 1; }
+    run: systemctl is-active --quiet ledger || { echo "the unit ledger does not run there" >&2; exit 1; }
+
+  room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   lead:
     use: ledger/transfer-leadership
@@ -27,27 +24,13 @@ steps:
     effect: { stop: "${node}" }
     service: { name: ledger, state: stopped }
 
-  save:                     # laid out as split-brain reads it
-    act: Write the backup
-    at: ${node}
-    timeout: 1h
-    run: |
-      umask 077 && mkdir -p -- ${node.backup_dir} &&
-        tar -C ${node.data_dir} --exclude=./${without} -cf ${node.backup_dir}/${run.id}.tar .
-    idempotent: true
-    rollback: { run: "rm -f -- ${node.backup_dir}/${run.id}.tar" }
+  save: { use: common/archive, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}", without: "${without}" } }
 
   start:
     act: Start it again
     at: ${node}
     effect: { start: "${node}" }
     service: { name: ledger, state: started }
-
-  readable:
-    verify: The backup can be read to its end
-    at: ${node}
-    timeout: 1h
-    run: tar -tf ${node.backup_dir}/${run.id}.tar >/dev/null && ls -lh -- ${node.backup_dir}/${run.id}.tar
 
   serves:
     verify: It serves again

@@ -14,7 +14,7 @@ steps:
     run: rpc ${here.rpc} ledger.v1.HealthService/Check && rpc ${here.rpc} ledger.v1.AdminService/GetClusterInfo
     parse: { lines: '"(?<key>status|leader_?[iI]d|term)": "?(?<value>[^",]+)"?' }
     out:
-      serves: any(.key == "status" and .value == "SERVING")
+      serves: any(.key == "status" and .value == $here.serving)
       leader: '[.[] | select(.key | test("^leader")) | .value][0]'
       term: '[.[] | select(.key == "term") | .value][0]'
     timeout: 15s
@@ -97,10 +97,23 @@ steps:
     each: { peer: members }
     run: rpc ${peer.rpc} ledger.v1.HealthService/Check
     parse: json
-    expect: .status == "SERVING"
+    expect: .status == $here.serving
     timeout: 15s
 
+  backups:
+    diagnose: Which backups there are, the newest first
+    needs: []
+    at: members
+    run: find ${here.backup_dir} -name '*.tar' -printf '%TF %TH:%TM, %s bytes, %p\n' 2>/dev/null | sort -r | head -n 5
+    out: { list: 'split("\n")' }
+    timeout: 10s
+
 findings:
+  backups:
+    severity: info
+    when: '[$steps.backups.nodes[] | select(.ok and .list != [])]'
+    means: ${it.node} has these backups
+    evidence: $it.list
   two_leaders:
     severity: critical
     when: |

@@ -19,6 +19,13 @@ steps:
     diagnose: The leader tells how many writes wait
     expect: $before.members | any(.leader and .pending != null)
 
+  logged:
+    diagnose: belay can read the logs
+    when: $inputs.node.logs != "none"
+    at: leader
+    run: |
+      log 1s >/dev/null || { echo "the log cannot be read: set logs: none in the inventory, and watch the logs yourself" >&2; exit 1; }
+
   known:                    # once it has left, the cluster does not know it any more
     diagnose: Under which identifier the cluster knows it
     out: { id: $node.member.id }
@@ -118,6 +125,7 @@ steps:
 
   quiet:
     for: { other: "members - ${node}" }
+    when: $inputs.node.logs != "none"
     serial: 100%
     steps:
       log:

@@ -5,7 +5,7 @@ inputs:
   old: { type: node, state: member, help: the member that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }
   patience: { type: duration, default: 5m, max: 1h, help: how long the new one may take to copy the log }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the node lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
   settle: { type: duration, default: 2m, max: 10m, help: how long the others have to be well between the two changes }
 
 # A living member leaves last, so that the cluster is never smaller than it was. A dead one leaves first: a voter more

@@ -6,7 +6,7 @@ inputs:
   joining: { type: nodes, state: spare, help: "the nodes that join, in their order: n4,n5" }
   patience: { type: duration, default: 5m, max: 1h, help: how long each may take to copy the log; 2 to 5 minutes are usual }
   settle: { type: duration, default: 10s, max: 10m, help: how long the cluster has to stay well before the next one joins }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the node lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
 
 steps:
   odd:                      # four voters tolerate no more failures than three

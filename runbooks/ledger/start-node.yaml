@@ -3,7 +3,7 @@ summary: A part of add-node. Start Ledger on a machine, ready to join.
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
   without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that need not answer, since it is replaced" }
-  archive: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "a .tar.gz of the programs on this machine, to install what the node lacks" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
 
 steps:
   reach:
@@ -24,10 +24,10 @@ steps:
     out: { used: '[.[].used // empty] | first | tonumber', version: '[.[].version // empty] | first' }
 
   install:
-    use: ledger/install
+    use: common/install
     when: $inputs.archive != ""
     needs: [reach, size]
-    with: { node: "${node}", archive: "${archive}" }
+    with: { node: "${node}", programs: "inferadb-ledger,grpcurl", archive: "${archive}" }
 
   vacant:                   # with the node_id of copied data, two members would count as one
     diagnose: Ledger is installed there, does not run, and has no data of another membership
@@ -39,8 +39,6 @@ steps:
       ! systemctl is-active --quiet ledger || { echo "ledger is running already" >&2; exit 1; }
       [ ! -e ${node.data_dir}/node_id ] || {
         echo "there is data of node_id $(cat ${node.data_dir}/node_id) in" ${node.data_dir}: set it aside first >&2; exit 1; }
-      id -u -- ${node.user} 2>/dev/null || echo none
-    out: { user: . }
 
   room:
     diagnose: There is room for twice the data, and the version is the leader's
@@ -59,13 +57,7 @@ steps:
     needs: []
     out: { peers: '[$cluster.members[] | {addr: .address}] | tojson' }
 
-  user:
-    act: Make the user that it runs as
-    needs: [reach, room, seeds]
-    when: $steps.vacant.user == "none"
-    at: ${node}
-    run: useradd --system --no-create-home --shell /usr/sbin/nologin -- ${node.user}
-    rollback: { run: "! id -u -- ${node.user} >/dev/null 2>&1 || userdel -- ${node.user}" }
+  user: { use: common/add-user, needs: [reach, room, seeds], with: { node: "${node}", user: "${node.user}" } }
 
   unit:                     # the document starts it in the foreground, and stops it as a unit
     act: Write the unit that starts it

@@ -10,6 +10,8 @@ node:                       # what every node has, unless the inventory says oth
   backup_dir: /var/backups/ledger
   user: ledger              # who a new node runs as
   schema: ""                # a protoset file on the node, where the server does not tell grpcurl its methods
+  serving: SERVING          # the status that HealthService/Check gives for a healthy member
+  logs: read                # none: remove-node does not check the logs
   container: ""             # its container, where Docker runs it
   pod: ""                   # its pod, where Kubernetes runs it; ssh goes to a machine that has kubectl
   chart: ./deploy/helm/inferadb-ledger
@@ -71,12 +73,12 @@ observe:
         self: $self,
         term: ($info.term // 0 | tonumber),
         leader: $leader,
-        healthy: (.health.status == "SERVING" and $leader != null),
+        healthy: (.health.status == $node.serving and $leader != null),
         index: values("raft_commit_index")[0].value,
         own: {
           pending: values("proposals_pending")[0].value,
           writes: ([values("ledger_writes_total")[].value] | add),
-          failed: ([values("ledger_writes_total")[] | select(.labels.status == "error") | .value] | add)
+          failed: ([values("ledger_writes_total")[] | if .labels.status == "error" then .value else 0 end] | add)
         },
         members: [$info.members[]
                   | {id: (.node_id | id), name: .address, address, learner: (.role // "" | endswith("LEARNER"))}]

@@ -25,15 +25,7 @@ steps:
     needs: []
     out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")' }
 
-  room:                                     # the document restarts without a copy of the data
-    diagnose: There is room for a copy of its data
-    needs: []
-    at: ${first}
-    run: |
-      set -- $(du -sk -- ${first.data_dir})
-      needed=$1
-      set -- $(df -Pk /var | tail -n 1)
-      [ "$4" -gt "$needed" ] || { echo "a copy needs $needed KiB, and $4 are free" >&2; exit 1; }
+  room: { use: common/check-room, with: { node: "${first}", data: "${first.data_dir}", to: "${first.backup_dir}" } }
 
   prepare:
     for: { member: ["${second}", "${third}"] }
@@ -86,15 +78,7 @@ steps:
         echo "it does not serve again" >&2
         exit 1
 
-  copy:
-    act: Keep a copy of its data
-    at: ${first}
-    run: |
-      mkdir -p -m 700 -- ${first.backup_dir} || exit
-      tar -C ${first.data_dir} -cf ${first.backup_dir}/data-${run.id}.tar db wal || exit
-      tar -tf ${first.backup_dir}/data-${run.id}.tar >/dev/null
-    timeout: 1h
-    rollback: { run: "rm -f -- ${first.backup_dir}/data-${run.id}.tar" }
+  copy: { use: common/archive, with: { node: "${first}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
 
   configure:
     act: Write the cluster settings of the first node
@@ -121,9 +105,7 @@ steps:
     act: Have the assertions copied to the second node, which counts from here on
     at: ${first}
     effect: { add-voter: "${second}" }
-    run: |
-      curl -fsS --max-time 20 -H 'Content-Type: application/json' \
-        -d "{\"target_nodes\": [\"${second.node_id}\"], \"force\": true}" ${first.sync_url}
+    run: copy_to ${second.node_id}
     idempotent: true
     retries: 2
     every: 2s
@@ -132,9 +114,7 @@ steps:
     act: Have the assertions copied to the third node, which counts from here on
     at: ${first}
     effect: { add-voter: "${third}" }
-    run: |
-      curl -fsS --max-time 20 -H 'Content-Type: application/json' \
-        -d "{\"target_nodes\": [\"${third.node_id}\"], \"force\": true}" ${first.sync_url}
+    run: copy_to ${third.node_id}
     idempotent: true
     retries: 2
     every: 2s

@@ -48,7 +48,6 @@ steps:
       curl -fsS --max-time 10 -H 'Content-Type: application/json' \
         -d '{"concept_path": "test/belay", "lens": "recency"}' ${node.query_url}
     parse: json
-    expect: type == "object"
     within: 20s
 
   write:

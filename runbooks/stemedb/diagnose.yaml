@@ -108,7 +108,29 @@ steps:
     out: { targets: '[scan("(?:server |\"address\": ?\")([0-9.]+)") | .[0]] | unique' }
     timeout: 10s
 
+  backups:
+    diagnose: Which backups there are, the newest first
+    needs: []
+    at: members
+    run: find ${here.backup_dir} -name '*.tar' -printf '%TF %TH:%TM, %s bytes, %p\n' 2>/dev/null | sort -r | head -n 5
+    out: { list: 'split("\n")' }
+    timeout: 10s
+
 findings:
+  backups:
+    severity: info
+    when: '[$steps.backups.nodes[] | select(.ok and .list != [])]'
+    means: ${it.node} has these backups
+    evidence: $it.list
+  measured:
+    severity: info
+    when: |
+      [$steps.queries.nodes[], $steps.disk.nodes[], $steps.cpu.nodes[] | select(.ok)]
+      + [$cluster.members[] | {node: .name, lag: ([.lags[]?.seconds] | max)}] | group_by(.node) | map(add)
+    means: belay measured this on ${it.node}
+    evidence:
+      - '"p99 of queries \($it.p99 // "?") s (limit \($inputs.latency_limit)), lag \($it.lag // "?") s (limit \($inputs.lag_limit))"'
+      - '"disk \($it.used // "?") % (limit \($inputs.disk_limit)), CPU \($it.busy // "?") % (limit \($inputs.cpu_limit))"'
   not_agreed:
     severity: critical
     when: $cluster.agreed | not

@@ -6,15 +6,11 @@ inputs:
   node: { type: node, state: member, help: the member to remove }
 
 steps:
-  remove:                                   # 404: it is gone already
+  remove:
     act: Remove it without waiting for its shards
     at: any(members - ${node})
     effect: { remove: "${node}" }
-    run: |
-      answer=$(curl -sS --max-time 10 -w '\n%{http_code}' -H 'Content-Type: application/json' \
-        -d "{\"node_id\": \"${node.node_id}\", \"force\": true}" ${here.remove_url}) || exit
-      printf '%s\n' "$answer"
-      case $answer in *2??|*404) ;; *) printf 'refused: %s\n' "$answer" | tr '\n' ' ' >&2; exit 1 ;; esac
+    run: remove ${node.node_id} true
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     idempotent: true
     rollback: none

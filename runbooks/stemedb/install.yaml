@@ -38,10 +38,9 @@ steps:
     at: ${node}
     run: |
       echo "sum=$(sha256sum -- ${node.binary} 2>/dev/null | cut -c 1-64)"
-      echo "user=$(id -u -- ${node.user} 2>/dev/null)"
       echo "unit=$(systemctl show -P FragmentPath -- ${node.service})"
     parse: keys
-    out: { sum: .sum, user: .user, unit: .unit }
+    out: { sum: .sum, unit: .unit }
 
   aside:
     act: Put another version aside
@@ -77,12 +76,7 @@ steps:
       rm -- ${node.binary}.part
     rollback: { run: "rm -f -- ${node.binary}" }
 
-  user:
-    act: Make the user that the server runs as
-    when: $steps.present.user == ""
-    at: ${node}
-    run: useradd --system --no-create-home --shell /usr/sbin/nologin ${node.user}
-    rollback: { run: "! id -u -- ${node.user} >/dev/null 2>&1 || userdel ${node.user}" }
+  user: { use: common/add-user, with: { node: "${node}", user: "${node.user}" } }
 
   unit:
     act: Take over the unit of the members

@@ -30,19 +30,19 @@ steps:
     run: systemctl start ${node.service}
     timeout: 6m                             # for its undo, which asks again and again
     landed: $cluster.members | any(.name == $inputs.node.name)
-    rollback:                               # 404 may also mean that gossip has not told of it yet: asked until that is so for 5 s
+    rollback:                               # gossip may not list it yet, so it must be absent for 5 s
       at: any(members - ${node})
       effect: { remove: "${node}" }
       run: |
-        gone=0
+        asked= gone=0
         for second in $(seq 300); do
-          code=$(curl -sS --max-time 10 -o /dev/null -w '%{http_code}' -H 'Content-Type: application/json' \
-            -d "{\"node_id\": \"${node.node_id}\", \"force\": false}" ${here.remove_url})
-          case $code in
-            2??) gone=0 ;;
-            404) gone=$((gone + 1)); [ "$gone" -lt 5 ] || exit 0 ;;
-            *) echo "the removal was answered with $code" >&2; exit 1 ;;
-          esac
+          if listed ${node.node_id}; then
+            [ -n "$asked" ] || remove ${node.node_id} false
+            asked=yes gone=0
+          else
+            asked= gone=$((gone + 1))
+            [ "$gone" -lt 5 ] || exit 0
+          fi
           sleep 1
         done
         echo ${node.node_id} "is still a member" >&2
@@ -59,9 +59,7 @@ steps:
     act: Have the assertions copied to it
     when: $inputs.node.counts == "equal"
     at: any(members - ${node})
-    run: |
-      curl -fsS --max-time 20 -H 'Content-Type: application/json' \
-        -d "{\"target_nodes\": [\"${node.node_id}\"], \"force\": true}" ${here.sync_url}
+    run: copy_to ${node.node_id}
     idempotent: true
     retries: 2
     every: 2s

@@ -28,6 +28,7 @@ steps:
             | ([([$held - $fair, ($held * $inputs.share / 100 | floor)] | min), 0] | max) as $surplus
             | [$shards[] | select(.owner == $from and (.replicas | index($to) | not))][0:$surplus][]] end
         | map("\(.id)=\(.owner // "")") | join(" ")
+      before: '[.shards[] | "\(.id):\(.rebalance_status)"] | join(",")'
 
   move:                                     # the first one that fails or gets stuck ends it, and those that moved are moved back
     act: Move them to ${node}, one after the other
@@ -35,43 +36,19 @@ steps:
     at: any(members)
     run: |
       moves=${steps.choose.moves}
-      for move in $moves; do
-        id=$${move%%=*}
-        curl -fsS --max-time 10 -H 'Content-Type: application/json' \
-          -d "{\"shard_id\": \"$id\", \"target_node\": \"${node.node_id}\", \"reason\": \"add_capacity\"}" ${here.move_url} || exit
-        echo
-        for second in $(seq ${patience}); do
-          sleep 1
-          status=$(curl -fsS --max-time 5 ${here.shards_url} |
-            jq -r --arg id "$id" '.shards[] | select(.id == $id) | .rebalance_status')
-          case $status in done|failed) break ;; esac
-        done
-        [ "$status" = done ] || { echo "$id did not move: $status" >&2; exit 1; }
-      done
+      for one in $moves; do move "$${one%%=*}" ${node.node_id} add_capacity ${patience}; done
     timeout: 24h
     rollback:
       run: |
         moves=${steps.choose.moves}
-        for move in $moves; do
-          id=$${move%%=*}
-          shard=$(curl -fsS --max-time 5 ${here.shards_url} |
-            jq -r --arg id "$id" '.shards[] | select(.id == $id) | "\(.rebalance_status) \(.owner)"') || exit
-          case $shard in
-            '') echo "nothing is known of $id" >&2; exit 1 ;;
-            pending*|moving*) echo "$id is still on its way" >&2; exit 1 ;;
-            *" $${move#*=}") continue ;;
+        for one in $moves; do
+          id=$${one%%=*} from=$${one#*=}
+          [ -n "$from" ] || { echo "nothing tells where $id was" >&2; exit 1; }
+          status=$(shard "$id" rebalance_status) && owner=$(shard "$id" owner) || exit
+          case ,${steps.choose.before},"$id":${here.move_done},"$id":${here.move_failed}, in
+            *,"$id:$status",*) [ "$owner" = "$from" ] || move "$id" "$from" undo ${patience} ;;
+            *) echo "$id is still on its way: $status" >&2; exit 1 ;;
           esac
-          [ "$${move#*=}" ] || { echo "nothing tells where $id was" >&2; exit 1; }
-          curl -fsS --max-time 10 -H 'Content-Type: application/json' \
-            -d "{\"shard_id\": \"$id\", \"target_node\": \"$${move#*=}\", \"reason\": \"undo\"}" ${here.move_url} || exit
-          echo
-          for second in $(seq ${patience}); do
-            sleep 1
-            status=$(curl -fsS --max-time 5 ${here.shards_url} |
-              jq -r --arg id "$id" '.shards[] | select(.id == $id) | .rebalance_status')
-            case $status in done|failed) break ;; esac
-          done
-          [ "$status" = done ] || { echo "$id did not move back: $status" >&2; exit 1; }
         done
 
   balanced:

@@ -11,15 +11,11 @@ steps:
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
 
-  remove:                                   # 404: it is gone already
+  remove:
     act: Have the others take over its shards, and then forget it
     at: any(members - ${node})
     effect: { remove: "${node}" }
-    run: |
-      answer=$(curl -sS --max-time 10 -w '\n%{http_code}' -H 'Content-Type: application/json' \
-        -d "{\"node_id\": \"${node.node_id}\", \"force\": false}" ${here.remove_url}) || exit
-      printf '%s\n' "$answer"
-      case $answer in *2??|*404) ;; *) printf 'refused: %s\n' "$answer" | tr '\n' ' ' >&2; exit 1 ;; esac
+    run: remove ${node.node_id} false
     idempotent: true                        # no `landed`: a drain that goes on for long is not one that never began
     retries: 2
     every: 2s

@@ -31,6 +31,8 @@ node:                       # what every node has, unless the inventory says oth
   factor: 2                 # copies of each assertion
   most_members: 3           # four and more are on StemeDB's roadmap
   counts: equal             # equal: every member ends with every assertion. shares: each has its part, as factor says
+  move_done: done           # rebalance_status of a shard that has moved
+  move_failed: failed
   role: database            # or balancer: a node that only balances load, and is never told to join
   server_name: stemedb.example.com
   nginx_file: /etc/nginx/conf.d/stemedb.conf
@@ -38,10 +40,37 @@ node:                       # what every node has, unless the inventory says oth
   certificate_key: /etc/nginx/tls/stemedb.key
   envoy_file: /etc/envoy/stemedb-cds.json
 
+before_run: |
+  post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
+  copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
+  listed() {                # ID
+    members=$(curl -fsS --max-time 10 ${here.members_url}) || exit
+    case $members in *'"members"'*) ;; *) echo "this is no list of members: $members" >&2; exit 1 ;; esac
+    printf %s "$members" | tr -d ' \n' | grep -qF "\"id\":\"$1\""
+  }
+  remove() {                # ID FORCE. A refusal is no failure if the member is gone already
+    answer=$(post -w ' %{http_code}' -d "{\"node_id\": \"$1\", \"force\": $2}" ${here.remove_url}) || exit
+    case $answer in *2??) return ;; *4??) listed "$1" || return 0 ;; esac
+    echo "refused: $answer" >&2
+    exit 1
+  }
+  shard() { curl -fsS --max-time 5 ${here.shards_url} | jq -er --arg id "$1" --arg key "$2" '.shards[] | select(.id == $id) | .[$key] | tostring'; }
+  move() {                  # SHARD ID REASON SECONDS
+    post -f -d "{\"shard_id\": \"$1\", \"target_node\": \"$2\", \"reason\": \"$3\"}" ${here.move_url} || exit
+    for second in $(seq "$4"); do
+      sleep 1
+      status=$(shard "$1" rebalance_status)
+      [ "$status" != ${here.move_done} ] || return 0
+      [ "$status" != ${here.move_failed} ] || break
+    done
+    echo "$1 did not move: $status; belay waits for" ${here.move_done} "(move_done in the inventory)" >&2
+    exit 1
+  }
+
 wipe:
   allow: [/data/db, /data/wal]
 
-data_programs: [aws]
+data_programs: [aws, post, copy_to, listed, remove, shard, move]
 observe:
   timeout: 6s
   ask:                      # put to every member, in parallel

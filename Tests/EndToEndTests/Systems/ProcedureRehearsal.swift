@@ -18,13 +18,8 @@ struct ProcedureRehearsal {
     self.procedure = procedure
     self.stage = stage
     lab = try StandInLab.lab
-    if let rows = Host.environment("BELAY_TEST_ROWS"),
-      !rows.split(separator: ",").contains("\(procedure.runbook)")
-    {
-      belay = try BelayProgram()
-      return
-    }
     belay = try BelayProgram()
+    guard TableShare.selects([procedure.runbook]) else { return }
     var faults = procedure.faults
     if case .rehearsed(let step) = procedure.rollback {
       faults.insert(
@@ -128,9 +123,14 @@ struct ProcedureRehearsal {
 
 /// The part of the tables to perform: all of them take hours. `BELAY_TEST_SHARE=2/4` is one quarter. Each fault belongs to
 /// one part, so that four commits in a row perform everything.
-private enum TableShare {
+enum TableShare {
   private static let parts = (Host.environment("BELAY_TEST_SHARE") ?? "").split(separator: "/").compactMap {
     UInt64($0)
+  }
+
+  /// Whether `BELAY_TEST_ROWS` is not set, or has one of these runbooks or assumptions.
+  static func selects(_ names: [String]) -> Bool {
+    Host.environment("BELAY_TEST_ROWS")?.split(separator: ",").contains { names.contains(String($0)) } ?? true
   }
 
   static func contains(_ fault: String) -> Bool {

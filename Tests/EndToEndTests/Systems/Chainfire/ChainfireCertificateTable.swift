@@ -42,7 +42,7 @@ extension ChainfireTable {
       ]),
     Procedure(
       runbook: "chainfire/install-certs", command: ["install-certs", "n4", "--set", "certs={certs}"],
-      prepare: [.run("rm -r /etc/centra-cloud/certs", on: "n4")], rollback: .rehearsed("key"),
+      prepare: [.run("rm -r /etc/centra-cloud/certs", on: "n4")], rollback: .rehearsed("pair.owner"),
       faults: refusals + [
         ProcedureFault(
           what: "an authority that the members do not trust", more: ["--set", "certs={new}"], exit: 4,

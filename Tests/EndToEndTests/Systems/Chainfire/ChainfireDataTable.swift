@@ -31,6 +31,14 @@ extension ChainfireTable {
           says: ["every verification passed"], unchanged: false),
       ]),
     Procedure(
+      runbook: "chainfire/repair", command: ["repair", "n4"],
+      prepare: [.belay("add-node", "n4", "--set", "way=learner-only"), .standIn("corrupt minor", on: "n4")],
+      rollback: .shown(by: "nothing can be salvaged"),
+      faults: [
+        ProcedureFault(
+          what: "the member is a learner", exit: 0, says: ["every verification passed"], unchanged: false)
+      ]),
+    Procedure(
       runbook: "chainfire/restore",
       command: ["restore", "{follower}", "--set", "patience=4s", "--set", "stalled=2s"],
       prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("start"),

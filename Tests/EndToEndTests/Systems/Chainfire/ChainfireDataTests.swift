@@ -16,6 +16,7 @@ extension EndToEndTests.ChainfireTests {
       try await lab.standIn("n2", "fault corrupt minor")
       let found = try await belay.run("diagnose", "chainfire/inconsistent")
       #expect(found.exit == 4 && found.says("belay repair n2"), "\(found)")
+      #expect(found.says("n2 has these backups"), "\(found)")
       let repaired = try await belay.run("repair", "n2", "--yes")
       #expect(repaired.exit == 0, "\(repaired)")
 

@@ -189,15 +189,15 @@ enum ChainfireTable {
       ], rollback: .rehearsed("directories"),
       faults: [
         ProcedureFault(
-          what: "the archive holds no client", more: ["--set", "archive={shared}/half.tar.gz"], exit: 4,
-          says: ["does not hold chainfire-client"]),
+          what: "the archive holds no client", more: ["--set", "archive={shared}/half.tar.gz"], exit: 5,
+          says: ["does not hold the program chainfire-client"]),
         ProcedureFault(
           what: "a program cannot be written",
           trouble: [
             .run(
               "mkdir -p /usr/local/bin/chainfire-client/x", on: "n4",
               cure: "rm -r /usr/local/bin/chainfire-client")
-          ], exit: 5, says: ["FAILED programs"]),
+          ], exit: 4, says: ["chainfire-client is in the way"]),
         ProcedureFault(
           what: "nothing; then the node joins", exit: 0, says: ["every verification passed"], unchanged: false
         ),
@@ -212,7 +212,7 @@ enum ChainfireTable {
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
           what: "one runs and answers nothing, so that it may serve", trouble: [.silent("n2")], exit: 5,
-          says: ["FAILED restart @n2", "does not say whether it hears a leader"]),
+          says: ["FAILED restart @n2", "does not show its leader"]),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),
       ]),

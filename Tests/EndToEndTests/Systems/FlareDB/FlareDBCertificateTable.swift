@@ -9,20 +9,20 @@ extension FlareDBTable {
       rollback: .rehearsed("rolling.n3.restart.start"),
       faults: [
         ProcedureFault(
-          what: "another store is down",
-          trouble: [.run("systemctl stop flaredb", on: "n3", cure: "systemctl start flaredb")], exit: 4,
-          says: ["n3 unhealthy"], calls: ["flaredb-server": 0]),
-        ProcedureFault(
           what: "the user that FlareDB runs as is gone",
           trouble: [
             .run("sed -i.kept /^flaredb/d /etc/passwd", on: "n1", cure: "mv /etc/passwd.kept /etc/passwd")
           ], exit: 5,
-          says: ["FAILED rolling.n1.modes", "invalid spec"], calls: ["flaredb-server": 0]),
+          says: ["FAILED modes @n1", "invalid spec"], calls: ["flaredb-server": 0]),
+        ProcedureFault(
+          what: "the store does not start with these modes",
+          trouble: [.run("systemctl restart flaredb", on: "n2")], more: ["--set", "patience=1m"], exit: 0,
+          says: ["failed.n2.start", "every verification passed"], unchanged: false),
       ]),
     Procedure(
       runbook: "flaredb/install",
       command: ["run", "flaredb/install", "--set", "node=n4", "--set", "certs={same}"],
-      rollback: .rehearsed("owner"),
+      rollback: .rehearsed("pair.owner"),
       faults: [
         ProcedureFault(
           what: "wrong CA: PD does not trust it", more: ["--set", "certs={new}"], exit: 5,
@@ -40,7 +40,7 @@ extension FlareDBTable {
         ProcedureFault(
           what: "missing SAN: a certificate does not name the address", more: ["--set", "certs={swapped}"],
           exit: 4,
-          says: ["flaredb-node-1.crt: verification failed"]),
+          says: ["flaredb-node-1.crt is not for"]),
         ProcedureFault(
           what: "expired within a day", more: ["--set", "certs={expiring}"], exit: 4,
           says: ["refused, nothing was changed"]),
@@ -82,7 +82,7 @@ extension FlareDBTable {
         ProcedureFault(
           what: "missing SAN: a certificate does not name the address",
           more: ["--approve", "outage", "--set", "certs={swapped}"], exit: 4,
-          says: ["flaredb-node-1.crt: verification failed"]),
+          says: ["flaredb-node-1.crt is not for"]),
         ProcedureFault(
           what: "a failure once every store has started again",
           more: ["--approve", "outage", "--rehearse-failure", "stores.n3.start:after"], exit: 5,

@@ -155,7 +155,7 @@ enum FlareDBTable {
           says: ["refused, nothing was changed", "flaredb-server"]),
         ProcedureFault(
           what: "the archive is none", more: ["--set", "archive=/etc/passwd"], exit: 5,
-          says: ["FAILED programs @n5"]),
+          says: ["FAILED programs.unpack @n5"]),
       ]),
     Procedure(
       runbook: "flaredb/register",

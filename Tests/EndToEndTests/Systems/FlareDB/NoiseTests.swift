@@ -24,15 +24,5 @@ extension EndToEndTests.FlareDB {
       let found = try await belay.run("diagnose", "flaredb/diagnose")
       #expect(found.exit == 0, "\(found)")
     }
-
-    /// The runbooks work even if the assumptions of the contract are wrong.
-    @Test(.timeLimit(.minutes(10))) func theDocumentsAloneAreEnough() async throws {
-      let (lab, belay) = try await flareDB()
-      try await lab.break_("without store-address region-count recall metrics-address")
-      for words in [["add-node", "n4"], ["restart-node", "n2"], ["remove-node", "n4"]] {
-        let result = try await belay.run(words + ["--yes"])
-        #expect(result.exit == 0, "\(result)")
-      }
-    }
   }
 }

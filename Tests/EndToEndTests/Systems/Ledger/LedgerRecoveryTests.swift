@@ -33,6 +33,8 @@ extension EndToEndTests.OnLedger {
       let saved = try await ledger.run("backup", "n1", "--set", "without=raft.json")
       #expect(saved.exit == 0, "\(saved)")
       let backup = try await ledger.lab.output("n1", "ls -t /var/backups/ledger/*.tar | head -n 1")
+      let listed = try await ledger.belay.run("diagnose", "lab")
+      #expect(listed.says("n1 has these backups"), "\(listed)")
       try await ledger.fault("two-leaders n1 n2 n3")
       let anew = try await ledger.run(
         "split-brain", "n1", "n2,n3", "--approve", "sure", "--confirm",

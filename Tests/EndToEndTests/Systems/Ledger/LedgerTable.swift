@@ -23,27 +23,30 @@ enum LedgerTable {
           exit: 4, says: ["reach", "{other}"], calls: ["JoinCluster": 0]),
       ]),
     Procedure(
-      runbook: "ledger/install",
-      command: ["run", "ledger/install", "--set", "node=n4", "--set", "archive={shared}/ledger.tar.gz"],
+      runbook: "ledger/start-node",
+      command: ["run", "ledger/start-node", "--set", "node=n4", "--set", "archive={shared}/ledger.tar.gz"],
       prepare: [
         .run(
           """
           cd /usr/local/bin && tar -czf /srv/standin/ledger.tar.gz inferadb-ledger grpcurl
+          tree=$(mktemp -d) && install -d $tree/DEBIAN && install -D -t $tree/usr/bin inferadb-ledger grpcurl
+          printf 'Package: ledger\\nVersion: 1\\nArchitecture: all\\n' >$tree/DEBIAN/control
+          dpkg-deb --build $tree /srv/standin/ledger.deb
           tar -czf /srv/standin/half.tar.gz grpcurl; rm inferadb-ledger grpcurl
           """, on: "n4")
       ],
-      rollback: .rehearsed("programs"),
+      rollback: .rehearsed("install.unpack"),
       faults: [
         ProcedureFault(
           what: "the archive holds no server", more: ["--set", "archive={shared}/half.tar.gz"], exit: 5,
-          says: ["FAILED programs @n4", "inferadb-ledger"]),
+          says: ["FAILED install.unpack @n4", "inferadb-ledger"]),
         ProcedureFault(
           what: "no archive is given, and the node is to join", command: ["add-node", "n4"], exit: 4,
           says: ["inferadb-ledger, grpcurl or curl is missing: --set archive=FILE"], calls: ["JoinCluster": 0]
         ),
         ProcedureFault(
-          what: "nothing; and the node joins",
-          command: ["add-node", "n4", "--set", "settle=0s", "--set", "archive={shared}/ledger.tar.gz"],
+          what: "the programs come in a package, and the node joins",
+          command: ["add-node", "n4", "--set", "settle=0s", "--set", "archive={shared}/ledger.deb"],
           exit: 0,
           says: ["every verification passed"], unchanged: false, calls: ["JoinCluster": 1]),
       ]),
@@ -58,7 +61,7 @@ enum LedgerTable {
           trouble: [
             .run(
               "mount -t tmpfs -o size=4k tmpfs /var/backups", on: "{follower}", cure: "umount /var/backups")
-          ], command: ["backup", "{follower}"], exit: 5, says: ["FAILED save"]),
+          ], command: ["backup", "{follower}"], exit: 4, says: ["there is no room for a copy"]),
       ]),
     Procedure(
       runbook: "ledger/add-node", command: ["add-node", "n4", "--set", "settle=0s", "--set", "stall=1s"],

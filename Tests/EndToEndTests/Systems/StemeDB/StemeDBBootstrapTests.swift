@@ -15,9 +15,11 @@ extension EndToEndTests {
       #expect(found.says("warning too_small: so many assertions want 3 nodes and 2 copies"), "\(found)")
       #expect(found.says("there is no copy of its data") && found.says("belay backup n1"), "\(found)")
 
+      try await ProcedureRehearsal(StemeDBEdgeTable.restore, on: .stemedb, isWhole: true)
       try await ProcedureRehearsal(procedure, on: .stemedb, isWhole: true)
       try await lab.waitForMembers("[\"node1 UP\",\"node2 UP\",\"node3 UP\"]")
-      #expect(try await lab.output("n1", "ls /var/backups/stemedb").contains("data-"))
+      let listed = try await lab.stemedb().run("diagnose", "lab")
+      #expect(listed.says("n1 has these backups") && listed.says("/var/backups/stemedb/data-"), "\(listed)")
     }
   }
 }

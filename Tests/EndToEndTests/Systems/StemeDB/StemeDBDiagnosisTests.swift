@@ -9,7 +9,7 @@ extension EndToEndTests.StemeDBTests {
       try await lab.reset()
       let belay = try await lab.stemedb()
       let well = try await belay.run("diagnose", "lab", "--set", "cpu_limit=100%")
-      #expect(!well.says("critical "), "\(well)")
+      #expect(!well.says("critical ") && well.says("lag 0.02 s (limit 1)"), "\(well)")
 
       _ = try await lab.output("n1", "systemctl stop stemedb-api; sleep 2.5; systemctl start stemedb-api")
       try await lab.waitForMembers("[\"node1 UP\",\"node2 UP\",\"node3 UP\"]")

@@ -73,6 +73,30 @@ enum StemeDBEdgeTable {
       ]),
   ]
 
+  static let restore = Procedure(
+    runbook: "stemedb/restore",
+    command: [
+      "restore", "n1", "--set", "backup=/var/backups/kept.tar", "--set", "rto=1m", "--confirm",
+      "lose what n1 has written since the backup",
+    ],
+    prepare: [.belay("backup", "n1"), .run("mv /var/backups/stemedb/*.tar /var/backups/kept.tar", on: "n1")],
+    rollback: .rehearsed("start"),
+    faults: [
+      ProcedureFault(
+        what: "the backup is cut off",
+        trouble: [.run("head -c 1100 /var/backups/kept.tar >/var/backups/half.tar", on: "n1")],
+        more: ["--set", "backup=/var/backups/half.tar"], exit: 4, says: ["n1: exit status 2"]),
+      ProcedureFault(
+        what: "the node is a member of a cluster",
+        trouble: [
+          .run("echo 'enabled = true' >/etc/stemedb/cluster.toml", on: "n1", cure: "rm /etc/stemedb/*")
+        ], exit: 4, says: ["belay replace-node n1 --with SPARE"]),
+      ProcedureFault(
+        what: "the server does not start, because its data is lost",
+        trouble: [.run("rm -r /data; systemctl restart stemedb-api", on: "n1")],
+        exit: 0, says: ["n1 serves 10234 assertions"]),
+    ])
+
   static let bootstrap: [Procedure] = [
     Procedure(
       runbook: "stemedb/bootstrap", command: ["bootstrap", "n1", "n2", "n3", "--set", "stall=3s"],
@@ -81,7 +105,7 @@ enum StemeDBEdgeTable {
         ProcedureFault(
           what: "the disk is too full for the copy of the data",
           trouble: [
-            .run("mount -t tmpfs -o size=4k tmpfs /var/backups", on: "n1", cure: "umount /var/backups")
+            .run("mount -t tmpfs -o nr_inodes=2 tmpfs /var/backups", on: "n1", cure: "umount /var/backups")
           ], exit: 5, says: ["FAILED copy"]),
         ProcedureFault(
           what: "the copies do not come", trouble: [.standIn("copy-rate 0")], exit: 5,

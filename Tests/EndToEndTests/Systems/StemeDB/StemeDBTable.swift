@@ -118,7 +118,7 @@ enum StemeDBTable {
           what: "the disk is too full for the backup",
           trouble: [
             .run("mount -t tmpfs -o size=4k tmpfs /var/backups", on: "n2", cure: "umount /var/backups")
-          ], exit: 5, says: ["FAILED save"]),
+          ], exit: 4, says: ["there is no room for a copy"]),
       ]),
     Procedure(
       runbook: "stemedb/check-data",

@@ -12,26 +12,13 @@ extension EndToEndTests.StemeDBTests {
 
     @Test(.timeLimit(.minutes(10)), arguments: StemeDBEdgeTable.balancer + StemeDBEdgeTable.cloud)
     func theEdgeEndsAsTheTableSays(_ procedure: Procedure) async throws {
-      var stage = ProcedureStage.stemedb
-      stage.begin = { lab in
-        try await lab.reset()
-        var belay = try await lab.stemedb()
-        let tools = belay.scratch.path(of: "tools")
-        try makeDirectory(tools)
-        let script = Path.join(BelayProgram.packageRoot, "lab/standins/stemedb.py")
-        #expect(try await Subprocess("ln", ["-s", script, Path.join(tools, "aws")]).run().isSuccess)
-        belay.variables = [
-          "PATH": "\(tools):/usr/local/bin:/usr/bin:/bin", "STANDIN_SHARED": lab.files.shared,
-        ]
-        return belay
-      }
-      try await ProcedureRehearsal(procedure, on: stage)
+      try await ProcedureRehearsal(procedure, on: .stemedb)
     }
 
     @Test(.timeLimit(.minutes(10))) func everythingThatChangesSomethingIsInTheTable() async throws {
       try await expectComplete(
         StemeDBTable.members + StemeDBTable.data + StemeDBEdgeTable.balancer + StemeDBEdgeTable.cloud
-          + StemeDBEdgeTable.bootstrap, of: "stemedb")
+          + StemeDBEdgeTable.bootstrap + [StemeDBEdgeTable.restore], of: "stemedb")
     }
   }
 }
@@ -40,7 +27,15 @@ extension ProcedureStage {
   static let stemedb = ProcedureStage(
     begin: { lab in
       try await lab.reset()
-      return try await lab.stemedb()
+      var belay = try await lab.stemedb()
+      // The stand-in plays `aws` on this machine too.
+      let tools = belay.scratch.path(of: "tools")
+      try makeDirectory(tools)
+      let script = Path.join(BelayProgram.packageRoot, "lab/standins/stemedb.py")
+      #expect(try await Subprocess("ln", ["-s", script, Path.join(tools, "aws")]).run().isSuccess)
+      belay.variables["PATH"] = "\(tools):/usr/local/bin:/usr/bin:/bin"
+      belay.variables["STANDIN_SHARED"] = lab.files.shared
+      return belay
     },
     state: { try await $0.stemeDBState() })
 }

@@ -1,0 +1,20 @@
+runbook: common/check-room
+summary: Check that a node has room for copies of its data.
+inputs:
+  node: { type: node, help: the node with the data }
+  data: { type: string, pattern: '/[\w/.@+-]+', help: the file or directory to copy }
+  to: { type: string, pattern: '/[\w/.@+-]+', help: "where the copies go; it need not exist yet" }
+  copies: { type: int, default: 1, min: 1, help: how many copies }
+
+steps:
+  free:
+    diagnose: There is room for a copy of ${data}
+    at: ${node}
+    timeout: 10m
+    run: |
+      to=${to} copies=${copies} bytes=$(du -sDB1 -- ${data} | cut -f1)
+      [ -n "$bytes" ] || exit
+      for level in $(seq 20); do [ -e "$to" ] || to=$(dirname -- "$to"); done
+      free=$(df -B1 --output=avail -- "$to" | tail -n 1)
+      [ $free -gt $((bytes * copies)) ] ||
+        { echo "there is no room for a copy: it needs $((bytes * copies)) bytes, and $to has" $free >&2; exit 1; }
