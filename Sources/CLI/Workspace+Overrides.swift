@@ -2,7 +2,7 @@ import Model
 import Planning
 
 extension Workspace {
-  /// The guards that the operator overrides. Only guards from `system.yaml` can be overridden, never the quorum guard.
+  /// The guards that the operator overrides: those of `system.yaml` and of its groups, never the quorum guard.
   static func overrides(of system: ClusterSystem?, _ arguments: Arguments) throws -> [GuardOverride] {
     let names = arguments.values(.override)
     let because = arguments.because
@@ -16,6 +16,7 @@ extension Workspace {
     let known = system?.guards ?? []
     return try names.map { name in
       guard let declared = known.first(where: { $0.name == name }) else {
+        if name == MemberGroups.guardName { return GuardOverride(guardName: name, because: because) }
         let near = didYouMean(name, among: known.map(\.name))
         throw Stop(
           .usage,

@@ -199,10 +199,12 @@ package struct Observer: Sendable {
       view.complain("a member of the view has no \"id\" that is a text")
       return nil
     }
-    return MemberView(
+    var result = MemberView(
       reporter: reporter, cluster: cluster, selfID: MemberID(selfID),
       leader: voting.hasLeader ? leader.map { MemberID($0) } : nil, term: term, index: index,
       isHealthy: isHealthy ?? false, members: reported, own: own)
+    result.groups = view.takeGroups()
+    return result
   }
 
   private func node(of member: Value) -> NodeName? {

@@ -44,14 +44,12 @@ extension RunMachine {
     refusedUndos = []
   }
 
-  /// The undo that must succeed before this one. While a member is not stopped or removed, it still needs its files.
+  /// The undo that must succeed before this one.
   package func undoBefore(_ task: TaskKey) -> TaskKey? {
-    guard let step = step(task.step), step.undo.effect == nil, let node = sentTo[task] else { return nil }
+    guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return owed.map(\.task).first { other in
-      guard let effect = self.step(other.step)?.undo.effect, effect.node == node, effect.endsTheMember else {
-        return false
-      }
-      return places[other.step, default: 0] > places[task.step, default: 0]
+      step.undoWaits(on: node, for: self.step(other.step)?.undo.effect, on: sentTo[other])
+        && places[other.step, default: 0] > places[task.step, default: 0]
     }
   }
 
@@ -73,8 +71,4 @@ extension RunMachine {
     default: false
     }
   }
-}
-
-extension PlannedEffect {
-  package var endsTheMember: Bool { kind == .stop || kind == .remove }
 }

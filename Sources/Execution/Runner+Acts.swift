@@ -249,7 +249,7 @@ extension Runner {
   /// Asks for the outcome. If the node is unreachable, retries for as long as the step may take.
   func ask(_ receipt: Receipt, of step: PlannedStep, on node: NodeName?) async -> Receipt.Answer? {
     guard let node else { return nil }
-    let limit = Duration.seconds(max(60, step.timeoutSeconds + 15))
+    let limit = Duration.seconds(max(45, step.timeoutSeconds, step.undoTimeoutSeconds ?? 0) + 15)
     var patience = Patience(limit, clock: world.clock)
     while canAct {
       let request = CommandRequest(node: node, command: receipt.askCommand, timeout: limit)

@@ -65,9 +65,10 @@ extension Runner {
   }
 
   /// The step's timeout in whole seconds, as the command `timeout` on the node needs it. If an undo is stopped early,
-  /// the node stays half changed, so an undo gets at least 60 s.
+  /// the node stays half changed, so an undo gets at least 60 s, unless it has a timeout of its own.
   func limit(of step: PlannedStep, isUndo: Bool = false) -> Int {
-    max(isUndo ? 60 : 1, Int(step.timeoutSeconds.rounded(.up)))
+    if isUndo, let own = step.undoTimeoutSeconds { return max(1, Int(own.rounded(.up))) }
+    return max(isUndo ? 60 : 1, Int(step.timeoutSeconds.rounded(.up)))
   }
 
   /// The reason for exit status 124, which `timeout` on the node returns.

@@ -10,7 +10,7 @@ extension Runner {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return owe(key, Self.mustBeUndone(on: host)) }
     if await wasUndone(step, key) {
-      return record(.undoFinished(task: key, outcome: .undone, output: TaskOutput()))
+      return await finishUndo(key, step, .undone, TaskOutput())
     }
     if let first = machine.undoBefore(key) { return owe(key, "the undo of \(first.step) must succeed first") }
     let before = lookedAt
@@ -42,7 +42,30 @@ extension Runner {
     guard canAct else { return }
     let (outcome, output) = await carryOutUndo(order, on: node, step: step, key: key, basis)
     guard canAct, machine.takenOver == nil else { return }
-    record(.undoFinished(task: key, outcome: outcome, output: output))
+    await finishUndo(key, step, outcome, output)
+  }
+
+  /// Journals the outcome. An undo with `verify:` is done only when the cluster shows its effect.
+  private func finishUndo(
+    _ key: TaskKey, _ step: PlannedStep, _ outcome: UndoOutcome, _ output: TaskOutput
+  ) async {
+    guard outcome == .undone, let check = step.undoCheck else {
+      return record(.undoFinished(task: key, outcome: outcome, output: output))
+    }
+    var task = step.tasks[key.index]
+    task.work = .query
+    task.place = machine.undoSentTo[key].map { .node($0) } ?? task.place
+    // A first Ctrl-C asks for this rollback, so it must not end the check.
+    let attempt = await checker.check(step.polling(check), task, in: scope) {
+      !self.canAct || self.machine.takenOver != nil
+    }
+    guard canAct, machine.takenOver == nil else { return }
+    if let observation = attempt.observation {
+      remember(observation, from: attempt.lookedAt)
+      record(.observed(purpose: "after undoing \(step.id)", observation: observation))
+    }
+    let failure = UndoOutcome.owed(reason: "the undo ran, but its check failed: \(attempt.reason)")
+    record(.undoFinished(task: key, outcome: attempt.outcome == .done ? .undone : failure, output: output))
   }
 
   /// Observes the cluster and checks the guards. A guard may refuse only because a member that this run restarted is

@@ -30,6 +30,13 @@ struct ViewReading {
 
   mutating func complain(_ problem: String) { problems.append(problem) }
 
+  /// Nil if the view has no such key. A list that is only partly readable counts as no answer.
+  mutating func takeGroups() -> MemberGroups? {
+    guard value["groups"] != nil else { return nil }
+    let wanted = "a list of {name, members, down, needs} with the ids of members, or null"
+    return take("groups", wanted, MemberGroups.init(listed:)) ?? .unknown
+  }
+
   /// Nil if the key is missing or null. A value of another type is recorded as a problem.
   mutating func take<T>(_ key: String, _ wanted: String, _ read: (Value) -> T?) -> T? {
     guard let found = value[key], found != .null else { return nil }

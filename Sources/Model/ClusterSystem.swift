@@ -108,7 +108,7 @@ package struct ObserveRules: Sendable {
 
   /// All keys that a view may have.
   package static let viewKeys = [
-    "cluster", "self", "leader", "term", "index", "healthy", "members", "own",
+    "cluster", "self", "leader", "term", "index", "healthy", "members", "groups", "own",
   ]
 
   /// The keys that a view must have; their value may be null.

@@ -7,6 +7,8 @@ package struct StepLoop: Sendable {
   package var steps: [Step]
   /// What to do when a step fails for one node. Nil: belay rolls the whole run back.
   package var onFailure: WhenTurnFails?
+  /// Whether the leader at planning time comes last. Leadership then moves only once.
+  package var isLeaderLast = false
 
   package init(variable: String, over: Located<Selector>, serial: [BatchSize], steps: [Step]) {
     self.variable = variable

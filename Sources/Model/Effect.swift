@@ -53,6 +53,11 @@ package struct UndoCommand: Sendable {
   package var effect: Effect?
   /// Nil if the undo runs where the act ran.
   package var at: Located<Selector>?
+  /// A query over the cluster that must become true after the command, and how long belay polls it.
+  package var verify: ScalarText?
+  package var within: DurationText?
+  /// Nil means the timeout of the act.
+  package var timeout: DurationText?
 
   package init(run: ScalarText, effect: Effect?, at: Located<Selector>?) {
     self.run = run

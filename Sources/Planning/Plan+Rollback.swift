@@ -42,6 +42,21 @@ extension Plan {
 }
 
 extension PlannedStep {
+  /// The check of an undo as a step, which sees the same names as its act.
+  package func polling(_ check: UndoCheck) -> PlannedStep {
+    var step = self
+    (step.role, step.expect, step.out) = (.verify, check.expect, [:])
+    step.poll = PlannedPoll(withinSeconds: check.withinSeconds, everySeconds: 1, steady: 1)
+    return step
+  }
+
+  /// Whether this undo waits for the undo of a later act on the same node. A member that still runs needs its files.
+  /// A start or stop with a check keeps its place in the order, so that a second rollback can go on from there.
+  package func undoWaits(on node: NodeName?, for later: PlannedEffect?, on other: NodeName?) -> Bool {
+    guard let own = undo.effect else { return later?.endsTheMember == true && later?.node == node }
+    return [.start, .stop].contains(own.kind) && undoCheck != nil && (later?.node ?? other) == own.node
+  }
+
   /// Whether a failure leaves the step done. A loop that pauses is the last step, so everything outside of it came first.
   package func isKept(after finished: [PlannedTurn]) -> Bool {
     !finished.isEmpty && turn.map(finished.contains) ?? true
@@ -56,4 +71,8 @@ extension PlannedUndo {
     case .nothing, .covered, .none: false
     }
   }
+}
+
+extension PlannedEffect {
+  package var endsTheMember: Bool { kind == .stop || kind == .remove }
 }

@@ -119,6 +119,9 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   package var timeoutSeconds: Double
   package var effect: PlannedEffect?
   package var undo: PlannedUndo
+  package var undoCheck: UndoCheck?
+  /// Nil if the undo has no timeout of its own.
+  package var undoTimeoutSeconds: Double?
   package var landed: String?
   package var isIdempotent: Bool
   package var retries: PlannedRetries?
@@ -134,6 +137,12 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   package var turn: PlannedTurn?
   /// `file:line` in the runbook.
   package var source: String
+
+  /// A query that must become true after the undo. Until then the act is still to undo.
+  package struct UndoCheck: Codable, Hashable, Sendable {
+    package var expect: String
+    package var withinSeconds: Double
+  }
 
   package enum Condition: Codable, Hashable, Sendable {
     case always

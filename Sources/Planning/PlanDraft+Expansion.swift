@@ -103,7 +103,10 @@ extension PlanDraft {
     var frame = inside(step, outer)
     var place = step
     place.id = StepID(outer.prefix + step.id.rawValue)
-    let nodes = judging(frame) { $0.selected(loop.over, in: place) }
+    var nodes = judging(frame) { $0.selected(loop.over, in: place) }
+    if loop.isLeaderLast, let leader = facts.observation?.membership?.leader?.node {
+      nodes = nodes.filter { $0 != leader } + nodes.filter { $0 == leader }
+    }
     if nodes.isEmpty {
       // Keep one skipped step, so that the plan shows the empty loop.
       var nowhere = outer

@@ -119,6 +119,11 @@ struct PlanDraft {
     result.tolerates = step.maxFailures?.count(of: result.tasks.count) ?? 0
     result.danger = dangers(of: step, expanded.dangers, result.tasks)
     result.undo = undo(of: step)
+    if case .command(let undo)? = step.rollback {
+      let within = undo.within.flatMap { seconds($0, at: step.location) } ?? 60
+      result.undoCheck = undo.verify.map { .init(expect: $0.text, withinSeconds: within) }
+      result.undoTimeoutSeconds = undo.timeout.flatMap { seconds($0, at: step.location) }
+    }
     return result
   }
 

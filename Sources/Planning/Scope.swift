@@ -189,7 +189,7 @@ package func clusterValue(_ observation: Observation) -> Value {
   guard let membership = observation.membership else {
     return [
       "healthy": false, "agreed": false, "members": [], "voters": [], "learners": [], "missing": [],
-      "leader": .null,
+      "leader": .null, "groups": [],
       "problems": .array(observation.disagreements.map { .string($0) }),
     ]
   }
@@ -203,6 +203,7 @@ package func clusterValue(_ observation: Observation) -> Value {
     "members": .array(membership.members.map(memberValue)),
     "voters": .array(membership.voters.map(memberValue)),
     "learners": .array(membership.learners.map(memberValue)),
+    "groups": membership.groups?.value(in: membership) ?? [],
     "missing": .array(membership.missing.map { .string($0.rawValue) }),
     "problems": .array(observation.disagreements.map { .string($0) }),
   ]

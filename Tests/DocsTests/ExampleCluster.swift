@@ -80,7 +80,8 @@ struct ExampleCluster {
         return try readTextFile(Path.join(home, "etcd/templates/\(name)"))
       },
       runbooks: { name in
-        guard let (text, _) = library[name] else { return noRunbooks(name) }
+        let shipped = try? readTextFile(Path.join(home, "\(name).yaml")).text
+        guard let text = library[name]?.0 ?? shipped else { return noRunbooks(name) }
         return load(SourceFile(path: "\(name).yaml", text: text)).map {
           LoadedRunbook(runbook: $0, system: system)
         }

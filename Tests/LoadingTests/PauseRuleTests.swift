@@ -2,7 +2,7 @@ import Loading
 import Model
 import Testing
 
-/// Where `on_failure: pause` may stand.
+/// Where `on_failure: pause` may stand, and what `rolling:` may contain.
 @Suite struct PauseRuleTests {
   private static let loop = "for: { m: members }, on_failure: pause"
   private static let ask = "{ diagnose: Ask, at: leader, run: uptime }"
@@ -17,6 +17,20 @@ import Testing
 
   @Test func theLastStepMayPause() {
     #expect(load("  a: \(Self.ask)\n  b: { \(Self.loop), steps: { c: \(Self.ask) } }\n").isEmpty)
+  }
+
+  @Test(arguments: [
+    ("steps: { b: { diagnose: Ask, run: uptime, needs: [] } }", "misplaced-key"),
+    ("after: { stop: \(ask) }", "bad-name"), ("within: soon", "bad-value"), ("servise: etcd", "unknown-key"),
+    ("steps: { b: { act: Do, run: 'true' } }", "missing-rollback"),
+    ("steps: { b: { act: Do, run: 'true', rollback: { run: 'true', within: 1m } } }", "misplaced-key"),
+    (
+      "steps: { b: { act: Do, run: 'true', rollback: { run: 'true', verify: $clustr } } }", "unknown-variable"
+    ),
+  ])
+  func aMistakeInARollingChangeIsReportedOnce(keys: String, code: String) {
+    let found = load("  a: \(Self.ask)\nrolling:\n  \(keys)\n").filter { $0.severity == .error }
+    #expect(found.map(\.code) == [code] && found[0].location?.line == 6, "\(found)")
   }
 
   @Test(arguments: [

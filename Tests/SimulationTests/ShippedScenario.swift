@@ -56,6 +56,8 @@ extension JudgedRunbook.Step {
     case .covered(let by):
       undo = .covered
       coveredBy = "\(by)"
+    // The step `back` of a rolling change leaves nothing on a node, and only a leader needs its undo.
+    case .commands(let effect, _) where effect?.kind == .transferLeadership: undo = .none
     case .commands, .restoreFile, .restore: undo = .command
     }
     retries = step.retries?.times ?? 0

@@ -108,11 +108,9 @@ package struct RollbackPlan: Sendable {
     } else {
       undo.obstacle = undo.obstacle ?? "belay does not know on which node to undo it"
     }
-    if undo.effect == nil,
-      let first = undos.first(where: {
-        $0.obstacle != nil && $0.effect?.node == undo.node && $0.effect?.endsTheMember == true
-      })
-    {
+    if let first = undos.first(where: {
+      $0.obstacle != nil && step.undoWaits(on: undo.node, for: $0.effect, on: $0.node)
+    }) {
       undo.obstacle = undo.obstacle ?? "the undo of \(first.task.step) must succeed first"
     }
     judge(&undo, &work, step, nodes)

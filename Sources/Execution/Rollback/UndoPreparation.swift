@@ -30,6 +30,9 @@ struct UndoPreparation {
       return .nothing(why: "the cluster shows nothing of it" + (findings.isEmpty ? "" : ": \(findings)"))
     }
     guard let effect = step.undo.effect else { return .due }
+    if effect.kind == .transferLeadership, let why = membership.hasAlready(effect) {
+      return .nothing(why: why)
+    }
     let now = membership.member(of: effect.node)
     // The undo's command needs something that only a member has, such as its id.
     if now == nil, effect.kind == .remove, membership.listsDead == true, let node = node(of: key, step),

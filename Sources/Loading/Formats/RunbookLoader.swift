@@ -67,10 +67,16 @@ struct RunbookReader {
     let danger = keys.optional("danger", .text)
     let lost = keys.optional("lost", Shape<String>.string.located())
     let inputs = keys.node("inputs").map(readInputs) ?? []
-    let steps = keys.node("steps").map { readSteps($0, problems, surroundings) } ?? []
-    if !keys.has("steps") {
+    var steps = keys.node("steps").map { readSteps($0, problems, surroundings) } ?? []
+    if let node = keys.node("rolling") {
+      let reader = RollingReader(
+        system: name.flatMap { RunbookName($0.value).system }, place: keys.location(of: "rolling"),
+        problems: problems, surroundings: surroundings)
+      if let loop = reader.read(node, after: steps) { steps.append(loop) }
+    }
+    if !keys.has("steps"), !keys.has("rolling") {
       keys.reportMissing(
-        ["steps"],
+        ["steps", "rolling"],
         Diagnostic(
           .error, "missing-key", "the runbook has no \"steps\"", at: keys.location,
           help: "add \"steps:\" with a mapping of names to steps"))

@@ -3,7 +3,7 @@ import Model
 /// Steps that contain other steps: `for` repeats its own, `use` runs those of another runbook.
 extension StepReader {
   /// Deeper loops could not be reviewed.
-  private static let depthLimit = 4
+  static let depthLimit = 4
 
   /// These steps need no role and no title.
   func compositeRole(_ keys: inout MappingReader) -> (role: Step.Role, title: ScalarText)? {

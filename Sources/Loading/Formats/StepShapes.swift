@@ -130,6 +130,9 @@ extension Shape where Result == Rollback {
     let run = keys.optional("run", .text)
     let effect = keys.optional("effect", .effect)
     let at = keys.optional("at", .selector)
+    let verify = keys.optional("verify", .text)
+    let within = keys.optional("within", .durationText)
+    let timeout = keys.optional("timeout", .durationText)
     let cover = keys.optional("covered-by", Shape<String>.string.located())
     if !keys.has("run"), !keys.has("covered-by") {
       keys.reportMissing(
@@ -141,13 +144,21 @@ extension Shape where Result == Rollback {
     keys.finish()
 
     if let cover {
-      for key in ["run", "effect", "at"] where keys.has(key) {
+      for key in ["run", "effect", "at", "verify", "within", "timeout"] where keys.has(key) {
         problems.error(
           "misplaced-key", "\"\(key)\" has no effect together with \"covered-by\"", at: keys.location(of: key)
         )
       }
       return .covered(by: Located(StepID(cover.value), at: cover.location))
     }
-    return run.map { .command(UndoCommand(run: $0, effect: effect, at: at)) }
+    if keys.has("within"), !keys.has("verify"), !keys.unreadable.contains("verify") {
+      problems.error(
+        "misplaced-key", "\"within\" belongs to \"verify\"", at: keys.location(of: "within"),
+        help: "add \"verify:\" with a query, or limit the command with \"timeout:\"")
+    }
+    guard let run else { return nil }
+    var undo = UndoCommand(run: run, effect: effect, at: at)
+    (undo.verify, undo.within, undo.timeout) = (verify, within, timeout)
+    return .command(undo)
   }
 }

@@ -2,9 +2,11 @@ import Model
 
 /// Checks that a reference in a duration names an input that holds one.
 func durationRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
-  runbook.steps.flatMap { step in
-    [
+  runbook.steps.flatMap { step -> [Diagnostic] in
+    let undo: UndoCommand? = if case .command(let undo)? = step.rollback { undo } else { nil }
+    return [
       step.poll?.within, step.poll?.every, step.poll?.progress?.stalled, step.retries?.every, step.timeout,
+      undo?.within, undo?.timeout,
     ].compactMap { text in
       guard case .reference(let written)? = text else { return nil }
       let path = written.text.dropFirst(2).dropLast()

@@ -35,7 +35,9 @@ extension Step {
     sites += site(expect, .query, task) + out.flatMap { outputSite($0.query, task) }
     sites += site(landed, .query, task) + site(danger, .text, task)
     sites += site(stdin, .text, hidden)
-    if case .command(let undo)? = rollback { sites += site(undo.run, .command, after) }
+    if case .command(let undo)? = rollback {
+      sites += site(undo.run, .command, after) + site(undo.verify, .query, after)
+    }
     return sites
   }
 }

@@ -14,6 +14,8 @@ package struct MemberView: Hashable, Codable, Sendable {
   package var members: [ReportedMember]?
   /// Other facts about the member itself, such as the data it holds. They are added to its record.
   package var own: Value.Object?
+  /// Nil in a system without groups.
+  package var groups: MemberGroups?
   /// Parts of the view that belay could not use, such as misspelt keys; nil if there are none.
   package var problems: [String]?
 
@@ -152,6 +154,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
     members: reported.map {
       merged($0, leader: isLed ? leaders.first : nil, reports: reports, current: current)
     }.sorted { ($0.label, $0.id) < ($1.label, $1.id) })
+  membership.groups = MemberGroups(merging: current.compactMap(\.groups))
   if !voting.hasVotes { membership.votes = false }
   if !voting.hasVotes, voting.hasLeader { membership.isLedFromElsewhere = true }
   return Observation(reports: reports, membership: membership, disagreements: notes + problems)

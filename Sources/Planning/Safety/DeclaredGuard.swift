@@ -104,15 +104,21 @@ extension Plan {
   package func declaredVerdicts(
     of effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object]
   ) -> [DeclaredVerdict] {
-    (guards ?? []).filter { $0.effects.contains(effect.kind) }.map { declared in
-      var verdict = declared.judge(effect, on: membership, nodes)
-      guard verdict.decision == .refuse, declared.isOverridable,
-        let override = overrides?.first(where: { $0.guardName == declared.name })
-      else { return verdict }
-      verdict.decision = .overridden
-      verdict.reason += "; overridden: \(override.because)"
-      return verdict
+    let declared = (guards ?? []).filter { $0.effects.contains(effect.kind) }.map { declared in
+      let verdict = declared.judge(effect, on: membership, nodes)
+      return declared.isOverridable ? overriding(verdict) : verdict
     }
+    return declared + (membership.groups?.judge(effect, on: membership).map { [overriding($0)] } ?? [])
+  }
+
+  private func overriding(_ verdict: DeclaredVerdict) -> DeclaredVerdict {
+    guard verdict.decision == .refuse,
+      let override = overrides?.first(where: { $0.guardName == verdict.guardName })
+    else { return verdict }
+    var verdict = verdict
+    verdict.decision = .overridden
+    verdict.reason += "; overridden: \(override.because)"
+    return verdict
   }
 
   /// Whether any guard judges this effect. Only declared guards judge a start, because it cannot cost the quorum.

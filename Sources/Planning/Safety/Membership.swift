@@ -53,6 +53,8 @@ package struct Membership: Codable, Hashable, Sendable {
   package var absent: [AbsentMember]?
   /// Whether the cluster's list keeps dead members; nil means that it may drop them.
   package var listsDead: Bool?
+  /// Nil in a system without groups.
+  package var groups: MemberGroups?
 
   package init(cluster: String, term: Int, members: [Member]) {
     self.cluster = cluster

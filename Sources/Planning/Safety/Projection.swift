@@ -26,7 +26,10 @@ extension Membership {
     case .remove:
       if let position { next.members.remove(at: position) }
     case .start, .restart:
-      if let position { next.members[position].health = .healthy }
+      if let position {
+        next.members[position].health = .healthy
+        next.groups?.start(members[position].id)
+      }
     case .stop, .wipe:
       if let position {
         next.members[position].health = .unhealthy

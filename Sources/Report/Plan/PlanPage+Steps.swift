@@ -161,7 +161,13 @@ struct StepParts {
     case .covered(let by): return [.fact(PlanPage.Fact(label: "undo", text: "covered by the undo of \(by)"))]
     case .none(let because):
       return [.fact(PlanPage.Fact(label: "irreversible", text: because, tone: .error))]
-    case .commands, .restoreFile, .restore: return [.undo(step.undoActions)]
+    case .commands, .restoreFile, .restore:
+      let limit = step.undoTimeoutSeconds.map { "times out after \(Int($0.rounded(.up))) s" }
+      let check = step.undoCheck.map {
+        "expects within \(Int($0.withinSeconds.rounded(.up))) s: \($0.expect)"
+      }
+      return [.undo(step.undoActions)]
+        + [limit, check].compactMap(\.self).map { .fact(PlanPage.Fact(label: "undo", text: $0)) }
     }
   }
 }

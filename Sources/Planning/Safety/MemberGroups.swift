@@ -1,0 +1,124 @@
+package import Model
+
+/// The quorums inside a cluster, such as its queues or shards.
+package struct MemberGroups: Codable, Hashable, Sendable {
+  package static let guardName = "groups"
+  package static let unknown = MemberGroups(list: nil)
+
+  /// Nil if the system has groups, but they could not be listed.
+  var list: [Group]?
+
+  /// All groups with the same copies. A cluster can have thousands of queues, and each observation is journaled.
+  struct Group: Codable, Hashable, Sendable {
+    /// The name of the first one.
+    var name: String
+    var count = 1
+    var copies: Copies
+
+    var label: String { count == 1 ? name : "\(name) and \(count - 1) more" }
+  }
+
+  struct Copies: Codable, Hashable, Sendable {
+    var members: [MemberID]
+    /// Members whose copy does not serve, even if the member is healthy.
+    var down: [MemberID]
+    var needs: Int
+
+    func serving(in membership: Membership) -> [MemberID] {
+      members.filter { id in
+        !down.contains(id) && membership.members.contains { $0.id == id && $0.health == .healthy }
+      }
+    }
+  }
+}
+
+extension MemberGroups {
+  /// Reads `groups` of a view; nil if any part of it is invalid.
+  package init?(listed value: Value) {
+    guard let elements = value.arrayValue else { return nil }
+    let groups = elements.compactMap(Group.init(listed:))
+    guard groups.count == elements.count else { return nil }
+    list = Self.combined(groups, counting: +)
+  }
+
+  /// If members describe a group differently, all descriptions stay. So the worst one decides.
+  init?(merging reports: [MemberGroups]) {
+    guard !reports.isEmpty else { return nil }
+    let lists = reports.compactMap(\.list)
+    list = lists.isEmpty ? nil : Self.combined(lists.flatMap(\.self), counting: max)
+  }
+
+  private static func combined(_ groups: [Group], counting count: (Int, Int) -> Int) -> [Group] {
+    var combined: [Group] = []
+    var places: [Copies: Int] = [:]
+    for group in groups {
+      if let place = places[group.copies] {
+        combined[place].count = count(combined[place].count, group.count)
+      } else {
+        places[group.copies] = combined.count
+        combined.append(group)
+      }
+    }
+    return combined
+  }
+
+  mutating func start(_ member: MemberID) {
+    for index in (list ?? []).indices { list?[index].copies.down.removeAll { $0 == member } }
+  }
+
+  /// Every group of the member must keep its quorum without it. Nil if the effect takes no copy away.
+  func judge(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
+    guard [.stop, .restart, .wipe, .remove].contains(effect.kind),
+      let target = membership.member(of: effect.node)?.id
+    else { return nil }
+    func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String, _ evidence: [String] = [])
+      -> DeclaredVerdict
+    {
+      DeclaredVerdict(guardName: Self.guardName, decision: decision, reason: reason, evidence: evidence)
+    }
+    guard let list else { return verdict(.refuse, "no member could list the groups") }
+    let short = list.compactMap { group -> String? in
+      let copies = group.copies
+      let left = copies.serving(in: membership).count { $0 != target }
+      guard copies.members.contains(target), left < copies.needs else { return nil }
+      return "\(group.label): \(left) healthy of \(copies.members.count), and a quorum needs \(copies.needs)"
+    }
+    if short.isEmpty { return verdict(.allow, "each group of \(effect.node) has a quorum without it") }
+    return verdict(.refuse, "a group would have no quorum without \(effect.node)", Array(short.prefix(5)))
+  }
+
+  /// `$cluster.groups`. Unknown groups are one unhealthy group, because an empty list would pass every check.
+  func value(in membership: Membership) -> Value {
+    func names(_ ids: [MemberID]) -> Value {
+      .array(ids.map { id in .string(membership.members.first { $0.id == id }?.label ?? id.rawValue) })
+    }
+    let all = membership.members.map(\.id)
+    let groups = list ?? [Group(name: "(unknown)", copies: Copies(members: all, down: all, needs: 1))]
+    return .array(
+      groups.map { group -> Value in
+        let serving = group.copies.serving(in: membership)
+        let down = group.copies.members.filter { !serving.contains($0) }
+        let tolerates = serving.count - group.copies.needs
+        return [
+          "name": .string(group.label), "members": names(group.copies.members), "down": names(down),
+          "healthy": .bool(down.isEmpty && tolerates >= 0), "tolerates": .integer(tolerates),
+        ]
+      })
+  }
+}
+
+extension MemberGroups.Group {
+  fileprivate init?(listed value: Value) {
+    func ids(_ value: Value?) -> [MemberID]? {
+      guard let elements = value?.arrayValue else { return nil }
+      let texts = elements.compactMap(\.stringValue)
+      return texts.count == elements.count ? Set(texts).sorted().map { MemberID($0) } : nil
+    }
+    guard value.objectValue?.keys.allSatisfy({ ["name", "members", "down", "needs"].contains($0) }) == true,
+      let name = value["name"]?.stringValue, let members = ids(value["members"]),
+      let down = ids(value["down"] ?? []), down.allSatisfy({ members.contains($0) }),
+      let needs = (value["needs"] ?? .integer(quorum(of: members.count))).intValue, needs > 0
+    else { return nil }
+    self.init(name: name, copies: MemberGroups.Copies(members: members, down: down, needs: needs))
+  }
+}
