@@ -18,7 +18,7 @@ struct LabBuilder {
     if record.standIn == nil {
       try await EtcdReadiness(members: record.members).wait(atMost: .seconds(60))
     } else {
-      try await StandInReadiness(builder: self).wait(atMost: .seconds(60))
+      try await StandInReadiness(builder: self).wait(atMost: .seconds(240))
     }
     var finished = record
     finished.phase = .up
