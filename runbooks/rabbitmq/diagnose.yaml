@@ -40,6 +40,10 @@ findings:
     means: some queues stop when ${it.name} stops
     evidence: $it.needed_by
     mend: rabbitmq-queues grow ${it.id} all
+  copy_down:
+    when: '[$cluster.groups[] | select(.healthy | not)]'
+    means: not all copies of ${it.name} run
+    evidence: '"down: \($it.down | join(", "))"'
   left_drained:
     when: '[$cluster.members[] | select(.drained == true)]'
     means: ${it.name} is still drained, and takes no clients

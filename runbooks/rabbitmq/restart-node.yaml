@@ -6,20 +6,9 @@ inputs:
   patience: { type: duration, default: 10m, help: how long the queues and the restart may take }
 
 steps:
-  spared:                                   # RabbitMQ's own judgement, for every queue
-    diagnose: Every quorum queue has a majority without it
-    at: ${node}
-    run: rabbitmq-diagnostics -q check_if_node_is_quorum_critical
-    within: ${patience}
-    every: 3s
-
-  drain:
-    act: Move its clients and the leaders of its queues to other nodes
-    at: ${node}
-    run: rabbitmq-upgrade drain
-    timeout: 5m
-    idempotent: true
-    rollback: { run: rabbitmq-upgrade revive }
+  leave:
+    use: rabbitmq/drain-node
+    with: { node: "${node}", patience: "${patience}" }
 
   restart:                                  # which also ends the draining
     act: Restart RabbitMQ on ${node}
@@ -30,7 +19,7 @@ steps:
 
   serves:
     verify: It runs again, and so do all others
-    expect: $cluster.healthy and ($cluster.members | all(.drained | not))
+    expect: $cluster.healthy and ($cluster.members | all(.drained | not)) and ($cluster.groups | all(.down | index($inputs.node.name) == null))
     within: ${patience}
     every: 2s
     steady: 2

@@ -1,6 +1,6 @@
 system: rabbitmq
 summary: RabbitMQ 3.8 and later with quorum queues, and systemd to start it.
-votes: false                  # each queue has votes of its own: RabbitMQ itself is asked about them
+votes: false                  # each queue has votes of its own: see `groups`
 
 node:                         # what every node has, unless the inventory says otherwise
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
@@ -21,7 +21,18 @@ observe:
   ask:
     status: { run: "rabbitmqctl -q --formatter json cluster_status", parse: json }
     names: { run: "ls ${here.data_dir}/mnesia", parse: { lines: '^(?<name>.+)-feature_flags$' } }   # the node writes its own name there
-    critical: { run: "rabbitmq-diagnostics -q --formatter json check_if_node_is_quorum_critical 2>&1 || true", parse: json }   # a refusal is an answer
+    queues:                   # one command for all virtual hosts; `critical` is what check_if_node_is_quorum_critical asks
+      run: |
+        rabbitmqctl -q eval '
+          Name = fun(Q) -> unicode:characters_to_binary(rabbit_misc:rs(amqqueue:get_name(Q))) end,
+          Running = maps:from_list([{{N, P}, true} || N <- [node() | nodes()], L <- [rpc:call(N, erlang, registered, [], 3000)], is_list(L), P <- L]),
+          Groups = [#{name => Name(Q), members => Nodes, down => [N || N <- Nodes, not is_map_key({N, P}, Running)]}
+            || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
+               {P, _} <- [amqqueue:get_pid(Q)], Nodes <- [rabbit_amqqueue:get_quorum_nodes(Q)]],
+          Critical = [Name(Q) || Q <- rabbit_quorum_queue:list_with_minimum_quorum()],
+          Suspended = [] /= [I || I = #{status := suspended} <- [V || M <- [ranch:info()], is_map(M), V <- maps:values(M)]],
+          io:format("~ts~n", [rabbit_json:encode(#{groups => Groups, critical => Critical, suspended => Suspended})]).' | grep '^{'
+      parse: json
   view: |
     .status as $status | [.names[]?.name] as $names
     | (if any($names[]; . == $node.rabbit_name) then $node.rabbit_name else $names[0] // $node.rabbit_name end) as $name
@@ -30,9 +41,11 @@ observe:
       healthy: (($status.running_nodes | index($name)) != null and $status.partitions == {}
         and ([$status.alarms[]? | select(.node == $name)] | length) == 0),
       own: { node: $node.name, mixed_up: ($name != $node.rabbit_name), alarms: [$status.alarms[]? | select(.node == $name) | .resource],
-             drained: ($status.maintenance_status[$name] // "" | startswith("under")),
-             needed_by: [.critical.queues[]?.name],
+             # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
+             drained: (.queues.suspended == true or ($status.maintenance_status[$name] // "" | test("^under|marked for"))),
+             needed_by: (.queues.critical // []),
              version: $status.versions[$name].rabbitmq_version },
+      groups: .queues.groups,
       members: [$status.disk_nodes[] | {id: ., name: (split("@")[1])}]
     }
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
