@@ -20,7 +20,7 @@ extension Command {
       }
       // `etcd-tls` is etcd, set up in another way.
       let spec = LabSpec(
-        system: String(system.prefix { $0 != "-" }), members: try arguments.count(.members, or: 3),
+        system: system.replacing("-tls", with: ""), members: try arguments.count(.members, or: 3),
         spares: try arguments.count(.spares, or: 2),
         directory: directory, kind: arguments.has(.rootless) ? .loopback : nil, standIn: standIns[system],
         settings: settings)

@@ -11,7 +11,8 @@ struct ShippedCast {
 
   init() throws {
     let owners =
-      ["placement-driver"] + (1...5).flatMap { ["chainfire-node-\($0)", "flaredb-node-\($0)"] }
+      ["placement-driver"]
+      + (1...5).flatMap { ["chainfire-node-\($0)", "flaredb-node-\($0)", "orders-\($0)"] }
     for name in owners.flatMap({ ["\($0).crt", "\($0).key"] }) + [
       "ca.crt", "ca-bundle.crt", "programs.tar.gz",
     ] {
@@ -83,6 +84,7 @@ struct ShippedCast {
     ],
     "etcd/remove-node": ["orders-1", "orders-3"].map { Part(with: ["node": $0]) },
     "etcd/replace-node": ["orders-1", "orders-3"].map { Part(with: ["old": $0]) },
+    "etcd/rolling-upgrade": [Part(with: ["version": "3.4.24"])],
     "flaredb/mend-registration": ["network", "settings", "duplicate-id", "tls"].map {
       Part(with: ["node": "series-4", "cause": $0])
     },

@@ -27,15 +27,28 @@ ETCD_LISTEN_PEER_URLS=https://{address}:2380
 ETCD_INITIAL_ADVERTISE_PEER_URLS=https://{address}:2380
 ETCD_INITIAL_CLUSTER={cluster}
 """
+# Like the kubelet, it notices a change of the manifest only after a while.
+KUBELET = """#!/bin/sh
+manifest=/etc/kubernetes/manifests/etcd.yaml
+for second in $(seq 3600); do
+  if [ -e $manifest ] && [ -z "$pod" ]; then
+    date >> /run/pod-starts
+    (set -a; . $manifest; exec etcd) & pod=$!
+  elif [ ! -e $manifest ] && [ -n "$pod" ]; then
+    kill $pod; wait $pod; pod=
+  fi
+  sleep 1
+done
+"""
 
 
 def openssl(*words):
     subprocess.run(("openssl", *words), check=True, capture_output=True)
 
 
-def certificate(name, address):
+def certificate(name, address, signer="ca"):
     """One that is good for servers and clients, of an authority that all nodes share."""
-    authority = f"{real.SHARED}/ca"
+    authority = f"{real.SHARED}/{signer}"
     with open(f"{real.SHARED}/lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.exists(f"{authority}.crt"):
@@ -64,6 +77,27 @@ def install():
     real.write("/etc/default/etcd", text)
 
 
+def renew(signer):
+    """Puts a new certificate of this node, and its key, into the shared directory."""
+    node = real.here()
+    certificate("renewed", node["address"], signer)
+    for ending in ("crt", "key"):
+        shutil.move(f"{PLACE}/renewed.{ending}", f"{real.SHARED}/{node['name']}.{ending}")
+
+
+def kubeadm():
+    """Turns this member into a static pod, with its certificates where kubeadm has them."""
+    place = "/etc/kubernetes/pki/etcd"
+    shutil.copytree(PLACE, place)
+    for ending in ("crt", "key"):
+        os.rename(f"{place}/client.{ending}", f"{place}/healthcheck-client.{ending}")
+    with open("/etc/default/etcd") as file:
+        real.write("/etc/kubernetes/manifests/etcd.yaml", file.read().replace(PLACE, place))
+    real.write("/usr/local/bin/kubelet", KUBELET, 0o755)
+    real.output("systemctl", "mask", "--now", "etcd", timeout=60)
+    real.output("systemd-run", "/usr/local/bin/kubelet", timeout=60)
+
+
 def etcdctl(*words):
     endpoints = ",".join(f"https://{node['address']}:2379" for node in real.lab()["nodes"])
     os.environ["ETCDCTL_API"] = "3"
@@ -81,6 +115,6 @@ real.run(
     describe=lambda: real.describe(
         "etcd", {"scheme": "https", "ca": f"{PLACE}/ca.crt", "cert": f"{PLACE}/client.crt", "key": f"{PLACE}/client.key"},
         {"etcd-server": "/usr/bin/etcd", "openssl": "/usr/bin/openssl"}),
-    install=install, ready=lambda: etcdctl("get", "nothing"), write=write,
+    install=install, ready=lambda: etcdctl("get", "nothing"), write=write, etcdctl=etcdctl, renew=renew, kubeadm=kubeadm,
     written=lambda: real.written(
         lambda: [int(key.split("/")[1]) for key in etcdctl("get", "--prefix", "--keys-only", "writes/").split()]))

@@ -13,6 +13,22 @@ import time
 
 SHARED = os.environ.get("STANDIN_SHARED", "/srv/standin")
 WANTS = "/etc/systemd/system/multi-user.target.wants"
+REPACK = """
+place=$1 version=$2 new=$3; shift 3
+mkdir "$place"; cd "$(mktemp -d -p /var/tmp)"
+dpkg-repack --generate --tag=none "$@"
+for tree in *; do
+  dpkg-deb -Znone -b "$tree" "$place"
+  sed -i "s/^Version: .*/Version: $new/; s/(= $version)/(= $new)/g" "$tree/DEBIAN/control"
+  dpkg-deb -Znone -b "$tree" "$place"
+  rm -r "$tree"
+done
+cd "$place"
+for file in *.deb; do
+  dpkg-deb -f "$file"
+  printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' "$file" "$(stat -c %s "$file")" "$(openssl sha256 -r "$file" | cut -c -64)"
+done > Packages
+"""
 
 
 def lab():
@@ -94,5 +110,23 @@ def written(read):
         "lost": len([number for number, _ in good if number not in there])}))
 
 
+def offer(package, new=None):
+    """Lets apt offer the installed packages of a source, and the same files as `new` or VERSION+lab. Prints the installed version."""
+    def installed(*names):
+        return [line.split() for line in output(
+            "dpkg-query", "-Wf", "${Package} ${db:Status-Status} ${source:Package} ${Version}\n", *names, timeout=60).splitlines()]
+    own, place = installed(package)[0], f"{SHARED}/packages"
+    if not os.path.exists(place):
+        names = [row[0] for row in installed() if row[1:] == own[1:]]
+        subprocess.run(["sh", "-ec", REPACK, "repack", place, own[3], new or f"{own[3]}+lab", *names], check=True, stdout=sys.stderr)
+    write("/etc/apt/sources.list", f"deb [trusted=yes] file:{place} ./\n")
+    write("/etc/apt/apt.conf.d/99lab", 'Dir::Etc::SourceParts "/dev/null";\nAPT::Sandbox::User "root";\n')
+    write("/etc/dpkg/dpkg.cfg.d/lab", "force-unsafe-io\n")
+    # As on a real server, packages may start their services. The index of manual pages only costs time.
+    output("rm", "-f", "/usr/sbin/policy-rc.d", "/var/lib/man-db/auto-update")
+    output("apt-get", "update", timeout=60)
+    print(own[3])
+
+
 def run(**commands):
-    commands[sys.argv[1]](*sys.argv[2:])
+    {"offer": offer, **commands}[sys.argv[1]](*sys.argv[2:])

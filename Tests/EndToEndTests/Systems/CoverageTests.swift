@@ -41,9 +41,9 @@ extension EndToEndTests {
       }
       let header = try #require(rows.first { $0.contains("rolling-restart") })
       let systems = rows.filter { $0.count == header.count && $0[1].contains("(runbooks/") }
-      #expect(systems.count == 6)
+      #expect(systems.count == 7)
       for row in systems {
-        let name = try #require(row[1].firstMatch(of: /runbooks\/(\w+)/)).1
+        let name = try #require(row[1].firstMatch(of: /runbooks\/([\w-]+)/)).1
         let verbs = Set(try await listing(String(name)).compactMap { $0["verb"]?.stringValue })
         for (verb, mark) in zip(header, row).dropFirst(2) where !verb.isEmpty {
           #expect(verbs.contains(verb) == (mark == "✓"), "\(name): \(verb)")
@@ -53,7 +53,7 @@ extension EndToEndTests {
 
     @Test(arguments: [
       "chainfire", "flaredb", "stemedb", "ledger", "etcd", "patroni", "redis", "galera", "rabbitmq",
-      "zookeeper",
+      "zookeeper", "redis-cluster",
     ])
     func everySystemCanBeGrownShrunkAndMended(_ system: String) async throws {
       let runbooks = try await listing(system)

@@ -28,7 +28,7 @@ struct StandInLab: SuiteTrait, TestScoping {
     let script = Path.join(BelayProgram.packageRoot, "lab/standins/\(system).py")
     let lab = try await LabControl.up(
       LabSpec(
-        system: String(system.prefix { $0 != "-" }), members: members, spares: spares, directory: directory,
+        system: system.replacing("-tls", with: ""), members: members, spares: spares, directory: directory,
         kind: .machines,
         standIn: script, settings: settings))
     do {

@@ -9,6 +9,30 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && EtcdLab.hasEtcd, StandInLab.obstacle), .serialized,
     StandInLab(system: "etcd-tls", settings: [:]))
   struct EtcdTLSTests {
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "etcd-server", failing: "etcd")
+    }
+
+    @Test("a new series needs a confirmation, and an older one is refused", .timeLimit(.minutes(10)))
+    func otherSeries() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      func upgrade(to version: String) async throws -> String {
+        _ = try await lab.output("n3", "rm -rf /srv/standin/packages; standin offer etcd-server \(version)")
+        return "rolling-upgrade --yes --set skip=n1,n2 --set version=\(version)"
+      }
+      let older = try await belay.run(upgrade(to: "3.1.0") + " --set irreversible=true", exits: 4)
+      let command = try await upgrade(to: "3.10.0")
+      let newer = try await belay.run(command, exits: 4)
+      #expect(older.says("expected [., ") && newer.says("expected [., "), "\(older) \(newer)")
+      try await belay.run(command + " --set irreversible=true", exits: 4)
+      let confirmed = ["--set", "irreversible=true", "--confirm", "upgrade without a rollback"]
+      let result = try await belay.run(command.split(separator: " ").map(String.init) + confirmed)
+      #expect(result.exit == 0, "\(result)")
+      #expect(try await lab.output("n3", "dpkg-query -W etcd-client").contains("3.10.0"))
+    }
+
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
     func operations() async throws {
       let lab = try StandInLab.lab
@@ -19,6 +43,37 @@ extension EndToEndTests.Databases {
         try await belay.run("remove-node n4 --yes", exits: 0)
       }
       try await belay.run("diagnose lab", exits: 0)
+    }
+
+    @Test("only a snapshot that restores is kept", .timeLimit(.minutes(5)))
+    func snapshot() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      let command = "run etcd/snapshot --yes --set directory=/srv/saved"
+      // This tool restores nothing, so the trial server starts empty.
+      _ = try await lab.output("n1", "standin etcdctl put some thing; ln -s /bin/true /usr/bin/etcdutl")
+      let empty = try await belay.run(command, exits: 5)
+      #expect(empty.says("does not have revision"), "\(empty)")
+      #expect(try await lab.output("n1", "rm /usr/bin/etcdutl; ls /srv/saved") == "")
+      try await belay.run(command, exits: 0)
+      #expect(try await lab.output("n1", "stat -c %a /srv/saved/*; pgrep -cx etcd") == "600\n1\n")
+    }
+
+    @Test("certificates are replaced, and one of another authority is undone", .timeLimit(.minutes(10)))
+    func certificates() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      let command = "run etcd/rotate-certs --yes --set certs=\(lab.files.shared)"
+      _ = try await lab.whileWriting {
+        for (authority, exit, served) in [("stranger", 5, "server"), ("ca", 0, "renewed")] {
+          for node in lab.members { _ = try await lab.output(node.name, "standin renew \(authority)") }
+          try await belay.run(command, exits: exit)
+          for node in lab.members {
+            let ask = "openssl s_client -connect \(node.address):2379 < /dev/null 2>&1 | grep ^subject"
+            #expect(try await lab.output(node.name, ask).contains(served))
+          }
+        }
+      }
     }
 
     /// Two of three members are lost for good. The third one has every acknowledged write.
@@ -44,6 +99,22 @@ extension EndToEndTests.Databases {
       for name in ["n2", "n3"] { try await belay.run("add-node \(name) --yes", exits: 0) }
       try await belay.run("remove-node n4 --yes", exits: 0)
       try await belay.run("diagnose lab", exits: 0)
+    }
+
+    /// The last test: the members stay pods.
+    @Test("static pods in the layout of kubeadm are restarted", .timeLimit(.minutes(10)))
+    func pods() async throws {
+      let lab = try StandInLab.lab
+      let place = "/etc/kubernetes/pki/etcd"
+      let client = "\(place)/healthcheck-client"
+      let files = "{ca: \(place)/ca.crt, cert: \(client).crt, key: \(client).key}"
+      let belay = try lab.belay(variables: ["n1": files, "n2": files, "n3": files])
+      for node in lab.members { _ = try await lab.output(node.name, "standin kubeadm") }
+      try await lab.waitUntil(belay, "status", says: ": healthy")
+      _ = try await lab.whileWriting {
+        try await belay.run("run etcd/restart-pods --yes", exits: 0)
+      }
+      for node in lab.members { #expect(try await lab.output(node.name, "wc -l < /run/pod-starts") == "2\n") }
     }
   }
 }

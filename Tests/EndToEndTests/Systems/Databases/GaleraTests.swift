@@ -9,6 +9,11 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/lib/galera") == .directory, StandInLab.obstacle),
     .serialized, StandInLab(system: "galera", settings: [:]))
   struct GaleraTests {
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "mariadb-server")
+    }
+
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
     func operations() async throws {
       let lab = try StandInLab.lab
@@ -90,6 +95,16 @@ extension EndToEndTests.Databases {
       }
       #expect(writes.failed > 0, "\(writes)")
       try await belay.run("diagnose lab", exits: 0)
+    }
+
+    /// The last test: n3 stays out.
+    @Test("a member is replaced", .timeLimit(.minutes(10)))
+    func replace() async throws {
+      let lab = try StandInLab.lab
+      _ = try await lab.whileWriting {
+        try await lab.belay().run("replace-node n3 --with n4 --yes", exits: 0)
+      }
+      #expect(try await lab.output("n3", "systemctl is-active mariadb || true") == "inactive\n")
     }
   }
 }

@@ -10,6 +10,11 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/bin/patroni") == .file, StandInLab.obstacle),
     .serialized, StandInLab(system: "patroni", settings: [:]))
   struct PatroniTests {
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "patroni", failing: "patroni")
+    }
+
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
     func operations() async throws {
       let lab = try StandInLab.lab

@@ -9,21 +9,9 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/sbin/rabbitmqctl") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "rabbitmq", spares: 1, settings: [:]))
   struct RabbitMQTests {
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(15)))
-    func operations() async throws {
-      let lab = try StandInLab.lab
-      let belay = try lab.belay()
-      _ = try await lab.whileWriting {
-        try await belay.run("plan replace-node n1 --with n4", exits: 0)
-        try await belay.run("add-node n4 --yes", exits: 0)
-        let queue =
-          "rabbitmqctl -q eval 'length(maps:get(nodes, amqqueue:get_type_state(hd(rabbit_amqqueue:list()))))."
-        #expect(try await lab.output("n1", "\(queue)'") == "4\n", "the new node has a copy")
-        try await belay.run("restart-node n2 --yes", exits: 0)
-        try await belay.run("remove-node n4 --yes", exits: 0)
-      }
-      #expect(try await lab.output("n4", "systemctl is-active rabbitmq-server || true") == "inactive\n")
-      try await belay.run("diagnose lab", exits: 0)
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "rabbitmq-server")
     }
 
     @Test("a node that a queue needs is not restarted", .timeLimit(.minutes(10)))
@@ -64,6 +52,7 @@ extension EndToEndTests.Databases {
       try await call("queue_declare('few', durable=True, arguments=\(one))")
       let needed = try await belay.run("remove-node n3 --yes", exits: 4)
       #expect(needed.says("some queues would have no majority without n3"), "\(needed)")
+      #expect(needed.says("queue 'few' in vhost '/': 0 healthy of 1"), "\(needed)")
       try await call("queue_delete('few')")
     }
 
@@ -86,6 +75,24 @@ extension EndToEndTests.Databases {
       for name in ["n1", "n2"] { _ = try await lab.output(name, "mv \(tool).real \(tool)") }
       try await belay.run("rollback last --yes", exits: 0)
       try await belay.run("diagnose lab", exits: 0)
+    }
+
+    /// The last test: n3 stays out. `replace-node` runs `add-node` and `remove-node`.
+    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(15)))
+    func operations() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      _ = try await lab.whileWriting {
+        try await belay.run("replace-node n3 --with n4 --yes", exits: 0)
+        let queue =
+          "rabbitmqctl -q eval 'length(maps:get(nodes, amqqueue:get_type_state(hd(rabbit_amqqueue:list()))))."
+        #expect(try await lab.output("n1", "\(queue)'") == "3\n", "the new node has a copy")
+        _ = try await lab.output("n2", "rabbitmq-upgrade drain")
+        let found = try await belay.run("diagnose lab", exits: 4)
+        #expect(found.says("n2 is still drained") && found.says("down: n2"), "\(found)")
+        try await belay.run("rolling-restart --yes --set skip=n1,n4", exits: 0)
+      }
+      #expect(try await lab.output("n3", "systemctl is-active rabbitmq-server || true") == "inactive\n")
     }
   }
 }

@@ -9,6 +9,11 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/bin/redis-sentinel") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "redis", settings: [:]))
   struct RedisTests {
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "redis-server")
+    }
+
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
     func operations() async throws {
       let lab = try StandInLab.lab

@@ -10,6 +10,11 @@ extension EndToEndTests.Databases {
       if: StandInLab.isPossible && fileKind("/usr/share/java/zookeeper.jar") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "zookeeper", settings: [:]))
   struct ZooKeeperTests {
+    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    func upgrade() async throws {
+      try await StandInLab.lab.expectUpgrade(of: "zookeeper")
+    }
+
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
     func operations() async throws {
       let lab = try StandInLab.lab

@@ -1,0 +1,53 @@
+runbook: common/fetch-package
+summary: Download a new version of a Debian package on the members, and the installed one for a rollback.
+inputs:
+  package: { type: string, pattern: '[a-z0-9][a-z0-9+.-]+', help: the package; others of the same source follow it }
+  version: { type: string, pattern: '[0-9][A-Za-z0-9.+:~-]*', help: the version as apt names it }
+  series: { type: int, default: 2, min: 0, max: 4, help: how many leading numbers two versions share if they can read each other's data }
+  irreversible: { type: bool, default: false, help: whether to allow an upgrade to another series }
+  skip: { type: nodes, default: none, help: members that are left out }
+
+steps:
+  offered:
+    diagnose: apt offers ${package} ${version}; if not, run `apt-get update` on the members
+    at: members - ${skip}
+    run: apt-cache madison ${package}
+    parse: { lines: '^[^|]*\| *(?<version>\S+) ' }
+    expect: any(.version == $inputs.version)
+
+  series:
+    diagnose: The installed version is of the same series, or is older and you gave `--set irreversible=true`
+    at: members - ${skip}
+    run: dpkg-query -Wf '$${Version}' ${package}
+    expect: |
+      [., $inputs.version] | map(split(":")[-1] | gsub("[^0-9]+"; " ") | split(" ")[:$inputs.series] | map(tonumber))
+      | .[0] == .[1] or (.[0] < .[1] and $inputs.irreversible)
+
+  directory:
+    act: Make a directory for the packages
+    at: members - ${skip}
+    run: mkdir -p /var/cache/belay/${run.id} && echo ${version} > /var/cache/belay/${run.id}/version
+    idempotent: true
+    # belay: allow rm-of-reference because the name is that of this run
+    rollback: |
+      [ ! -e /var/cache/belay/${run.id}/changed ] || { echo "the rollback still needs the old packages" >&2; exit 1; }
+      rm -rf -- /var/cache/belay/${run.id}
+
+  download:
+    act: Download the new packages and the installed ones
+    at: members - ${skip}
+    run: |
+      cd /var/cache/belay/${run.id} || exit
+      list() { dpkg-query -Wf '$${Package} $${db:Status-Status} $${source:Package} $${Version} \n' "$@"; }
+      list | grep -F -- " $(list ${package} | cut -d ' ' -f 2-)" > old || exit
+      while read -r name rest; do echo "$name=$(cat version)"; done < old > new
+      apt-get install -qq --download-only --only-upgrade --no-remove --allow-downgrades $(cat new) || exit
+      [ ${irreversible} = false ] || exit 0
+      while read -r name state source now; do
+        cp -- /var/cache/apt/archives/"$name"_"$(echo "$now" | sed 's/:/%3a/')"_*.deb . 2>/dev/null ||
+          apt-get download -qq "$name=$now" ||
+          { echo "a rollback needs $name $now: put its file into /var/cache/apt/archives" >&2; exit 1; }
+      done < old
+    timeout: 15m
+    idempotent: true
+    rollback: { covered-by: directory }

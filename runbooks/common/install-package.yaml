@@ -1,0 +1,38 @@
+runbook: common/install-package
+summary: Install on one node what common/fetch-package has downloaded in this run. No service starts or stops.
+inputs:
+  node: { type: node, help: the node }
+  irreversible: { type: bool, default: false, help: as for common/fetch-package }
+
+steps:
+  install:                                  # with SYSTEMD_OFFLINE, systemctl ignores the restarts of the packages' scripts
+    act: Install the new packages on ${node}
+    when: $inputs.irreversible | not
+    at: ${node}
+    run: |
+      export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
+      packages=$(cat /var/cache/belay/${run.id}/new) && touch /var/cache/belay/${run.id}/changed &&
+        apt-get install -qq --only-upgrade --no-remove --allow-downgrades -o DPkg::Lock::Timeout=120 -o DPkg::Options::=--force-confold $packages &&
+        SYSTEMD_OFFLINE=0 systemctl daemon-reload
+    timeout: 15m
+    idempotent: true
+    rollback:                               # dpkg also repairs a half-installed package; apt refuses to
+      timeout: 15m
+      run: |
+        export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
+        cd /var/cache/belay/${run.id} && dpkg --force-confold -i ./*.deb && SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed
+
+  final:
+    act: Install the new packages on ${node}
+    when: $inputs.irreversible
+    at: ${node}
+    run: |
+      export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
+      packages=$(cat /var/cache/belay/${run.id}/new) &&
+        apt-get install -qq --only-upgrade --no-remove --allow-downgrades -o DPkg::Lock::Timeout=120 -o DPkg::Options::=--force-confold $packages &&
+        SYSTEMD_OFFLINE=0 systemctl daemon-reload
+    timeout: 15m
+    idempotent: true
+    danger: upgrade without a rollback
+    rollback: none
+    because: the old version may not read the data of the new one

@@ -1,0 +1,34 @@
+runbook: etcd/rotate-certs
+summary: Give every member a new certificate of the same authority, one after the other.
+inputs:
+  certs: { type: string, pattern: '/[\w./-]+', help: a directory on this machine with NODE.crt and NODE.key for each member }
+  path: { type: string, default: /etc/etcd/pki/server, pattern: '/[\w./-]+', help: "the files on the members, without .crt and .key" }
+
+steps:
+  pairs:
+    diagnose: Each certificate matches its key, and is valid for a week or more
+    at: controller
+    each: { peer: members }
+    run: |
+      openssl x509 -noout -checkend 604800 -in ${certs}/${peer.name}.crt >&2 || exit
+      [ "$(openssl x509 -noout -pubkey -in ${certs}/${peer.name}.crt)" = "$(openssl pkey -pubout -in ${certs}/${peer.name}.key)" ] ||
+        { echo "the key belongs to another certificate" >&2; exit 1; }
+
+  used:
+    diagnose: etcd uses ${path}.crt
+    at: members
+    run: grep -v '^#' ${here.env_file} | grep -F -- ${path}.crt
+
+rolling:                                    # open connections keep the old certificate: only a restart proves the new one
+  service: etcd
+  within: 2m
+  steps:
+    certificate:
+      act: Copy the new certificate
+      copy: { from: "${certs}/${member.name}.crt", path: "${path}.crt" }
+    trusted:
+      verify: The cluster's authority has signed it
+      run: openssl verify -CAfile ${member.ca} -untrusted ${path}.crt ${path}.crt
+    key:
+      act: Copy its key
+      copy: { from: "${certs}/${member.name}.key", path: "${path}.key" }

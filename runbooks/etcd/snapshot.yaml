@@ -1,0 +1,36 @@
+runbook: etcd/snapshot
+summary: Save a snapshot on one member, and prove that etcd starts from it.
+inputs:
+  directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: "where it is saved; needs room for two copies of the data" }
+
+steps:
+  save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
+    act: Save a snapshot in ${directory}, and start a separate etcd from it
+    at: any(members)
+    # belay: allow rm-of-reference because the name is that of this run
+    # belay: allow lost-failure because an empty revision fails the comparison
+    run: |
+      set -e
+      umask 077
+      revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s get none -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
+      mkdir -p ${directory}/${run.id}.trial
+      cd ${directory}/${run.id}.trial
+      before=$(revision ${here.client_url})
+      etcdctl --endpoints=${here.client_url} snapshot save snapshot.db
+      set -- snapshot restore snapshot.db --data-dir data
+      if type etcdutl >/dev/null 2>&1; then etcdutl "$@"; else etcdctl "$@"; fi
+      etcd --data-dir data --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > log 2>&1 &
+      trial=$!
+      unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
+      restored=$(revision unix://client:0)
+      kill "$trial" && wait "$trial" || true
+      [ "$restored" -ge "$before" ] || { tail -n 5 log >&2; echo "the restored etcd does not have revision $before" >&2; exit 1; }
+      mv snapshot.db ../${run.id}.db
+      rm -r -- ../${run.id}.trial
+    timeout: 30m
+    rollback: rm -rf -- ${directory}/${run.id}.trial   # a proven snapshot stays: a failed run may need it
+
+  serves:
+    verify: The cluster still has a leader
+    expect: $cluster.leader != null
+    within: 30s

@@ -1,0 +1,23 @@
+runbook: patroni/rolling-upgrade
+summary: Upgrade Patroni, or PostgreSQL within its major version, with apt, one member after the other.
+verb: rolling-upgrade
+inputs:
+  version: { type: string, help: "the new version, as `apt-cache madison` shows it" }
+  package: { type: string, default: patroni, help: the Debian package }
+  irreversible: { type: bool, default: false, help: whether to allow an upgrade that has no rollback }
+  skip: { type: nodes, state: member, default: none, help: members that are not upgraded }
+  patience: { type: duration, default: 5m, help: how long each member may take to serve again }
+
+steps:
+  fetch:
+    use: common/fetch-package
+    with: { package: "${package}", version: "${version}", series: 1, irreversible: "${irreversible}", skip: "${skip}" }
+
+rolling:
+  nodes: members - ${skip}
+  service: patroni
+  within: ${patience}
+  steps:
+    upgrade:
+      use: common/install-package
+      with: { node: "${member}", irreversible: "${irreversible}" }

@@ -1,0 +1,28 @@
+runbook: rabbitmq/rolling-upgrade
+summary: Upgrade RabbitMQ with apt, one member after the other.
+verb: rolling-upgrade
+inputs:
+  version: { type: string, help: "the new version, as `apt-cache madison` shows it" }
+  package: { type: string, default: rabbitmq-server, help: the Debian package }
+  irreversible: { type: bool, default: false, help: whether to allow an upgrade that has no rollback }
+  skip: { type: nodes, state: member, default: none, help: members that are not upgraded }
+  patience: { type: duration, default: 10m, help: how long each member may take to serve again }
+
+steps:
+  flags:                                    # otherwise the new version may refuse to start
+    diagnose: All stable feature flags are on
+    at: any(members)
+    run: rabbitmqctl -q --formatter json list_feature_flags name state stability
+    parse: json
+    expect: '[.[] | select(.state != "enabled" and .stability != "experimental") | .name] == []'
+  fetch:
+    use: common/fetch-package
+    with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }
+
+rolling:
+  nodes: members - ${skip}
+  within: ${patience}
+  steps:
+    upgrade:
+      use: common/install-package
+      with: { node: "${member}", irreversible: "${irreversible}" }

@@ -1,0 +1,14 @@
+runbook: redis-cluster/replace-node
+summary: Replace a member of a Redis Cluster, dead or alive, by a spare node.
+verb: replace-node
+inputs:
+  old: { type: node, state: member, help: the member that leaves }
+  new: { type: node, state: spare, help: the spare node that takes its place }
+
+steps:
+  join:
+    use: redis-cluster/add-node
+    with: { node: "${new}", beside: "${old}" }
+  leave:
+    use: redis-cluster/remove-node
+    with: { node: "${old}" }
