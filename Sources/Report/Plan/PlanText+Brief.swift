@@ -43,11 +43,12 @@ extension PlanText {
       return
     }
     let final = page.review.pointsOfNoReturn
+    let pauses = page.review.rollbacks.contains { $0.finished != nil }
+    let start =
+      pauses ? "the run pauses; finished nodes stay, the rest" : final.isEmpty ? "everything" : "all"
+    let end = final.isEmpty ? "" : " but \(final.map(\.step.rawValue).joined(separator: ", "))"
     lines.prose(
-      [Span("if a step fails: ", .dim)]
-        + (final.isEmpty
-          ? [Span("everything is undone")]
-          : [Span("all is undone but \(final.map(\.step.rawValue).joined(separator: ", "))", .warning)]),
+      [Span("if a step fails: ", .dim), Span("\(start) is undone\(end)", final.isEmpty ? nil : .warning)],
       indent: 2, hang: 4)
   }
 
