@@ -26,6 +26,7 @@ enum DatabaseSearch {
       read -r name <$p/comm || continue
       case $name in
         java | beam.smp) tr '\0' '\n' <$p/cmdline | grep -oE 'rabbitmq_server|QuorumPeerMain' ;;
+        redis-server | valkey-server) grep -qaF '[cluster]' $p/cmdline && echo redis-cluster || echo "$name" ;;
         *) echo "$name" ;;
       esac
     done 2>/dev/null
