@@ -6,7 +6,8 @@ PROGRAM ?= .build/release/belay
 # An import that Package.swift does not declare would build silently and blur the rooms' walls.
 CHECK = --explicit-target-dependency-import-check error
 # No library is looked for beside the binary: it would cost every start 50 failed look-ups.
-RELEASE = -c release --static-swift-stdlib --disable-local-rpath --product belay
+RELEASE = -c release --static-swift-stdlib --disable-local-rpath -Xlinker -L$(STATIC) --product belay
+STATIC = .build/static
 BELAY = .build/debug/belay
 
 .PHONY: help build release demo test test-all test-build soak fuzz lint format bench install install-files deb clean
@@ -26,8 +27,10 @@ build:
 	@scripts/install-dependencies build
 	$(SWIFT) build $(CHECK)
 
+# The linker finds the static libstdc++ first. Only Swift's runtime uses it, and loading it slows down every start.
 release:
 	@scripts/install-dependencies build
+	@mkdir -p $(STATIC) && ln -sf "$$($(CC) -print-file-name=libstdc++.a)" $(STATIC)/ || true
 	$(SWIFT) build $(RELEASE)
 
 demo:
@@ -66,9 +69,8 @@ fuzz:
 	@scripts/install-dependencies build
 	@scripts/fuzz $(SECONDS)
 
-bench:
-	@scripts/install-dependencies build lab bench
-	$(SWIFT) build $(RELEASE)
+bench: release
+	@scripts/install-dependencies lab bench
 	$(SWIFT) build $(RELEASE:belay=journal-speed)
 	@Benchmarks/run .build/release/belay
 
