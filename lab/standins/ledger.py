@@ -226,8 +226,13 @@ class Server:
             threading.Thread(target=self.serve_metrics, daemon=True).start()
         threading.Thread(target=self.live, daemon=True).start()
         print(f"INFO ledger: node {self.id} serves at {self.listen}, data in {self.data}", flush=True)
+        # Python handles signals only in this thread. If SIGTERM reaches another one, `accept` does not return.
+        listener.settimeout(0.2)
         while True:
-            connection, _ = listener.accept()
+            try:
+                connection, _ = listener.accept()
+            except TimeoutError:
+                continue
             threading.Thread(target=self.serve, args=(connection,), daemon=True).start()
 
     def listening(self, host, port):

@@ -56,7 +56,8 @@ extension EndToEndTests.Databases {
       let result = try await belay.run("add-node n5 --yes --rehearse-failure start:after", exits: 5)
       #expect(result.says("undone start"), "\(result)")
       #expect(try await lab.output("n5", "cat /var/lib/mysql/old") == "old\n")
-      _ = try await lab.output("n5", "umount /var/lib/mysql")
+      #expect(try await lab.output("n5", "pgrep -x mariadbd || true") == "")
+      _ = try await lab.output("n5", "umount --lazy /var/lib/mysql")
     }
 
     @Test("no second node stops while one is not synced", .timeLimit(.minutes(10)))

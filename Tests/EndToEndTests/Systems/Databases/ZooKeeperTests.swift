@@ -50,6 +50,7 @@ extension EndToEndTests.Databases {
     @Test("an inventory that mixes up two servers", .timeLimit(.minutes(5)))
     func mixedUp() async throws {
       let lab = try StandInLab.lab
+      try await lab.waitUntil(lab.belay(), "status", says: ": healthy")
       let belay = try lab.belay(variables: ["n1": #"{"server_id":2}"#, "n2": #"{"server_id":1}"#])
       let refused = try await belay.run("remove-node n2 --yes", exits: 4)
       #expect(refused.says("is not the number of the server"), "\(refused)")

@@ -83,7 +83,7 @@ enum FlareDBTable {
     Procedure(
       runbook: "flaredb/start-node",
       command: ["run", "flaredb/start-node", "--set", "node=n2", "--set", "patience=4s"],
-      prepare: [.run("systemctl stop flaredb; sleep 2", on: "n2")],  // by then PD calls it disconnected
+      prepare: [.run("systemctl stop flaredb; sleep 4", on: "n2")],  // PD calls it disconnected after 3 s
       rollback: .shown(by: "it does not start with its settings"),
       faults: [
         ProcedureFault(
