@@ -104,6 +104,15 @@ import Testing
     #expect(bench.acts(on: "n2") == ["undo"])
   }
 
+  /// Chainfire restarts a member with its old files in such an undo.
+  @Test("guarantee 6: an undo that may move leadership also runs on a follower")
+  func undoOnAFollower() async throws {
+    let undo = "{ run: echo undo >> acts, effect: { transfer-leadership: n2 } }"
+    let bench = try Bench("fail: { act: Fail, at: n2, run: 'false', rollback: \(undo) }")
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(bench.acts(on: "n2") == ["undo"])
+  }
+
   @Test func anUndoHasItsOwnTimeout() async throws {
     let bench = try failing(undo: "run: sleep 50, timeout: 1s")
     #expect(try await bench.start(bench.transport()).rawValue == 6)

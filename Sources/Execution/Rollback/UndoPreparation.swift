@@ -30,7 +30,8 @@ struct UndoPreparation {
       return .nothing(why: "the cluster shows nothing of it" + (findings.isEmpty ? "" : ": \(findings)"))
     }
     guard let effect = step.undo.effect else { return .due }
-    if effect.kind == .transferLeadership, let why = membership.hasAlready(effect) {
+    // Without `verify:` belay does not know what the undo is for. It may do more than move leadership.
+    if effect.kind == .transferLeadership, step.undoCheck != nil, let why = membership.hasAlready(effect) {
       return .nothing(why: why)
     }
     let now = membership.member(of: effect.node)
