@@ -59,9 +59,10 @@ let package = Package(
     room("Hashing", ["CCrypto"]),
     room("Transport", ["Model"]),
     room("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
+    room("YAML", ["Model", "CYAML"]),
     room(
-      "Loading", ["Model", "Expressions", "CYAML"], texts: ["Pages/errors.md", "Pages/lint.md"]),
-    room("Editing", ["Model"]),
+      "Loading", ["Model", "Expressions", "YAML"], texts: ["Pages/errors.md", "Pages/lint.md"]),
+    room("Editing", ["Model", "YAML"]),
     room("Planning", ["Model", "Expressions", "Hashing", "Editing"]),
     room("Journal", ["Model", "Hashing", "Platform"]),
     room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
@@ -104,7 +105,8 @@ let package = Package(
     tests("StoreTests", ["Journal", "Postgres", "Model", "Platform"]),
     tests("SigningTests", ["Signing", "Model", "Planning", "Platform"]),
     .testTarget(
-      name: "LoadingTests", dependencies: ["Model", "Expressions", "Loading", "Report", "TestSupport"],
+      name: "LoadingTests",
+      dependencies: ["Model", "Expressions", "YAML", "Loading", "Report", "TestSupport"],
       exclude: ["Fixtures"], swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
     tests(
       "CLITests",

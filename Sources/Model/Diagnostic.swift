@@ -46,3 +46,11 @@ package struct DiagnosticList: Error, Sendable {
 extension Sequence<Diagnostic> {
   package var hasErrors: Bool { contains { $0.severity == .error } }
 }
+
+/// A short, quoted form of a text for messages.
+package func quoted(_ text: String) -> String {
+  let limit = 60
+  let line = text.prefix { !$0.isNewline }
+  let isCut = line.count > limit || line.endIndex < text.endIndex
+  return "\"\(line.prefix(limit))\(isCut ? "…" : "")\""
+}

@@ -3,6 +3,7 @@ import Testing
 
 @testable import Expressions
 @testable import Loading
+@testable import YAML
 
 /// What the code knows stands in the reference, and the other way round.
 @Suite struct CompletenessTests {

@@ -3,6 +3,7 @@ import Platform
 import TestSupport
 
 @testable import Loading
+@testable import YAML
 
 extension ExampleRunner {
   mutating func shell(_ block: DocBlock) async throws {

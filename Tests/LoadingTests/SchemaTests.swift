@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import Loading
+@testable import YAML
 
 /// The schemas are recorded from the readers. These tests compare them with the readers' real behaviour.
 @Suite struct SchemaTests {

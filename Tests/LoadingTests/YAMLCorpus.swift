@@ -1,6 +1,7 @@
 import Model
 
 @testable import Loading
+@testable import YAML
 
 /// A text with the expected result of belay's YAML reader.
 ///

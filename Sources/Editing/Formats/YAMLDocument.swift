@@ -8,11 +8,11 @@ struct YAMLDocument: SettingsDocument {
 
   init(_ bytes: [UInt8]) throws(EditFault) {
     self.bytes = bytes
-    var scanner = YAMLScanner(bytes)
-    root = try scanner.document()
+    var tree = YAMLTree(bytes)
+    root = try tree.document()
     if let root, !root.isTable {
       throw EditFault(
-        "the document is no mapping, so that nothing in it has a name", at: root.range.lowerBound)
+        "the document is not a mapping", at: root.range.lowerBound)
     }
   }
 
@@ -147,7 +147,9 @@ struct YAMLDocument: SettingsDocument {
     (bytes[entry.keyRange.upperBound...].firstIndex(of: .colon) ?? entry.keyRange.upperBound) + 1
   }
 
-  private func column(_ offset: Int) -> Int { YAMLScanner(bytes).column(offset) }
+  private func column(_ offset: Int) -> Int {
+    offset - max(bytes.startOfLine(offset), ByteScanner(bytes).position)
+  }
 
   private func indentation(of entry: SettingEntry) -> String {
     String(repeating: " ", count: column(entry.keyRange.lowerBound))

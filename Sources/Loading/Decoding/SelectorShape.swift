@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 extension Shape where Result == Located<Selector> {

@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// A file for `belay check`, with its format.

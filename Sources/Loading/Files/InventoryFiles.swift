@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// Loads the inventories at these paths. For a directory, loads all YAML files in it.

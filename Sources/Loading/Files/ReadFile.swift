@@ -1,3 +1,4 @@
+import YAML
 internal import Glibc
 package import Model
 

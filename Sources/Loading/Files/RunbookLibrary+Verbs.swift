@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 extension RunbookLibrary {

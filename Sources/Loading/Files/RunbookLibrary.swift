@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// Finds runbooks, systems and templates in `<directory>/<system>/<name>.yaml`. The first directory with a match wins.

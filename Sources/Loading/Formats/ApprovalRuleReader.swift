@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Reads `approvals:`. Relative paths start at the inventory's directory.

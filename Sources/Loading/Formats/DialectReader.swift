@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Reads `dialects: { documented: {}, actual: { node: {…}, observe: {…} } }`. Each dialect lists only its differences.

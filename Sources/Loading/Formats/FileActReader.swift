@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// Finds the text of a template by name.
@@ -78,3 +79,6 @@ extension Shape where Result == String {
     }
   }
 }
+
+/// Finds the local path of a file to copy.
+package typealias FileLocator = (String) throws(FileProblem) -> String

@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// Reads inventories and combines their clusters. `home` replaces `~`.

@@ -1,7 +1,5 @@
+import YAML
 import Model
-
-/// Finds the local path of a file to copy.
-package typealias FileLocator = (String) throws(FileProblem) -> String
 
 extension Shape where Result == StepBody {
   /// `service: { name: etcd, state: stopped, enabled: false }`

@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Reads `rolling:`. It becomes an ordinary loop with belay's steps around those of the author, so all rules, plans and
@@ -175,9 +176,7 @@ struct RollingReader {
     return step
   }
 
-  private func text(_ text: String) -> YAMLNode {
-    YAMLNode(content: .scalar(YAMLScalar(text: text, isPlain: true, layout: .opaque)), location: place)
-  }
+  private func text(_ text: String) -> YAMLNode { YAMLNode(text: text, at: place) }
 
   private func entries(_ pairs: Entries) -> [YAMLEntry] {
     pairs.map { YAMLEntry(key: Located($0.name, at: place), value: $0.node) }

@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// Finds the other files that a runbook may name.

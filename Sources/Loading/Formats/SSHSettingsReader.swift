@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Reads `ssh:`. Relative paths start at the inventory's directory, not at the working directory.

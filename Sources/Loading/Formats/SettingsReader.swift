@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Reads `set: { storage.path: /data }` and `remove: [a.b]` of a `file:`.

@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Steps that contain other steps: `for` repeats its own, `use` runs those of another runbook.

@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// `belay.yaml`: settings for all who work in a directory.

@@ -1,3 +1,4 @@
+import YAML
 import Model
 
 /// Adds to each cluster the clusters that its own dependencies need. Reports unknown names and cycles.

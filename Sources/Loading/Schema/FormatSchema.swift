@@ -1,3 +1,4 @@
+import YAML
 package import Model
 
 /// The formats that operators write. Their JSON Schemas come from the loaders.

@@ -1,3 +1,4 @@
+import Model
 import Expressions
 
 /// Words that are also part of their opposite.

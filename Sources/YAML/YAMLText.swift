@@ -1,9 +1,9 @@
 import Model
 
 /// Limits for YAML files, far above normal use. Every violation is reported with its position.
-enum YAMLLimits {
+package enum YAMLLimits {
   /// The largest file that belay reads.
-  static let fileBytes = 1 << 20
+  package static let fileBytes = 1 << 20
   static let depth = 64
   static let values = 100_000
   /// Linux limits each argument of a command to the same length.

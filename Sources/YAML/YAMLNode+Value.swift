@@ -1,9 +1,9 @@
-import Model
+package import Model
 
 extension YAMLNode {
   /// The node as JSON data, with the types of YAML 1.2's core schema.
   /// Reports an error and returns nil if JSON cannot hold it.
-  func plainValue(_ name: String, _ problems: Problems) -> Value? {
+  package func plainValue(_ name: String, _ problems: Problems) -> Value? {
     switch content {
     case .refused: return nil
     case .sequence(let nodes):

@@ -1,10 +1,10 @@
-import Model
+package import Model
 
 /// Finds out which documents a format's readers accept: runs them without a document and records what they ask for as
 /// JSON Schema. The readers stay the only definition of a format, so new keys appear in the schema by themselves.
 ///
 /// While a `Problems` has a recorder, every node is a probe. Its location is the index of a place in this recorder.
-final class SchemaRecorder {
+package final class SchemaRecorder {
   private enum Fact {
     case schema(Value.Object)
     case mapping(MappingFact)
@@ -31,10 +31,12 @@ final class SchemaRecorder {
   /// Stops at shapes that contain themselves. Each level is tried three times, so a larger limit would be slow.
   private static let depthLimit = 6
   /// Any scalar, because most readers use its text as written.
-  static let scalar: Value.Object = ["type": ["string", "number", "boolean"]]
+  package init() {}
+
+  package static let scalar: Value.Object = ["type": ["string", "number", "boolean"]]
 
   /// A node that stands for any valid content.
-  func probe(_ content: YAMLNode.Content = .refused) -> YAMLNode {
+  package func probe(_ content: YAMLNode.Content = .refused) -> YAMLNode {
     YAMLNode(content: content, location: newPlace())
   }
 
@@ -53,14 +55,14 @@ final class SchemaRecorder {
 
   // MARK: Recording
 
-  func learn(_ schema: Value.Object, at location: SourceLocation) {
+  package func learn(_ schema: Value.Object, at location: SourceLocation) {
     change(location) { $0.facts.append(.schema(schema)) }
   }
 
   /// The reader does not accept this kind of node here.
-  func refuse(_ location: SourceLocation) { change(location) { $0.isRefused = true } }
+  package func refuse(_ location: SourceLocation) { change(location) { $0.isRefused = true } }
 
-  func learnName(_ schema: Value.Object, at key: SourceLocation) { change(key) { $0.name = schema } }
+  package func learnName(_ schema: Value.Object, at key: SourceLocation) { change(key) { $0.name = schema } }
 
   func beginMapping(at location: SourceLocation) {
     change(location) { $0.facts.append(.mapping(MappingFact())) }
@@ -93,7 +95,7 @@ final class SchemaRecorder {
   }
 
   /// One entry that stands for all entries with names chosen by the author.
-  func entry(ofMappingAt location: SourceLocation, count: ClosedRange<Int>) -> YAMLEntry {
+  package func entry(ofMappingAt location: SourceLocation, count: ClosedRange<Int>) -> YAMLEntry {
     let key = newPlace()
     let value = probe()
     change(location) {
@@ -106,7 +108,7 @@ final class SchemaRecorder {
 
   /// Tries a reader on each kind of node if it has no schema of its own. A reader that checks the text of a scalar
   /// seems to accept every scalar.
-  func explore(_ read: (YAMLNode) -> Void) -> Value.Object {
+  package func explore(_ read: (YAMLNode) -> Void) -> Value.Object {
     guard depth < Self.depthLimit else { return [:] }
     depth += 1
     defer { depth -= 1 }
@@ -133,7 +135,7 @@ final class SchemaRecorder {
     return isAnything ? [:] : Self.union(accepted)
   }
 
-  func schema(at location: SourceLocation) -> Value.Object {
+  package func schema(at location: SourceLocation) -> Value.Object {
     index(location).map { Self.union(alternatives(of: places[$0])) } ?? [:]
   }
 
@@ -172,7 +174,7 @@ final class SchemaRecorder {
   }
 
   /// A schema that accepts any of these, without duplicates.
-  static func union(_ schemas: [Value.Object]) -> Value.Object {
+  package static func union(_ schemas: [Value.Object]) -> Value.Object {
     var distinct: [Value.Object] = []
     for schema in schemas where !distinct.contains(schema) { distinct.append(schema) }
     return distinct.count > 1 ? ["anyOf": .array(distinct.map { .object($0) })] : distinct.first ?? [:]

@@ -1,5 +1,3 @@
-package import Model
-
 /// Why belay cannot use a file, and what to do about it. The caller adds where the file is named.
 package struct FileProblem: Error, Hashable, Sendable {
   package var code: String

@@ -1,7 +1,7 @@
-import Model
+package import Model
 
 /// The value of a plain scalar in YAML 1.2's core schema.
-enum CoreValue: Equatable {
+package enum CoreValue: Equatable {
   case null
   case bool(Bool)
   case int(Int)
@@ -12,7 +12,7 @@ enum CoreValue: Equatable {
 }
 
 extension YAMLScalar {
-  var coreValue: CoreValue {
+  package var coreValue: CoreValue {
     guard isPlain else { return .text(text) }
     if isNull { return .null }
     switch text {
@@ -26,7 +26,7 @@ extension YAMLScalar {
   }
 
   /// A word that is a boolean in YAML 1.1 and a text in YAML 1.2.
-  var isLegacyBoolean: Bool {
+  package var isLegacyBoolean: Bool {
     isPlain && ["yes", "no", "on", "off", "y", "n"].contains(text.lowercased())
   }
 

@@ -1,14 +1,14 @@
-import Model
+package import Model
 
 /// How to read one value. `expected` describes a valid value for error messages.
-struct Shape<Result> {
-  let expected: String
+package struct Shape<Result> {
+  package let expected: String
   /// The valid values as JSON Schema. If nil, belay finds them by trying `body`. This works if `body` reads keys or
   /// uses other shapes. A `body` that checks the text of a scalar should set the schema.
-  let schema: ((Problems) -> Value.Object)?
+  package let schema: ((Problems) -> Value.Object)?
   private let body: (YAMLNode, String, Problems) -> Result?
 
-  init(
+  package init(
     _ expected: String, schema: ((Problems) -> Value.Object)? = nil,
     read: @escaping (YAMLNode, String, Problems) -> Result?
   ) {
@@ -18,7 +18,7 @@ struct Shape<Result> {
   }
 
   /// Reports errors itself. The second argument is the value's name in messages.
-  func read(_ node: YAMLNode, _ name: String, _ problems: Problems) -> Result? {
+  package func read(_ node: YAMLNode, _ name: String, _ problems: Problems) -> Result? {
     if let recorder = problems.recorder {
       recorder.learn(describedSchema(problems), at: node.location)
       return nil
@@ -26,7 +26,7 @@ struct Shape<Result> {
     return body(node, name, problems)
   }
 
-  func describedSchema(_ problems: Problems) -> Value.Object {
+  package func describedSchema(_ problems: Problems) -> Value.Object {
     var schema =
       self.schema?(problems) ?? problems.recorder?.explore { _ = body($0, "a value", problems) } ?? [:]
     schema["description"] = .string(expected)
@@ -34,7 +34,7 @@ struct Shape<Result> {
   }
 
   /// A value written as one scalar. `parse` returns nil if the text is invalid.
-  static func scalar(
+  package static func scalar(
     _ expected: String, help: String? = nil, schema: Value.Object = SchemaRecorder.scalar,
     parse: @escaping (YAMLScalar, SourceLocation) -> Result?
   ) -> Shape {
@@ -47,7 +47,7 @@ struct Shape<Result> {
     }
   }
 
-  func map<Mapped>(_ transform: @escaping (Result) -> Mapped) -> Shape<Mapped> {
+  package func map<Mapped>(_ transform: @escaping (Result) -> Mapped) -> Shape<Mapped> {
     Shape<Mapped>(expected, schema: schema) { node, name, problems in
       body(node, name, problems).map(transform)
     }
@@ -55,7 +55,7 @@ struct Shape<Result> {
 }
 
 extension Problems {
-  func mismatch(_ node: YAMLNode, _ name: String, expected: String, help: String? = nil) {
+  package func mismatch(_ node: YAMLNode, _ name: String, expected: String, help: String? = nil) {
     guard !node.isRefused else { return }
     if let recorder {
       // Another scalar may be valid, unless only a mapping or a list is expected.
@@ -74,18 +74,18 @@ extension Problems {
 
 extension Shape where Result == ScalarText {
   /// Any scalar, as written: `run: true` is the command `true`.
-  static var text: Shape {
+  package static var text: Shape {
     .scalar("a text") { scalar, place in ScalarText(scalar.text, at: place, layout: scalar.layout) }
   }
 }
 
 extension Shape where Result == String {
-  static var string: Shape { .scalar("a text") { scalar, _ in scalar.text } }
+  package static var string: Shape { .scalar("a text") { scalar, _ in scalar.text } }
 
   /// `missing: ok`
-  static var ok: Shape { matching("ok", schema: ["const": "ok"]) { $0 == "ok" } }
+  package static var ok: Shape { matching("ok", schema: ["const": "ok"]) { $0 == "ok" } }
 
-  static func matching(
+  package static func matching(
     _ expected: String, help: String? = nil, schema: Value.Object = SchemaRecorder.scalar,
     _ isValid: @escaping (String) -> Bool
   ) -> Shape {
@@ -94,7 +94,7 @@ extension Shape where Result == String {
 }
 
 extension Shape where Result == Bool {
-  static var flag: Shape {
+  package static var flag: Shape {
     Shape("true or false", schema: { _ in ["type": "boolean"] }) { node, name, problems in
       guard case .scalar(let scalar) = node.content, case .bool(let flag) = scalar.coreValue else {
         let isLegacy = if case .scalar(let scalar) = node.content { scalar.isLegacyBoolean } else { false }
@@ -109,7 +109,7 @@ extension Shape where Result == Bool {
 }
 
 extension Shape where Result == Int {
-  static func int(_ range: ClosedRange<Int>) -> Shape {
+  package static func int(_ range: ClosedRange<Int>) -> Shape {
     let expected =
       range.upperBound == .max
       ? "a whole number from \(range.lowerBound) on"
@@ -129,7 +129,7 @@ extension Shape where Result == Int {
 }
 
 extension Shape where Result == Duration {
-  static var duration: Shape {
+  package static var duration: Shape {
     .scalar(
       "a duration such as 500ms, 30s, 2m or 1m30s", schema: Names.schema(pattern: Names.durationPattern)
     ) { scalar, _ in
@@ -139,7 +139,7 @@ extension Shape where Result == Duration {
 }
 
 extension Shape where Result: RawRepresentable & CaseIterable, Result.RawValue == String {
-  static var choice: Shape {
+  package static var choice: Shape {
     let names = Result.allCases.map(\.rawValue)
     let expected = "one of \(names.joined(separator: ", "))"
     let schema: Value.Object = ["enum": .array(names.map { .string($0) })]
@@ -154,7 +154,7 @@ extension Shape where Result: RawRepresentable & CaseIterable, Result.RawValue =
 }
 
 extension Shape where Result: Sendable {
-  func located() -> Shape<Located<Result>> {
+  package func located() -> Shape<Located<Result>> {
     Shape<Located<Result>>(expected, schema: schema) { node, name, problems in
       body(node, name, problems).map { Located($0, at: node.location) }
     }
@@ -162,7 +162,7 @@ extension Shape where Result: Sendable {
 }
 
 extension Shape {
-  static func list<Element>(of element: Shape<Element>) -> Shape where Result == [Element] {
+  package static func list<Element>(of element: Shape<Element>) -> Shape where Result == [Element] {
     let expected = "a list, each \(element.expected)"
     let schema = { (problems: Problems) -> Value.Object in
       ["type": "array", "items": .object(element.describedSchema(problems))]
@@ -179,7 +179,7 @@ extension Shape {
   }
 
   /// One value, or a list of them.
-  static func oneOrMore<Element>(of element: Shape<Element>) -> Shape where Result == [Element] {
+  package static func oneOrMore<Element>(of element: Shape<Element>) -> Shape where Result == [Element] {
     let expected = "\(element.expected) or a list of them"
     let schema = { (problems: Problems) -> Value.Object in
       SchemaRecorder.union([element.describedSchema(problems), list(of: element).describedSchema(problems)])
@@ -191,7 +191,7 @@ extension Shape {
   }
 }
 
-func didYouMean(_ node: YAMLNode, among candidates: some Sequence<String>) -> String? {
+package func didYouMean(_ node: YAMLNode, among candidates: some Sequence<String>) -> String? {
   guard case .scalar(let scalar) = node.content else { return nil }
   return didYouMean(scalar.text, among: candidates)
 }

@@ -1,7 +1,7 @@
-import Model
+package import Model
 
 /// Builds the tree of one YAML document. Refuses documents that exceed its limits, and never expands aliases.
-struct YAMLReader: ~Copyable {
+package struct YAMLReader: ~Copyable {
   private let file: SourceFile
   private let problems: Problems
   private var events: YAMLEvents
@@ -14,7 +14,7 @@ struct YAMLReader: ~Copyable {
   }
 
   /// Nil if the text is not a single YAML document; the reason is in `problems`.
-  static func read(_ file: SourceFile, _ problems: Problems) -> YAMLNode? {
+  package static func read(_ file: SourceFile, _ problems: Problems) -> YAMLNode? {
     guard let text = checkedYAMLText(file, problems) else { return nil }
     var reader = YAMLReader(file: file, problems: problems, events: YAMLEvents(text))
     do throws(Stop) {

@@ -13,6 +13,15 @@ package struct YAMLNode: Sendable {
   package var content: Content
   package var location: SourceLocation
 
+  package init(content: Content, location: SourceLocation) {
+    (self.content, self.location) = (content, location)
+  }
+
+  /// A plain scalar that is in no file.
+  package init(text: String, at location: SourceLocation) {
+    self.init(content: .scalar(YAMLScalar(text: text, isPlain: true, layout: .opaque)), location: location)
+  }
+
   /// The node in words, for "expected …, found …".
   package var found: String {
     switch content {
@@ -24,12 +33,14 @@ package struct YAMLNode: Sendable {
     }
   }
 
-  var isRefused: Bool { if case .refused = content { true } else { false } }
+  package var isRefused: Bool { if case .refused = content { true } else { false } }
 }
 
 package struct YAMLEntry: Sendable {
   package var key: Located<String>
   package var value: YAMLNode
+
+  package init(key: Located<String>, value: YAMLNode) { (self.key, self.value) = (key, value) }
 }
 
 /// A scalar as written. The reader decides its type, so `run: true` stays the command `true`.
@@ -40,12 +51,4 @@ package struct YAMLScalar: Sendable {
   package var layout: ScalarText.Layout
 
   package var isNull: Bool { isPlain && ["", "null", "Null", "NULL", "~"].contains(text) }
-}
-
-/// A short, quoted form of a text for messages.
-func quoted(_ text: String) -> String {
-  let limit = 60
-  let line = text.prefix { !$0.isNewline }
-  let isCut = line.count > limit || line.endIndex < text.endIndex
-  return "\"\(line.prefix(limit))\(isCut ? "…" : "")\""
 }

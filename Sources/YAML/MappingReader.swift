@@ -1,13 +1,13 @@
-import Model
+package import Model
 
 /// Reads known keys one by one, then reports all others.
 /// There is no separate list of keys: the calls define the format.
-struct MappingReader {
-  let location: SourceLocation
+package struct MappingReader {
+  package let location: SourceLocation
   /// The name of the mapping in messages, for example `the step "join"`.
-  let subject: String
+  package let subject: String
   /// Keys with an invalid value. They are already reported, so they do not count as missing.
-  private(set) var unreadable: Set<String> = []
+  package private(set) var unreadable: Set<String> = []
 
   private let problems: Problems
   private let entries: [YAMLEntry]
@@ -15,7 +15,7 @@ struct MappingReader {
   private var missing: [(keys: [String], diagnostic: Diagnostic)] = []
 
   /// Reports an error and returns nil if the node is not a mapping.
-  init?(_ node: YAMLNode, _ subject: String, _ problems: Problems) {
+  package init?(_ node: YAMLNode, _ subject: String, _ problems: Problems) {
     guard let entries = node.entries(problems) else {
       problems.mismatch(
         node, subject, expected: "a mapping of keys to values",
@@ -29,14 +29,14 @@ struct MappingReader {
     self.entries = entries
   }
 
-  mutating func optional<Result>(_ key: String, _ shape: Shape<Result>) -> Result? {
+  package mutating func optional<Result>(_ key: String, _ shape: Shape<Result>) -> Result? {
     guard let node = node(key) else { return nil }
     let value = shape.read(node, "\"\(key)\"", problems)
     if value == nil { unreadable.insert(key) }
     return value
   }
 
-  mutating func required<Result>(_ key: String, _ shape: Shape<Result>) -> Result? {
+  package mutating func required<Result>(_ key: String, _ shape: Shape<Result>) -> Result? {
     if !has(key) {
       let help = "add \"\(key):\" with \(shape.expected)"
       reportMissing(
@@ -46,34 +46,34 @@ struct MappingReader {
   }
 
   /// The position of each key.
-  var places: [String: SourceLocation] {
+  package var places: [String: SourceLocation] {
     Dictionary(entries.map { ($0.key.value, $0.key.location) }) { first, _ in first }
   }
 
   /// Reported at the end, unless one of the keys is present but misspelt.
-  mutating func reportMissing(_ keys: [String], _ diagnostic: Diagnostic) {
+  package mutating func reportMissing(_ keys: [String], _ diagnostic: Diagnostic) {
     problems.recorder?.require(oneOf: keys, inMappingAt: location)
     missing.append((keys, diagnostic))
   }
 
   /// The value of a key, for readers that need more than a `Shape`.
-  mutating func node(_ key: String) -> YAMLNode? {
+  package mutating func node(_ key: String) -> YAMLNode? {
     if let recorder = problems.recorder { return recorder.property(key, ofMappingAt: location) }
     known.append(key)
     return entries.first { $0.key.value == key }?.value
   }
 
   /// Marks a key whose value has the right shape but is invalid.
-  mutating func markUnreadable(_ key: String) { unreadable.insert(key) }
+  package mutating func markUnreadable(_ key: String) { unreadable.insert(key) }
 
-  func has(_ key: String) -> Bool { entries.contains { $0.key.value == key } }
+  package func has(_ key: String) -> Bool { entries.contains { $0.key.value == key } }
 
-  func location(of key: String) -> SourceLocation {
+  package func location(of key: String) -> SourceLocation {
     entries.first { $0.key.value == key }?.key.location ?? location
   }
 
   /// Reports unknown and missing keys. Call it once, after reading the last key.
-  mutating func finish() {
+  package mutating func finish() {
     problems.recorder?.closeMapping(at: location)
     let absent = known.filter { !has($0) }
     for entry in entries where !known.contains(entry.key.value) {
@@ -109,7 +109,7 @@ extension YAMLNode {
 
 /// The entries of a mapping whose keys are chosen by the author.
 /// `atLeast` is only for the schema; the caller reports missing entries.
-func readEntries(
+package func readEntries(
   _ node: YAMLNode, _ subject: String, _ problems: Problems, atLeast minimum: Int = 0
 ) -> [YAMLEntry] {
   guard let entries = node.entries(problems) else {
@@ -124,4 +124,16 @@ func readEntries(
     return [recorder.entry(ofMappingAt: node.location, count: minimum...Int.max)]
   }
   return entries
+}
+
+extension YAMLNode {
+  /// The entries of a mapping, or nil. While recording a schema, a new probe counts as an empty mapping,
+  /// because the caller expects one.
+  package func entries(_ problems: Problems) -> [YAMLEntry]? {
+    if case .mapping(let entries) = content { return entries }
+    guard let recorder = problems.recorder else { return nil }
+    if isRefused { return [] }
+    recorder.refuse(location)
+    return nil
+  }
 }

@@ -1,7 +1,7 @@
-import Model
+package import Model
 
 /// Explains common mistakes in belay's words, and uses libyaml's message for the rest.
-func explain(_ error: YAMLSyntaxError, in file: SourceFile) -> Diagnostic {
+package func explain(_ error: YAMLSyntaxError, in file: SourceFile) -> Diagnostic {
   let place = location(error.mark, in: file)
   let line = file.line(place.line) ?? ""
   let rest = line.unicodeScalars.dropFirst(place.column - 1)

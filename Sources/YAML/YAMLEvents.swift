@@ -1,41 +1,41 @@
 internal import CYAML
 
 /// A position as libyaml counts it: lines and columns start at 0, and columns count Unicode scalars.
-struct YAMLMark {
-  var line: Int
-  var column: Int
+package struct YAMLMark {
+  package var line: Int
+  package var column: Int
 }
 
-enum YAMLEvent {
+package enum YAMLEvent {
   case streamStart, streamEnd, documentStart, documentEnd
   case alias(name: String)
   case scalar(text: String, style: ScalarStyle, tag: String?)
   case sequenceStart(tag: String?), sequenceEnd
   case mappingStart(tag: String?), mappingEnd
 
-  enum ScalarStyle { case plain, singleQuoted, doubleQuoted, literal, folded }
+  package enum ScalarStyle { case plain, singleQuoted, doubleQuoted, literal, folded }
 }
 
-struct MarkedEvent {
-  var event: YAMLEvent
-  var start: YAMLMark
-  var end: YAMLMark
+package struct MarkedEvent {
+  package var event: YAMLEvent
+  package var start: YAMLMark
+  package var end: YAMLMark
 }
 
 /// An error in libyaml's own words.
-struct YAMLSyntaxError: Error {
+package struct YAMLSyntaxError: Error {
   var problem: String
-  var mark: YAMLMark
+  package var mark: YAMLMark
   var context: String?
   var contextMark: YAMLMark
 }
 
 /// libyaml's event parser for a text in memory. Do not use it again after an error.
-@safe struct YAMLEvents: ~Copyable {
+@safe package struct YAMLEvents: ~Copyable {
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let input: UnsafeMutableBufferPointer<UInt8>
 
-  init(_ text: String) {
+  package init(_ text: String) {
     unsafe parser = .allocate(capacity: 1)
     unsafe parser.initialize(to: yaml_parser_t())
     unsafe input = .allocate(capacity: max(1, text.utf8.count))
@@ -51,7 +51,7 @@ struct YAMLSyntaxError: Error {
     unsafe input.deallocate()
   }
 
-  mutating func next() throws(YAMLSyntaxError) -> MarkedEvent {
+  package mutating func next() throws(YAMLSyntaxError) -> MarkedEvent {
     var event = unsafe yaml_event_t()
     guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw syntaxError() }
     defer { unsafe yaml_event_delete(&event) }
