@@ -40,7 +40,7 @@ func library(_ name: String, _ pkgConfig: String, apt: String) -> Target {
 }
 
 // Data flows one way: arguments ▸ Loading ▸ Planning ▸ Execution ▸ Journal ▸ Report.
-// Planning sees neither Transport, Journal nor YAML, so a dry run is honest by construction.
+// Planning cannot import Transport, Journal or Platform, so a dry run cannot change anything.
 let package = Package(
   name: "belay",
   products: [.executable(name: "belay", targets: ["belay"])],
@@ -55,36 +55,42 @@ let package = Package(
     .systemLibrary(name: "CHTTP", providers: [.apt(["libmicrohttpd-dev"])]),
     .systemLibrary(name: "CLinux"),
     room("Model"),
-    room("Platform", ["CLinux"]),
+    room("Platform", ["Model", "CLinux"]),
     room("Hashing", ["CCrypto"]),
     room("Transport", ["Model"]),
     room("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
     room("YAML", ["Model", "CYAML"]),
     room(
-      "Loading", ["Model", "Expressions", "YAML"], texts: ["Pages/errors.md", "Pages/lint.md"]),
+      "Loading", ["Model", "Expressions", "YAML", "Acts"], texts: ["Pages/errors.md", "Pages/lint.md"]),
     room("Editing", ["Model", "YAML"]),
-    room("Planning", ["Model", "Expressions", "Hashing", "Editing"]),
+    room(
+      "NodeScripts", ["Model"],
+      texts: [
+        "checkup", "file", "lock", "measured", "move", "path", "receipt", "record", "service", "state",
+        "wipe",
+      ].map { "\($0).sh" }),
+    room("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
+    room("Planning", ["Model", "Expressions", "Hashing", "Acts"]),
     room("Journal", ["Model", "Hashing", "Platform"]),
     room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
     room(
-      "Execution", ["Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform"],
-      texts: [
-        "checkup", "file", "lock", "measured", "move", "receipt", "record", "service", "sight", "state",
-        "wipe",
-      ]
-      .map { "Scripts/\($0).sh" }),
+      "Execution",
+      [
+        "Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform", "Acts",
+        "NodeScripts",
+      ]),
     room("SSH", ["Model", "Transport", "Platform", "CSSH"]),
     room("Signing", ["Model", "Hashing", "Platform"]),
     room("HTTP", ["CHTTP"]),
     room("Lab", ["Model", "Platform"]),
     room(
-      "Report", ["Model", "Platform", "Hashing", "Planning", "Execution"],
+      "Report", ["Model", "Acts", "Platform", "Hashing", "Planning", "Execution"],
       texts: ["HTML/plan.css", "HTML/run.css", "HTML/team.css"]),
     room(
       "CLI",
       [
         "Model", "Platform", "Hashing", "Transport", "Expressions", "Loading", "Planning", "Journal",
-        "Execution", "SSH", "Signing", "Lab", "Report", "Postgres", "HTTP",
+        "Execution", "SSH", "Signing", "Lab", "Report", "Postgres", "HTTP", "Acts",
       ]
     ),
     .executableTarget(

@@ -68,7 +68,7 @@ private struct RunbookListing {
         return switch step.body {
         case .loop(let loop): paths(loop.steps, under: own + ".")
         case .call(let call): paths(call.runbook.steps, under: own + ".")
-        case .run, .file, .own, .query: step.role == .act && isWanted(step) ? [.string(own)] : []
+        case .run, .builtIn, .query: step.role == .act && isWanted(step) ? [.string(own)] : []
         }
       }
     }

@@ -214,7 +214,7 @@ extension Cluster {
 
 extension Runbook {
   /// Whether the runbook may change anything. Read-only runbooks need no lock.
-  var acts: Bool { steps.contains(where: \.acts) }
+  var acts: Bool { steps.contains(where: \.containsAnAct) }
 
   /// Whether any step or input concerns nodes. A runbook that runs only on the controller needs no inventory.
   var needsCluster: Bool {
@@ -223,19 +223,11 @@ extension Runbook {
 }
 
 extension Step {
-  var acts: Bool {
-    switch body {
-    case .loop(let loop): loop.steps.contains(where: \.acts)
-    case .call(let call): call.runbook.acts
-    case .run, .file, .own, .query: role == .act
-    }
-  }
-
   var needsCluster: Bool {
     switch body {
     case .loop: true
     case .call(let call): call.runbook.steps.contains(where: \.needsCluster)
-    case .run, .file, .own, .query:
+    case .run, .builtIn, .query:
       effect != nil || each != nil || (at != nil && at?.value != .controller)
     }
   }

@@ -1,3 +1,4 @@
+import Acts
 internal import Expressions
 package import Model
 package import Planning
@@ -167,8 +168,10 @@ package struct Observer: Sendable {
   private func command(_ template: ShellTemplate, for node: NodeName) throws -> String {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = node
-    let command = try template.render(programs: dataPrograms) { scope.text(at: $0.path) ?? "" }
-    return try scope.preceded(by: beforeRun, command, programs: dataPrograms)
+    var empty = PlannedCommand(template: "")
+    (empty.before, empty.dataPrograms) = (beforeRun, dataPrograms)
+    return try empty.preamble(scope)
+      + template.render(programs: dataPrograms) { scope.text(at: $0.path) ?? "" }
   }
 
   /// The command for each question of `observe:`, by the question's name.

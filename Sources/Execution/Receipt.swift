@@ -1,3 +1,4 @@
+import NodeScripts
 package import Model
 package import Transport
 

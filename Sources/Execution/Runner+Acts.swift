@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 import Planning
@@ -70,7 +71,7 @@ extension Runner {
     var basis = Basis(time: world.clock.now, isObserved: false)
     // Starting a member cannot cost the quorum, so it needs no guard and no observation.
     let isJudged = plan.isJudged(step.effect)
-    let act = task.work.act
+    let act = task.act
     if isJudged || task.isBoundLate || act?.isRefusedOnMembers == true {
       guard let observation = await look(purpose: "before \(step.id)"),
         let membership = observation.membership
@@ -140,19 +141,10 @@ extension Runner {
   private func order(for task: PlannedTask, _ key: TaskKey, on node: NodeName, step: PlannedStep) throws
     -> NodeOrder
   {
-    if let act = task.work.act {
-      let site = site(key)
-      return NodeOrder(
-        display: act.display, command: try act.command(in: site).run(as: task.become),
-        stdin: try act.content(in: site))
-    }
-    guard case .command(let command) = task.work else {
-      throw MissingValue(description: "an act without a command")
-    }
-    let local = scope.inside(step.locals).at(node, loop: task.loop)
-    let text = try command.rendered(in: local)
-    return NodeOrder(
-      display: text, command: try command.prepared(text, in: local), stdin: try command.input(world.secrets))
+    guard let act = task.act else { throw MissingValue(description: "an act without a command") }
+    var site = site(key)
+    (site.values, site.readFile) = (scope.inside(step.locals).at(node, loop: task.loop), readFileToCopy)
+    return try act.order(in: site).run(as: task.become)
   }
 
   func site(_ key: TaskKey) -> ActSite { ActSite(run: world.run, task: "\(key)", secrets: world.secrets) }

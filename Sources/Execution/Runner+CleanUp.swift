@@ -1,3 +1,4 @@
+import Acts
 internal import Model
 internal import Planning
 internal import Transport
@@ -19,7 +20,7 @@ extension Runner {
         for node in [node, machine.undoSentTo[key] ?? node] {
           add(node, Receipt.forgetCommand(run: world.run, fence: fence(for: node)), step.become)
         }
-        if let command = task.work.act?.forgetCommand(in: site(key)) {
+        if let command = task.act?.forgetCommand(in: site(key)) {
           add(node, command.run(as: step.become), step.become)
         }
       }

@@ -21,10 +21,6 @@ extension Runner {
   }
 }
 
-extension PlannedTask.Place {
-  var name: NodeName? { if case .node(let name) = self { name } else { nil } }
-}
-
 extension Observation {
   /// Whether the node is reachable but gives no view of the cluster, for example because its member does not run.
   func isSilent(_ node: NodeName) -> Bool {

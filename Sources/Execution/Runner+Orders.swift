@@ -1,13 +1,7 @@
+import Acts
 import Model
 import Planning
 import Transport
-
-/// The command that an act or undo sends to its node, and the text that belay shows for it.
-struct NodeOrder {
-  var display: String
-  var command: String
-  var stdin: [UInt8] = []
-}
 
 extension Runner {
   /// The outcome of an order, from its receipt.

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 import Planning
@@ -71,7 +72,7 @@ extension Runner {
     let scope = scope
     record(
       .intended(
-        task: key, node: checker.node(of: task.place, in: scope), command: task.work.display,
+        task: key, node: checker.node(of: task.place, in: scope), command: task.act?.display ?? "",
         attempt: nextAttempt(key)))
     await secure()
     let eventsBefore = eventCount

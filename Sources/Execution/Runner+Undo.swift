@@ -1,3 +1,4 @@
+import Acts
 import Journal
 import Model
 import Planning

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 package import Model
 package import Planning
@@ -91,11 +92,10 @@ package struct StepChecker: Sendable {
       return Attempt(outcome: .failed(reason: "the cluster has no leader"), isAnswered: false)
     }
     do {
-      let local = scope.at(node, loop: task.loop)
-      let text = try command.prepared(command.rendered(in: local), in: local)
+      let order = try command.order(scope.at(node, loop: task.loop), secrets)
       let result = try await transport.run(
         CommandRequest(
-          node: node, command: text, stdin: try command.input(secrets),
+          node: node, command: order.command, stdin: order.stdin,
           timeout: .seconds(step.timeoutSeconds),
           rootFor: command.become))
       var attempt = judge(step, task, result, in: scope)

@@ -1,3 +1,4 @@
+import Acts
 import Model
 import Planning
 import Transport
@@ -7,24 +8,6 @@ import Transport
 extension PlannedStep {
   var become: String? {
     if case .command(let command)? = tasks.first?.work { command.become } else { tasks.first?.become }
-  }
-}
-
-extension String {
-  /// This command, run as the user. Its request must have the same user as `rootFor`.
-  func run(as user: String?) -> String {
-    guard let user = user.map(shellWord) else { return self }
-    return """
-      set -- sh -c \(shellQuoted(self))
-      [ "$(id -un)" != \(user) ] || exec "$@"
-      if [ "$(id -u)" != 0 ]; then
-        echo "only root can run this as "\(user) >&2
-        exit 1
-      fi
-      HOME=$(getent passwd \(user) | cut -d: -f6)
-      export HOME
-      exec runuser -u \(user) -- "$@"
-      """
   }
 }
 

@@ -1,3 +1,4 @@
+import Acts
 package import Model
 package import Planning
 package import Transport
@@ -33,18 +34,17 @@ package struct Survey: Sendable {
       let draft = try planner.plan(facts)
       facts.observation = draft.before
       let steps = dueSteps(in: draft, facts: facts)
-      let files = dueFiles(in: draft, facts: facts)
-      let sights = due(in: draft) { $0.sights.filter { facts.sights[$0] == nil } }
-      if steps.isEmpty && files.isEmpty && sights.isEmpty {
+      let probes = dueProbes(in: draft, facts: facts)
+      if steps.isEmpty && probes.isEmpty {
         var plan = draft
         await checkUsers(of: &plan)
         return plan
       }
-      async let seen = look(at: sights)
-      async let read = look(at: files)
+      async let seen = inParallel(Array(probes), atMost: atOnce) {
+        ($0.key, await transport.look(at: $0.key, for: $0.value))
+      }
       let results = await diagnose(steps, of: draft, facts: facts, planner: planner)
-      for (sight, result) in await seen { facts.sights[sight] = result }
-      for (place, file) in await read { facts.files[place] = file }
+      for (probe, result) in await seen { facts.probes[probe] = result }
       for (step, result) in results { facts.results[step] = result }
     }
   }
@@ -69,29 +69,14 @@ package struct Survey: Sendable {
     return due
   }
 
-  private func dueFiles(in draft: Plan, facts: PlanningFacts) -> [FilePlace: String?] {
-    due(in: draft) { task in
-      guard case .file(let file) = task.work, case .node(let node) = task.place else { return [] }
-      return [FilePlace(node: node, path: file.path)].filter { facts.files[$0] == nil }
+  /// The probes without a result, each with the `become:` of a task that has one.
+  private func dueProbes(in draft: Plan, facts: PlanningFacts) -> [NodeProbe: String?] {
+    var due: [NodeProbe: String?] = [:]
+    for task in draft.steps.lazy.filter({ !$0.isSkipped }).flatMap(\.tasks) {
+      let probes = task.act?.probes.compactMap { $0.on(task.place.name) } ?? []
+      due.merge(probes.filter { facts.probes[$0] == nil }.map { ($0, task.become) }) { $0 ?? $1 }
     }
-  }
-
-  /// What the tasks need belay to look at, each with the `become:` of a task that has one.
-  private func due<Place>(in draft: Plan, _ places: (PlannedTask) -> [Place]) -> [Place: String?] {
-    let tasks = draft.steps.lazy.filter { !$0.isSkipped }.flatMap(\.tasks)
-    var due: [Place: String?] = [:]
-    for task in tasks { due.merge(places(task).map { ($0, task.become) }) { $0 ?? $1 } }
     return due
-  }
-
-  private func look(at places: [FilePlace: String?]) async -> [(FilePlace, PreviousFile)] {
-    await inParallel(Array(places), atMost: atOnce) { entry in
-      let place = entry.key
-      switch await RemoteFile.look(at: place.path, on: place.node, for: entry.value, through: transport) {
-      case .file(let file): return (place, file)
-      case .failed: return (place, .unknown)
-      }
-    }
   }
 
   private func diagnose(

@@ -1,3 +1,4 @@
+import Model
 package import Platform
 
 /// Why a journal cannot be written or relied on.

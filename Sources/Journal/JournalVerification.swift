@@ -1,3 +1,4 @@
+import Model
 internal import Platform
 
 /// The result of checking a journal, and what the check cannot show.

@@ -81,7 +81,7 @@ extension Step {
   package var isComposite: Bool {
     switch body {
     case .loop, .call: true
-    case .run, .file, .own, .query: false
+    case .run, .builtIn, .query: false
     }
   }
 }
@@ -95,8 +95,19 @@ extension Runbook {
       switch step.body {
       case .loop(let loop): plain(loop.steps)
       case .call: []
-      case .run, .file, .own, .query: [step]
+      case .run, .builtIn, .query: [step]
       }
+    }
+  }
+}
+
+extension Step {
+  /// Whether the step is an act or contains one.
+  package var containsAnAct: Bool {
+    switch body {
+    case .loop(let loop): loop.steps.contains(where: \.containsAnAct)
+    case .call(let call): call.runbook.steps.contains(where: \.containsAnAct)
+    case .run, .builtIn, .query: role == .act
     }
   }
 }

@@ -82,34 +82,15 @@ package enum WhenUnreachable: String, CaseIterable, Codable, Sendable {
 package enum StepBody: Sendable {
   /// A shell command on each selected node.
   case run(ScalarText)
-  /// Writes a file on each selected node. The undo restores the old file.
-  case file(FileAct)
-  /// Another act with a built-in undo.
-  case own(OwnUndoAct)
+  case builtIn(any BuiltInAct)
   /// Runs no command: evaluates `expect` and `out` on the observation.
   case query
   case loop(StepLoop)
   case call(RunbookCall)
 }
 
-package struct FileAct: Sendable {
-  package var path: ScalarText
-  /// The text with its `${…}` references, from `content:` or from the template's file.
-  package var content: ScalarText
-  /// The template's name, if the content comes from a template.
-  package var template: String?
-  /// In octal, such as `"0640"`. Nil keeps the old file's mode, or uses 0644 for a new file.
-  package var mode: String?
-  package var owner: String?
-
-  package init(path: ScalarText, content: ScalarText, template: String?, mode: String?, owner: String?) {
-    self.path = path
-    self.content = content
-    self.template = template
-    self.mode = mode
-    self.owner = owner
-  }
-}
+/// An act such as `file:` or `service:`, which brings its own undo. The module `Acts` has all of them.
+package protocol BuiltInAct: Sendable {}
 
 /// `each: { peer: members }`: runs the step once for every selected node, bound as `peer`.
 package struct EachClause: Sendable {

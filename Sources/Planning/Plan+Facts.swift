@@ -1,3 +1,4 @@
+import Acts
 package import Model
 
 extension Plan {
@@ -45,9 +46,25 @@ extension Plan {
     let isUnanswered = facts.results.values.contains {
       if case .unanswered = $0 { true } else { false }
     }
-    let isUnseen = facts.sights.values.contains { if case .failed = $0 { true } else { false } }
-    let isUnread = facts.files.values.contains(.unknown)
+    let isUnread = facts.probes.values.contains { $0.failure != nil }
     let isUnagreed = before.map { $0.membership == nil } ?? false
-    errored = isUnanswered || isUnseen || isUnread || isUnagreed
+    errored = isUnanswered || isUnread || isUnagreed
+  }
+}
+
+extension PlannedTask {
+  package var placeText: String {
+    place.text + (loop.map { " for \($0.node)" } ?? "") + (become.map { " as \($0)" } ?? "")
+  }
+}
+
+extension PlannedTask.Place {
+  package var text: String {
+    switch self {
+    case .node(let name): name.rawValue
+    case .leader(let now): "leader" + (now.map { " (now \($0))" } ?? "")
+    case .anyOf(let names): "any of \(names.map(\.rawValue).joined(separator: ", "))"
+    case .belay: "belay"
+    }
   }
 }

@@ -16,14 +16,10 @@ extension Plan {
   /// The turns with acts that are certainly finished when `step` starts.
   package func finishedTurns(before step: StepID) -> [PlannedTurn] {
     guard let own = self.step(step)?.turn else { return [] }
-    let needs = Dictionary(steps.map { ($0.id, $0.needs) }) { first, _ in first }
-    var (before, open) = (Set<StepID>(), needs[step] ?? [])
-    while let next = open.popLast() { if before.insert(next).inserted { open += needs[next] ?? [] } }
+    let before = StepGraph(steps.map { ($0.id, $0.needs) }).ancestors(of: step)
     let acting = steps.filter { $0.role == .act && !$0.isSkipped }.compactMap(\.turn)
     let unfinished = Set(steps.filter { !before.contains($0.id) }.compactMap(\.turn))
-    return acting.reduce(into: []) { finished, turn in
-      if turn != own, !unfinished.contains(turn), !finished.contains(turn) { finished.append(turn) }
-    }
+    return acting.filter { $0 != own && !unfinished.contains($0) }.withoutRepetitions
   }
 
   package var changesSomething: Bool { steps.contains { $0.role == .act && !$0.isSkipped } }
@@ -75,4 +71,9 @@ extension PlannedUndo {
 
 extension PlannedEffect {
   package var endsTheMember: Bool { kind == .stop || kind == .remove }
+}
+
+/// The order in which finished acts are undone: the last one first.
+package func rollbackOrder(of done: Set<StepID>, in order: [StepID]) -> [StepID] {
+  order.reversed().filter(done.contains)
 }

@@ -3,9 +3,8 @@ import Model
 extension Plan {
   /// Checks the run and every rollback against the guards. Refuses acts that have no undo.
   mutating func proveSafety() {
-    let (coverage, uncovered) = undoCoverage()
-    refusals += uncovered
-    var found = PlanSafety(coverage: coverage, concerns: [], states: 0, isComplete: true)
+    refusals += undoRefusals
+    var found = PlanSafety(coverage: undoCoverage, concerns: [], states: 0, isComplete: true)
     // If a guard already refuses the run itself, findings about its rollback are noise.
     if let membership = before?.membership, membership.hasVotes,
       !refusals.contains(where: { $0.verdict != nil })

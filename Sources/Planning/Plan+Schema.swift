@@ -18,24 +18,6 @@ extension PlannedTask.Place: SchemaCases {
   package static var caseNames: [String] { ["node", "leader", "anyOf", "belay"] }
 }
 
-extension PlannedTask.Work: SchemaCases {
-  package static var caseNames: [String] {
-    ["command", "file", "service", "copy", "moveAside", "wipe", "query"]
-  }
-}
-
-extension PreviousFile: SchemaCases {
-  package static var caseNames: [String] { ["absent", "present", "unknown"] }
-}
-
-extension PlannedTextPart: SchemaCases {
-  package static var caseNames: [String] { ["text", "secret"] }
-}
-
-extension PathSight: SchemaCases {
-  package static var caseNames: [String] { ["absent", "file", "directory", "link", "other"] }
-}
-
 extension PlannedUndo: SchemaCases {
   package static var caseNames: [String] {
     ["nothing", "commands", "restoreFile", "restore", "covered", "none"]

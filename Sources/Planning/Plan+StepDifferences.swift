@@ -1,3 +1,4 @@
+import Acts
 import Model
 
 extension Plan {
@@ -19,10 +20,6 @@ extension Plan {
       }
       if old.condition != step.condition {
         text = "step \(step.id) (\(step.source)) would be decided otherwise: \(step.condition.text)"
-      } else if old.fileContents != step.fileContents {
-        text = "a file of step \(step.id) has changed on its node: \(step.filePlaces(unlike: old))"
-      } else if let change = old.changeOfSights(to: step) {
-        text = change
       } else if old.withoutPreviews != step.withoutPreviews {
         text = old.change(to: step)
       } else {
@@ -41,9 +38,12 @@ extension Plan {
 
 extension PlannedStep {
   fileprivate func change(to fresh: PlannedStep) -> String {
-    for (old, new) in zip(commands, fresh.commands) where old != new {
-      let (old, new) = differingLines(old, new)
-      return "step \(id) would run \"\(new)\" instead of \"\(old)\" (\(fresh.source))"
+    let changed = zip(tasks, fresh.tasks).filter { $0.place.name == $1.place.name }.compactMap { old, new in
+      old.act?.change(toAny: new.act, in: id).map { (text: $0, node: new.place.name) }
+    }
+    if let text = changed.first?.text {
+      let nodes = changed.filter { $0.text == text }.compactMap(\.node?.rawValue).withoutRepetitions
+      return "\(text) (\((nodes + [fresh.source]).joined(separator: ", ")))"
     }
     let (nodes, now) = (placeNames, fresh.placeNames)
     // The same nodes, each for another number of peers.
@@ -62,69 +62,11 @@ extension PlannedStep {
     return "step \(id) would run otherwise: \(changes) (\(fresh.source))"
   }
 
-  private var commands: [String] {
-    tasks.compactMap { if case .command(let command) = $0.work { command.display } else { nil } }
-  }
-
-  private var placeNames: [String] {
-    withoutPreviews.tasks.map { task in
-      switch task.place {
-      case .node(let name): name.rawValue
-      case .leader: "the leader"
-      case .anyOf(let names): "any of \(names.map(\.rawValue).joined(separator: ", "))"
-      case .belay: "belay"
-      }
-    }
-  }
+  private var placeNames: [String] { withoutPreviews.tasks.map(\.place.text) }
 
   /// The step's fields by their JSON names.
   private var fields: Value.Object? {
     try? JSONReader.parse(canonicalJSON(withoutPreviews)).objectValue
-  }
-
-  fileprivate func filePlaces(unlike old: PlannedStep) -> String {
-    let before = old.files
-    return files.enumerated().filter {
-      !before.indices.contains($0.offset) || before[$0.offset] != $0.element
-    }
-    .map { "\($0.element.path) on \($0.element.node)" }.joined(separator: ", ")
-  }
-
-  private struct SeenFile: Equatable {
-    var node: String
-    var path: String
-    var previous: PreviousFile
-  }
-
-  private var files: [SeenFile] {
-    tasks.compactMap { task in
-      guard case .file(let file) = task.work, case .node(let node) = task.place else { return nil }
-      return SeenFile(node: node.rawValue, path: file.path, previous: file.previous)
-    }
-  }
-
-  /// What has changed on the node for acts that show no file content, such as services and copies.
-  fileprivate func changeOfSights(to fresh: PlannedStep) -> String? {
-    for (old, new) in zip(tasks, fresh.tasks) where old.place == new.place {
-      switch (old.work, new.work) {
-      case (.service(let old), .service(let new)) where old.previous != new.previous:
-        return "the service \(new.name) of step \(id) is not in the state that it was in"
-      case (.copy(let old), .copy(let new)) where old.content != new.content:
-        return "\(new.source), which step \(id) copies, has changed"
-      case (.copy(let old), .copy(let new)) where old.previous != new.previous:
-        return "\(new.path) of step \(id) has changed on its node"
-      case (.moveAside(let old), .moveAside(let new)) where old.previous != new.previous:
-        return "\(new.path) of step \(id) has changed on its node"
-      case (.wipe(let old), .wipe(let new)) where old != new:
-        return "\(new.path) or \(new.service) of step \(id) has changed on its node"
-      default: continue
-      }
-    }
-    return nil
-  }
-
-  fileprivate var fileContents: [PreviousFile] {
-    tasks.compactMap { if case .file(let file) = $0.work { file.previous } else { nil } }
   }
 }
 
@@ -136,12 +78,4 @@ extension PlannedStep.Condition {
     case .when(let query): "it depends on \(query)"
     }
   }
-}
-
-/// The first lines that differ between two scripts, or both whole if one only has more lines.
-private func differingLines(_ old: String, _ new: String) -> (old: String, new: String) {
-  func lines(_ script: String) -> [Substring] {
-    script.split(separator: "\n", omittingEmptySubsequences: false)
-  }
-  return zip(lines(old), lines(new)).first { $0 != $1 }.map { (String($0), String($1)) } ?? (old, new)
 }

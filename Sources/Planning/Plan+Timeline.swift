@@ -1,4 +1,4 @@
-import Model
+package import Model
 
 extension Plan {
   /// Walks the acts in order. Judges each effect on the membership that the earlier acts leave.
@@ -11,7 +11,7 @@ extension Plan {
       }
       return
     }
-    timeline = [TimelineEntry(step: nil, membership: membership, verdict: nil)]
+    timeline = [TimelineEntry(membership, after: nil)]
     for step in steps {
       guard let effect = step.effect, !step.isSkipped else { continue }
       let verdict = membership.judge(effect.kind, on: effect.node, learnerCaughtUp: true)
@@ -23,7 +23,7 @@ extension Plan {
       }
       let declared = judgeDeclared(effect, of: step.id, on: membership, nodes)
       membership = membership.applying(effect.kind, to: effect.node)
-      var entry = TimelineEntry(step: step.id, membership: membership, verdict: verdict)
+      var entry = TimelineEntry(membership, after: step.id, verdict: verdict)
       entry.declared = declared.isEmpty ? nil : declared
       timeline.append(entry)
       warnOfUndo(of: step, on: membership, nodes)
@@ -44,7 +44,7 @@ extension PlannedStep {
 }
 
 extension TimelineEntry {
-  fileprivate init(step: StepID?, membership: Membership, verdict: GuardVerdict?) {
+  package init(_ membership: Membership, after step: StepID?, verdict: GuardVerdict? = nil) {
     let voters = membership.voters
     self.init(
       step: step, voters: voters.map(\.label), learners: membership.learners.map(\.label),

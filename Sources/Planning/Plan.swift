@@ -1,3 +1,4 @@
+package import Acts
 package import Model
 
 /// What a run will do, as plain data: every step with its nodes and commands, and the observation it was planned on.
@@ -157,12 +158,15 @@ package struct PlannedStep: Codable, Hashable, Sendable {
 package struct PlannedTask: Codable, Hashable, Sendable {
   package var place: Place
   package var loop: LoopBinding?
-  package var work: Work
+  package var work: TaskWork
   package var undo: PlannedCommand?
   /// Tasks of a later batch wait for the earlier batches.
   package var batch = 0
   /// The user of a built-in act and its undo. A command names its own.
   package var become: String?
+
+  /// Nil for a query.
+  package var act: (any PlannedAct)? { work.act(undo: undo) }
 
   package enum Place: Codable, Hashable, Sendable {
     case node(NodeName)
@@ -172,17 +176,11 @@ package struct PlannedTask: Codable, Hashable, Sendable {
     case anyOf([NodeName])
     /// On no node: belay evaluates the task from its observation.
     case belay
+
+    /// Nil if the node is chosen when the step starts.
+    package var name: NodeName? { if case .node(let name) = self { name } else { nil } }
   }
 
-  package enum Work: Codable, Hashable, Sendable {
-    case command(PlannedCommand)
-    case file(PlannedFile)
-    case service(PlannedService)
-    case copy(PlannedCopy)
-    case moveAside(PlannedMove)
-    case wipe(PlannedWipe)
-    case query
-  }
 }
 
 /// The steps for one node in a loop with `on_failure: pause`. A failure undoes only the turns that are not finished.
@@ -202,45 +200,6 @@ package struct StepLocals: Codable, Hashable, Sendable {
 package struct LoopBinding: Codable, Hashable, Sendable {
   package var variable: String
   package var node: NodeName
-}
-
-/// A command with the values known now; `late` names the others.
-package struct PlannedCommand: Codable, Hashable, Sendable {
-  package var template: String
-  /// Values by dotted path, fixed when the plan was made.
-  package var fixed: [String: String]
-  /// Dotted paths that belay resolves right before the command runs, with their values at planning time.
-  package var late: [String: String?]
-  /// The command as it will run; late values are shown as `${…}`.
-  package var display: String
-  /// The standard input.
-  package var stdin: [PlannedTextPart]?
-  /// The user that it runs as, if not the one as which belay works on the node.
-  package var become: String?
-  /// Programs that the system declares safe for any text in their arguments; nil if there are none.
-  package var dataPrograms: [String]?
-  /// Shell code that comes before the command on a node: the system's `before_run`.
-  package var before: String?
-  /// The values in `before` that were known when the plan was made. A later rollback uses the same.
-  package var beforeValues: [String: String]?
-}
-
-package struct PlannedFile: Codable, Hashable, Sendable {
-  package var path: String
-  package var content: String
-  package var mode: String?
-  package var owner: String?
-  /// The file as it is now on the node. Belay reads it before planning.
-  package var previous: PreviousFile
-  /// The content in parts, if it contains secrets.
-  package var parts: [PlannedTextPart]?
-}
-
-package enum PreviousFile: Codable, Hashable, Sendable {
-  case absent
-  case present(content: String, mode: String, owner: String)
-  /// Not read, because the node was unreachable.
-  case unknown
 }
 
 package struct PlannedPoll: Codable, Hashable, Sendable {

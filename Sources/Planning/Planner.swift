@@ -33,24 +33,22 @@ package struct Planner: Sendable {
 
   package func plan(_ facts: PlanningFacts) throws -> Plan {
     var facts = facts
-    var draft = PlanDraft(planner: self, facts: facts)
-    var steps = draft.steps()
+    var draft = PlanDraft(self, facts)
     // Members that the plan itself adds or removes do not count as missing. If that changes the membership, plan again.
     var excused = facts.observation?.membership
     excused?.excuse(draft.changes)
     if excused != facts.observation?.membership {
       facts.observation?.membership = excused
-      draft = PlanDraft(planner: self, facts: facts)
-      steps = draft.steps()
+      draft = PlanDraft(self, facts)
     }
-    let danger = draft.danger(of: runbook)
-    if draft.diagnostics.hasErrors { throw DiagnosticList(draft.diagnostics) }
+    if draft.problems.hasErrors { throw DiagnosticList(draft.problems.errors) }
     var plan = Plan(
       format: Plan.currentFormat, runbook: runbook.name, summary: runbook.summary, cluster: cluster?.name,
       system: system?.name, inputs: inputs, origin: origin, sources: sources,
       nodes: (cluster?.nodes ?? []).map { PlannedNode($0, hostKeys: facts.hostKeys[$0.name] ?? []) },
-      before: facts.observation, steps: steps, timeline: [], refusals: draft.refusals, warnings: [],
-      danger: danger)
+      before: facts.observation, steps: draft.steps, timeline: [], refusals: draft.problems.refusals,
+      warnings: [],
+      danger: draft.danger)
     if let depends = cluster?.depends, !depends.isEmpty { plan.depends = depends.map(\.value) }
     if let guards = system?.guards, !guards.isEmpty { plan.guards = guards.map(PlannedGuard.init) }
     if !overrides.isEmpty { plan.overrides = overrides }
@@ -60,7 +58,7 @@ package struct Planner: Sendable {
     if plan.changesSomething { plan.approval = approval }
     plan.refuseFailedSurvey(facts.results)
     let own = runbook.inputs.compactMap { input in inputs[input.name].map { (input, $0) } }
-    plan.refuseWrongNodes(own + draft.checkedInputs)
+    plan.refuseWrongNodes(own + draft.expansion.arguments)
     plan.stateFacts(facts)
     return plan
   }

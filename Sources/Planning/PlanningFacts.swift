@@ -1,23 +1,22 @@
+package import Acts
 package import Model
 
 /// What belay saw before planning. The planner itself does no I/O.
 package struct PlanningFacts: Sendable {
   package var observation: Observation?
   package var hostKeys: [NodeName: [String]]
-  package var files: [FilePlace: PreviousFile]
-  package var sights: [Sight: SightResult]
+  package var probes: [NodeProbe: ProbeResult]
   /// Results of the read-only steps that ran before planning because they depend on no act.
   package var results: [StepID: SurveyResult]
 
   package init(
     observation: Observation? = nil, hostKeys: [NodeName: [String]] = [:],
-    files: [FilePlace: PreviousFile] = [:], sights: [Sight: SightResult] = [:],
+    probes: [NodeProbe: ProbeResult] = [:],
     results: [StepID: SurveyResult] = [:]
   ) {
-    self.sights = sights
     self.observation = observation
     self.hostKeys = hostKeys
-    self.files = files
+    self.probes = probes
     self.results = results
   }
 }
@@ -30,16 +29,6 @@ extension Scope {
     for (step, result) in facts.results {
       if case .passed(let out) = result { steps[step] = out }
     }
-  }
-}
-
-package struct FilePlace: Hashable, Sendable {
-  package var node: NodeName
-  package var path: String
-
-  package init(node: NodeName, path: String) {
-    self.node = node
-    self.path = path
   }
 }
 

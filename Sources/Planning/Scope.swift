@@ -1,7 +1,8 @@
+import Acts
 package import Model
 
 /// Everything that a step's references and queries can see at one moment.
-package struct Scope: Sendable {
+package struct Scope: LateValues {
   package var nodes: [NodeName: Value.Object]
   package var inputs: [String: InputValue]
   package var before: Observation?

@@ -1,3 +1,4 @@
+import Acts
 package import Model
 
 /// How an act is undone, and what the undo restores.
@@ -22,42 +23,32 @@ package struct UndoCoverage: Codable, Hashable, Sendable {
 }
 
 extension Plan {
-  /// How each act is undone. Refuses acts whose promised undo would never run.
-  func undoCoverage() -> (coverage: [UndoCoverage], refusals: [Refusal]) {
+  package var undoCoverage: [UndoCoverage] {
+    steps.filter { $0.role == .act && !$0.isSkipped }.map(\.coverage)
+  }
+
+  /// Refuses acts whose promised undo would never run.
+  var undoRefusals: [Refusal] {
     let byID = Dictionary(steps.map { ($0.id, $0) }) { first, _ in first }
     let unreachable = before?.unreachableNodes ?? []
-    var coverage: [UndoCoverage] = []
-    var refusals: [Refusal] = []
-    for step in steps where step.role == .act && !step.isSkipped {
+    func reason(_ step: PlannedStep) -> String? {
       switch step.undo {
-      case .none(let because):
-        coverage.append(UndoCoverage(step: step.id, kind: .never, by: nil, restores: [because]))
       case .covered(let by):
-        if let why = byID[by].flatMap({ $0.reasonNotToCover(step) })
-          ?? (byID[by] == nil ? "is not in the plan" : nil)
-        {
-          refusals.append(
-            Refusal(
-              step: step.id, reason: "no step would undo it: \(by), which covers it, \(why)", verdict: nil))
-        }
-        coverage.append(UndoCoverage(step: step.id, kind: .covered, by: by, restores: []))
-      case .nothing where step.effect?.kind.needsNoUndo == true:
-        coverage.append(UndoCoverage(step: step.id, kind: .needless, by: nil, restores: []))
-      case .nothing:
-        refusals.append(Refusal(step: step.id, reason: "no step would undo it", verdict: nil))
-      case .commands(_, let place):
-        if case .node(let node)? = place, unreachable.contains(node),
-          !step.tasks.contains(where: { $0.place == place })
-        {
-          refusals.append(
-            Refusal(step: step.id, reason: "its undo runs on \(node), which cannot be reached", verdict: nil))
-        }
-        coverage.append(UndoCoverage(step: step.id, kind: .undone, by: nil, restores: step.restored))
-      case .restoreFile, .restore:
-        coverage.append(UndoCoverage(step: step.id, kind: .undone, by: nil, restores: step.restored))
+        let why =
+          if let covering = byID[by] { covering.reasonNotToCover(step) } else {
+            "is not in the plan" as String?
+          }
+        return why.map { "no step would undo it: \(by), which covers it, \($0)" }
+      case .nothing where step.effect?.kind.needsNoUndo != true: return "no step would undo it"
+      case .commands(_, .node(let node)?)
+      where unreachable.contains(node) && step.tasks.allSatisfy({ $0.place.name != node }):
+        return "its undo runs on \(node), which cannot be reached"
+      default: return nil
       }
     }
-    return (coverage, refusals)
+    return steps.filter { $0.role == .act && !$0.isSkipped }.compactMap { step in
+      reason(step).map { Refusal(step: step.id, reason: $0) }
+    }
   }
 }
 
@@ -73,22 +64,20 @@ extension PlannedStep {
     return undo.acts ? nil : "has no undo of its own"
   }
 
-  /// What the undo restores, as far as the plan knows.
-  fileprivate var restored: [String] {
-    var phrases: [String] = []
-    if let effect = undo.effect { phrases.append("\(effect.kind.rawValue) \(effect.node)") }
-    for task in tasks {
-      let place = if case .node(let node) = task.place { " on \(node)" } else { "" }
-      switch task.work {
-      case .file(let file): phrases.append("\(file.path)\(place)")
-      case .copy(let copy): phrases.append("\(copy.path)\(place)")
-      case .moveAside(let move): phrases.append("\(move.path)\(place)")
-      case .wipe(let wipe): phrases.append("what was in \(wipe.path)\(place)")
-      case .service(let service): phrases.append("the service \(service.name)\(place)")
-      case .command, .query: break
-      }
+  fileprivate var coverage: UndoCoverage {
+    switch undo {
+    case .none(let because): return UndoCoverage(step: id, kind: .never, restores: [because])
+    case .covered(let by):
+      return UndoCoverage(step: id, kind: .covered, by: by, restores: ["by the undo of \(by)"])
+    case .nothing where effect?.kind.needsNoUndo == true:
+      return UndoCoverage(step: id, kind: .needless, restores: [])
+    case .nothing: return UndoCoverage(step: id, kind: .never, restores: ["it has no undo"])
+    case .commands(let effect, _):
+      let change = effect.map { "\($0.kind.rawValue) \($0.node), " } ?? ""
+      return UndoCoverage(step: id, kind: .undone, restores: [change + "by the runbook's own command"])
+    case .restoreFile, .restore:
+      let undos = tasks.map { "\($0.act?.undoDisplay ?? "") on \($0.placeText)" }
+      return UndoCoverage(step: id, kind: .undone, restores: undos.withoutRepetitions)
     }
-    // Only the author of the runbook knows what a command undoes.
-    return phrases.isEmpty ? ["what its command undoes"] : phrases
   }
 }

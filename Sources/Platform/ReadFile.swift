@@ -1,3 +1,4 @@
+import Model
 internal import Glibc
 
 /// Reads a whole regular file of at most `limit` bytes. Never waits for a pipe or a device.
@@ -39,19 +40,4 @@ package func readTail(_ path: String, limit: Int) throws(SystemError) -> [UInt8]
 
 private func tooLarge(_ path: String, limit: Int) -> SystemError {
   SystemError("read", path, code: EFBIG, reason: "it is larger than the limit of \(byteSize(limit))")
-}
-
-/// `1.5 MiB`, for messages.
-package func byteSize(_ count: Int) -> String {
-  let units = ["KiB", "MiB", "GiB", "TiB", "PiB", "EiB"]
-  guard count >= 1024 else { return count == 1 ? "1 byte" : "\(count) bytes" }
-  var tenths = Double(count) * 10 / 1024
-  var unit = 0
-  while tenths.rounded() >= 10240, unit < units.count - 1 {
-    tenths /= 1024
-    unit += 1
-  }
-  let rounded = Int(tenths.rounded())
-  let fraction = rounded % 10 == 0 ? "" : ".\(rounded % 10)"
-  return "\(rounded / 10)\(fraction) \(units[unit])"
 }

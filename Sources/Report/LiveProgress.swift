@@ -1,3 +1,4 @@
+import Acts
 package import Execution
 package import Model
 import Planning
@@ -227,7 +228,7 @@ package struct LiveProgress: Sendable {
         : "\(steps.count(where: machine.isPassed)) of \(steps.count) steps"
     ]
     // A narrow terminal cuts the end of the line.
-    if let membership { parts.append(PlanReview.Standing(membership, after: nil).numbers) }
+    if let membership { parts.append(TimelineEntry(membership, after: nil).numbers) }
     parts.append(roughly(max(1, now - start)) + (usualTotal.map { " (usually \(roughly($0)))" } ?? ""))
     return parts.joined(separator: " · ")
   }

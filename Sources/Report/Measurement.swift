@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// How much of a running step is done, as a bar for a terminal.

@@ -38,8 +38,10 @@ import Testing
 
   @Test func everyIdentifierIsThere() throws {
     let page = try DocPage("docs/errors.md")
-    let known = try ["Sources/Loading", "Sources/Planning", "Sources/CLI/Samples"]
-      .reduce(into: Set<String>()) { try $0.formUnion(Self.codes(in: $1)) }
+    let known = try [
+      "Sources/YAML", "Sources/Acts", "Sources/Loading", "Sources/Planning", "Sources/CLI/Samples",
+    ]
+    .reduce(into: Set<String>()) { try $0.formUnion(Self.codes(in: $1)) }
     #expect(known.count > 70, "\(known.sorted())")
     let shown = Explanation.all.flatMap(\.codes)
     #expect(known.subtracting(shown).sorted() == [], "docs/errors.md lacks these")

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Loading
 import Model
@@ -30,16 +31,14 @@ extension ExampleCluster {
       facts.results[step.id] = .passed(out: out)
     }
     // The first plan shows which files the second one needs.
-    for place in try planner.plan(facts).steps.flatMap(\.tasks).compactMap(filePlace) {
-      facts.files[place] =
-        files[place.path].map { .present(content: $0, mode: "0644", owner: "root:root") } ?? .absent
+    for task in try planner.plan(facts).steps.flatMap(\.tasks) {
+      guard case .file(let file) = task.work, let probe = Probe.content(file.path).on(task.place.name) else {
+        continue
+      }
+      facts.probes[probe] = .content(
+        files[file.path].map { .present(content: $0, mode: "0644", owner: "root:root") } ?? .absent)
     }
     return try planner.plan(facts)
-  }
-
-  private func filePlace(_ task: PlannedTask) -> FilePlace? {
-    guard case .file(let file) = task.work, case .node(let node) = task.place else { return nil }
-    return FilePlace(node: node, path: file.path)
   }
 
   /// Every member of the inventory is a healthy voter.

@@ -1,3 +1,4 @@
+import Acts
 import Glibc
 import Loading
 import Model

@@ -1,3 +1,4 @@
+import Acts
 import Hashing
 import Journal
 import Model

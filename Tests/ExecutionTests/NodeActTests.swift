@@ -1,3 +1,4 @@
+@testable import Acts
 @testable import Execution
 import Hashing
 import Model
@@ -11,12 +12,12 @@ import Testing
   static let shells = LocalShell.Kind.allCases.filter(\.isInstalled)
   private let site = ActSite(run: RunID("r1"), task: "act.0")
 
-  private func perform(_ act: some NodeAct, on machine: LocalShell) async throws -> SubprocessResult {
-    try await machine.run(try act.command(in: site))
+  private func perform(_ act: some PlannedAct, on machine: LocalShell) async throws -> SubprocessResult {
+    try await machine.run(try act.order(in: site).command)
   }
 
-  private func undo(_ act: some NodeAct, on machine: LocalShell) async throws -> SubprocessResult {
-    try await machine.run(try act.undoCommand(in: site))
+  private func undo(_ act: some PlannedAct, on machine: LocalShell) async throws -> SubprocessResult {
+    try await machine.run(try act.undo(in: site).command)
   }
 
   // MARK: Services
@@ -139,7 +140,9 @@ import Testing
     #expect(try await reason("none", missing: true) == "")
     #expect(try await machine.run("ls -A").stdout.text == "f\nf.set-aside-r1\nlink\n")
     for path in ["/var/lib/../x", "/etc", "relative/x", "/a/$(x)", "/a/b*"] {
-      #expect(throws: MissingValue.self) { try PlannedMove(path: path, mayBeMissing: true).command(in: site) }
+      #expect(throws: MissingValue.self) {
+        try PlannedMove(path: path, mayBeMissing: true).order(in: site).command
+      }
     }
   }
 
@@ -190,7 +193,7 @@ import Testing
       #"case $1 in -cf) head -c 2000000 /dev/urandom > "$2"; timeout 30 sh -c 'until [ -s said ]; do sleep 0.1; done' ;; esac; exec /bin/tar "$@""#
     let result = try await machine.run(
       "head -c 4000000 /dev/urandom > data/big; mkdir slow; echo \(shellQuoted(slow)) > slow/tar; chmod +x slow/tar; "
-        + "PATH=$PWD/slow:$PATH \(try wipe(machine).command(in: site)) > said")
+        + "PATH=$PWD/slow:$PATH \(try wipe(machine).order(in: site).command) > said")
     #expect(result.isSuccess && machine.text("said")?.contains(/^copied 4[0-9]%/) == true, "\(result)")
   }
 
@@ -248,8 +251,8 @@ import Testing
       let before = try await listing(machine)
       let milliseconds = Int.random(in: 1...60, using: &random)
       let killed = "timeout -s KILL 0.0\(milliseconds < 10 ? "0" : "")\(milliseconds) "
-      _ = try await machine.run(killed + (try wipe(machine).command(in: site)))
-      _ = try await machine.run(killed + (try wipe(machine).undoCommand(in: site)))
+      _ = try await machine.run(killed + (try wipe(machine).order(in: site).command))
+      _ = try await machine.run(killed + (try wipe(machine).undo(in: site).command))
       #expect(try await undo(wipe(machine), on: machine).isSuccess, "seed \(random.seed)")
       #expect(try await listing(machine) == before, "seed \(random.seed)")
     }

@@ -1,3 +1,4 @@
+import Acts
 @testable import Execution
 import Hashing
 import Journal

@@ -1,3 +1,4 @@
+@testable import Acts
 @testable import Execution
 import Hashing
 import Model
@@ -16,15 +17,16 @@ import Testing
     _ content: [UInt8], at path: String, mode: String? = nil, over expected: String = "",
     by act: ActSite? = nil, on machine: LocalShell
   ) async throws -> SubprocessResult {
-    let put = RemoteFile.Put(
-      path: path, mode: mode, owner: nil, arrival: .digest(sha256(content).hex), expected: expected)
-    return try await machine.run(RemoteFile.putCommand(put, in: act ?? site), stdin: content)
+    let put = RemoteFile(path: path, mode: mode, owner: nil, previous: .lost(why: "", digest: expected))
+      .writeCommand(checksum: sha256(content).hex, in: act ?? site)
+    return try await machine.run(put, stdin: content)
   }
 
   private func restore(
     _ path: String, over expected: String = "", by act: ActSite? = nil, on machine: LocalShell
   ) async throws -> SubprocessResult {
-    try await machine.run(RemoteFile.restoreCommand(path, expected: expected, in: act ?? site))
+    try await machine.run(
+      RemoteFile(path: path, previous: .lost(why: "", digest: expected)).undo(in: act ?? site) { "" }.command)
   }
 
   private func state(_ path: String, on machine: LocalShell) async throws -> String {
@@ -96,8 +98,9 @@ import Testing
     #expect(!result.isSuccess)
     #expect(result.stderr.text == "there is no directory missing to write missing/f in\n")
     #expect(try await restore("missing/f", over: "absent", on: machine).isSuccess)
-    let late = LateFile(path: "missing/f", written: sha256("A").hex)
-      .undo(in: site, LateUndoFacts(wasDone: false, isForgotten: false))
+    var ended = site
+    ended.ended = .init(wasDone: false, isForgotten: false)
+    let late = RemoteFile(path: "missing/f", previous: .absent).undo(in: ended) { sha256("A").hex }
     #expect(try await machine.run(late.command).isSuccess)
     #expect(try await machine.run("ls -A").stdout.text == "")
     // The previous file is gone together with its directory, so it cannot be restored.
@@ -143,14 +146,15 @@ import Testing
   @Test("guarantee 14: half of a content is not put in place", arguments: shells)
   func brokenUpload(_ kind: LocalShell.Kind) async throws {
     let whole = Array("the whole".utf8)
-    for arrival in [RemoteFile.Arrival.digest(sha256(whole).hex), .size(whole.count)] {
+    for arrival in [sha256(whole).hex, "size:\(whole.count)"] {
       let machine = try LocalShell(kind)
       _ = try await machine.run("printf old > f")
-      let put = RemoteFile.Put(path: "f", mode: nil, owner: nil, arrival: arrival, expected: "")
-      let result = try await machine.run(RemoteFile.putCommand(put, in: site), stdin: Array("the wh".utf8))
+      let put = RemoteFile(path: "f", mode: nil, owner: nil, previous: .lost(why: "", digest: ""))
+        .writeCommand(checksum: arrival, in: site)
+      let result = try await machine.run(put, stdin: Array("the wh".utf8))
       #expect(result.stderr.text.contains("did not arrive whole"))
       #expect(try await machine.run("cat f; ls -A").stdout.text == "oldf\n")
-      #expect(try await machine.run(RemoteFile.putCommand(put, in: site), stdin: whole).isSuccess)
+      #expect(try await machine.run(put, stdin: whole).isSuccess)
       #expect(machine.text("f") == "the whole")
     }
   }
@@ -169,7 +173,7 @@ import Testing
     let path = "\(machine.home)/\(name)"
     #expect(try await put(Array("new".utf8), at: path, on: machine).isSuccess)
     #expect(machine.text(name) == "new")
-    #expect(try await machine.run(RemoteFile.lookCommand(path)).stdout.text.hasSuffix("\nnew"))
+    #expect(try await machine.run(Probe.content(path).command).stdout.text.hasSuffix("\nnew"))
     #expect(try await restore(path, on: machine).isSuccess)
     #expect(try await machine.run("ls -A").stdout.text == "")
   }
@@ -183,12 +187,12 @@ import Testing
       let machine = try LocalShell()
       try replaceFile("\(machine.home)/f", with: Array(old.utf8), mode: 0o666)
       _ = try await machine.run("cp f mine && rm -f f && mv mine f")
-      let put = RemoteFile.Put(
-        path: "f", mode: nil, owner: nil, arrival: .digest(sha256(new).hex), expected: "")
+      let put = RemoteFile(path: "f", mode: nil, owner: nil, previous: .lost(why: "", digest: ""))
+        .writeCommand(checksum: sha256(new).hex, in: site)
       let milliseconds = Int.random(in: 0...25, using: &random)
       // SIGKILL ends the whole group, so the script cannot clean up.
       let command =
-        "timeout -s KILL 0.0\(milliseconds < 10 ? "0" : "")\(milliseconds) \(RemoteFile.putCommand(put, in: site))"
+        "timeout -s KILL 0.0\(milliseconds < 10 ? "0" : "")\(milliseconds) \(put)"
       _ = try await machine.run(command, stdin: new)
       let found = machine.text("f")
       #expect(found == old || found == String(decoding: new, as: UTF8.self), "seed \(random.seed)")
@@ -203,16 +207,16 @@ import Testing
     let machine = try LocalShell()
     _ = try await machine.run("printf 'a\\nb' > f; chmod 640 f; ln -s f link; mkdir d")
     let transport = FakeTransport([NodeName("n1"): machine]) { _ in .none }
-    func look(_ name: String) async -> RemoteFile.LookResult {
-      await RemoteFile.look(at: "\(machine.home)/\(name)", on: NodeName("n1"), through: transport)
+    func look(_ name: String) async -> ProbeResult {
+      await transport.look(at: NodeProbe(.content("\(machine.home)/\(name)"), on: NodeName("n1")))
     }
-    guard case .file(.present(let content, let mode, _)) = await look("f") else {
+    guard case .content(.present(let content, let mode, _)) = await look("f") else {
       Issue.record("f is there")
       return
     }
     #expect(content == "a\nb")
     #expect(mode == "640")
-    #expect(await look("nothing") == .file(.absent))
+    #expect(await look("nothing") == .content(.absent))
     for odd in ["link", "d"] {
       guard case .failed = await look(odd) else {
         Issue.record("\(odd) is no regular file")
@@ -226,7 +230,7 @@ import Testing
     _ = try await machine.run("printf old > f")
     for name in ["f", "g"] { #expect(try await put([65], at: name, on: machine).isSuccess) }
     for name in ["f", "g"] {
-      _ = try await machine.run(RemoteFile.forgetCommand(name, in: site))
+      _ = try await machine.run(RemoteFile(path: name, previous: .absent).forgetCommand(in: site))
     }
     #expect(try await machine.run("ls -A | sort").stdout.text == "f\ng\n")
   }

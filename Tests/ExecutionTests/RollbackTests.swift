@@ -1,3 +1,4 @@
+import Acts
 @testable import Execution
 import Journal
 import Model
@@ -29,12 +30,12 @@ extension Bench {
   /// The plan that `belay rollback --plan` shows.
   func rollback(_ transport: FakeTransport) async throws -> RollbackPlan {
     let replay = try replay()
-    var files: [TaskKey: RemoteFile.LookResult] = [:]
+    var files: [TaskKey: ProbeResult] = [:]
     for step in replay.machine.plan.steps {
       for (index, task) in step.tasks.enumerated() {
         let key = TaskKey(step.id, index)
         guard case .file(let file) = task.work, let node = replay.machine.sentTo[key] else { continue }
-        files[key] = await RemoteFile.look(at: file.path, on: node, through: transport)
+        files[key] = await transport.look(at: NodeProbe(.content(file.path), on: node), for: task.become)
       }
     }
     let seen = await (try world(transport)).observer?.observe()

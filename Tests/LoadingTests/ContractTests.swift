@@ -1,3 +1,4 @@
+@testable import Acts
 import Expressions
 import Loading
 import Model
@@ -144,8 +145,8 @@ struct Usage {
       switch step.body {
       case .run(let text): scripts.append(text)
       case .loop(let loop): add(loop.steps)
-      case .own(.edit(let act)):
-        settings += act.settings.map { (String(describing: $0.path), $0.location) }
+      case .builtIn(let act as FileAct):
+        settings += (act.edits?.settings ?? []).map { (String(describing: $0.path), $0.location) }
       default: break
       }
       if case .command(let undo)? = step.rollback { scripts.append(undo.run) }

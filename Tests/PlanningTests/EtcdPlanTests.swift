@@ -1,3 +1,4 @@
+import Acts
 import Model
 import Planning
 import Report

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Hashing
 import Loading
@@ -120,7 +121,8 @@ struct EtcdScenario {
       facts.results[StepID(id)] = .failed(reason: why)
     }
     for name in Self.nodes {
-      facts.files[FilePlace(node: NodeName(name), path: "/etc/default/etcd")] = environmentFile
+      facts.probes[NodeProbe(.content("/etc/default/etcd"), on: NodeName(name))] =
+        environmentFile == .unknown ? .failed(reason: "no answer") : .content(environmentFile)
     }
     return try planner.plan(facts)
   }

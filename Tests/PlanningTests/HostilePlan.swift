@@ -1,3 +1,4 @@
+@testable import Acts
 import Model
 import Platform
 import Report

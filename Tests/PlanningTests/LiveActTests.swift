@@ -1,3 +1,4 @@
+@testable import Acts
 import Execution
 import Model
 import Planning

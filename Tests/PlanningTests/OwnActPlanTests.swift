@@ -1,3 +1,4 @@
+@testable import Acts
 import Loading
 import Model
 import Planning
@@ -65,10 +66,10 @@ import Testing
     var toml: PreviousFile = .present(
       content: "# tuned by hand\nold = true\n[log]\nlevel = 2 # noisy\n", mode: "640", owner: "root:root")
     var status = ServiceStatus(load: "loaded", active: "active", enabled: "enabled")
-    var key = SightResult.local(FileDigest(sha256: String(repeating: "ab", count: 32), size: 241))
-    var oldKey = PathSight.absent
-    var logs = PathSight.directory(mode: "755", owner: "etcd:etcd")
-    var data = PathSight.directory(mode: "700", owner: "etcd:etcd")
+    var key = ProbeResult.local(FileDigest(sha256: String(repeating: "ab", count: 32), size: 241))
+    var oldKey = PathState.absent
+    var logs = PathState.directory(mode: "755", owner: "etcd:etcd")
+    var data = PathState.directory(mode: "700", owner: "etcd:etcd")
     var text = OwnActPlanTests.text
   }
 
@@ -97,18 +98,16 @@ import Testing
       runbook: runbook, cluster: cluster, system: system,
       inputs: ["node": .node(node), "level": .value(.number(3))],
       origin: Plan.Origin(runbook: "own.yaml", inventories: []), sources: [:])
-    func at(_ path: String) -> FilePlace { FilePlace(node: node, path: path) }
-    return try planner.plan(
-      PlanningFacts(
-        observation: observation, files: [at("/etc/x.toml"): seen.toml],
-        sights: [
-          .service(node, "etcd"): .service(seen.status),
-          .service(NodeName("n1"), "etcd"): .service(seen.status),
-          .local("/srv/key"): seen.key, .path(at("/etc/etcd/key")): .path(seen.oldKey),
-          .path(at("/var/log/etcd")): .path(seen.logs),
-          .exactPath(at("/var/lib/etcd/default")): .path(seen.data),
-          .exactPath(at("/var/lib/etcd/snap")): .path(seen.data),
-        ]))
+    let found: [Probe: ProbeResult] = [
+      .content("/etc/x.toml"): .content(seen.toml), .service("etcd"): .service(seen.status),
+      .local("/srv/key"): seen.key,
+      .path("/etc/etcd/key"): .path(seen.oldKey), .path("/var/log/etcd"): .path(seen.logs),
+      .exactPath("/var/lib/etcd/default"): .path(seen.data),
+      .exactPath("/var/lib/etcd/snap"): .path(seen.data),
+    ]
+    var probes = [NodeProbe(.service("etcd"), on: NodeName("n1")): ProbeResult.service(seen.status)]
+    for (probe, result) in found { probes[try #require(probe.on(node))] = result }
+    return try planner.plan(PlanningFacts(observation: observation, probes: probes))
   }
 
   @Test func asAPersonReviewsThem() throws {

@@ -1,3 +1,4 @@
+@testable import Acts
 import Model
 import TestSupport
 import Testing
@@ -56,7 +57,7 @@ import Testing
       $0.tasks[0].work = .copy(
         PlannedCopy(source: "/a", path: "/b", mode: nil, owner: nil, content: digest, previous: .link))
     }
-    for sight: PathSight in [
+    for sight: PathState in [
       .absent, .file(digest, mode: "0644", owner: "a:b"), .directory(mode: "0755", owner: "a:b"), .link,
       .other,
     ] {

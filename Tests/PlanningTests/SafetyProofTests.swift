@@ -203,7 +203,8 @@ import Testing
     }
     #expect(
       said == [
-        "file undone - /etc/x on n2", "command undone - what its command undoes", "more covered command ",
+        "file undone - put the previous /etc/x back on n2", "command undone - by the runbook's own command",
+        "more covered command by the undo of command",
         "gone never - nobody wants it back",
       ])
   }

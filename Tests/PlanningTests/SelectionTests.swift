@@ -1,3 +1,4 @@
+import Acts
 import Loading
 import Model
 import Planning

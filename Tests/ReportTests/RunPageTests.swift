@@ -1,7 +1,7 @@
+@testable import Planning
 import Execution
 import Journal
 import Model
-import Planning
 import Platform
 import TestSupport
 import Testing
@@ -66,7 +66,7 @@ import Testing
   .map { place, voters, learners, tolerates in
     RunPage.Change(
       time: "10:00:00", place: place, after: "join",
-      standing: PlanReview.Standing(
+      standing: TimelineEntry(
         step: nil, voters: (0..<voters).map { "n\($0)" }, learners: (0..<learners).map { "l\($0)" },
         quorum: voters / 2 + 1, tolerates: tolerates))
   }

@@ -39,7 +39,7 @@ struct ShippedCast {
       switch step.body {
       case .loop(let loop): acts(loop.steps)
       case .call(let call): acts(call.runbook.steps)
-      case .run, .file, .own, .query: step.role == .act
+      case .run, .builtIn, .query: step.role == .act
       }
     }
   }

@@ -110,7 +110,7 @@ struct ShippedRunbook {
     case .query
     where !part.granted.contains("\(runbook):\(step.id)") && step.expect?.text.contains("now -") != true:
       return step
-    case .query, .run, .file, .own: break
+    case .query, .run, .builtIn: break
     }
     step.parse = .text
     step.expect = nil

@@ -1,3 +1,4 @@
+import Acts
 import Execution
 import Hashing
 import Journal

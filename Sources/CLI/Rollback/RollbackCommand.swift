@@ -1,3 +1,4 @@
+import Acts
 import Execution
 import Journal
 import Loading
@@ -66,14 +67,14 @@ extension Workspace {
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
     let observation = await observer?.expecting(replay.machine.changes).observeSettled()
     try refuseSilence(observation)
-    var files: [TaskKey: RemoteFile.LookResult] = [:]
+    var files: [TaskKey: ProbeResult] = [:]
     for step in replay.machine.plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {
         let key = TaskKey(step.id, index)
         guard case .file(let file) = task.work, replay.machine.undos[key] != .undone,
           let node = replay.machine.sentTo[key]
         else { continue }
-        files[key] = await RemoteFile.look(at: file.path, on: node, through: transport)
+        files[key] = await transport.look(at: NodeProbe(.content(file.path), on: node), for: task.become)
       }
     }
     return try RollbackPlan(

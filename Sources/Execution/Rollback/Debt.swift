@@ -1,3 +1,4 @@
+import Acts
 package import Model
 import Planning
 
@@ -77,7 +78,7 @@ extension RunMachine {
       if case .postponed(let reason)? = tasks[task] { why += " (\(reason))" }
       return Debt(
         kind: .later, task: task, node: step.tasks[task.index].place.name,
-        command: step.tasks[task.index].work.display, why: why)
+        command: step.tasks[task.index].act?.display ?? "", why: why)
     }
   }
 
@@ -99,6 +100,6 @@ extension RunMachine {
   private func undoCommand(of task: TaskKey) -> String? {
     if let sent = undoCommands[task] { return sent }
     guard let planned = plan.step(task.step)?.tasks[task.index] else { return nil }
-    return planned.undo?.display ?? planned.work.act?.undoDisplay
+    return planned.act.flatMap { $0.undoDisplay.isEmpty ? nil : $0.undoDisplay }
   }
 }

@@ -1,3 +1,4 @@
+package import Acts
 package import Model
 package import Planning
 
@@ -53,7 +54,7 @@ package struct RollbackPlan: Sendable {
 
   /// `files`: the files that the run wrote, as they are now.
   package init(
-    _ replay: RunLog.Replay, seeing observation: Observation?, files: [TaskKey: RemoteFile.LookResult],
+    _ replay: RunLog.Replay, seeing observation: Observation?, files: [TaskKey: ProbeResult],
     nodes: [NodeName: Value.Object], secrets: [String: Secret], by person: String,
     on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:]
   ) throws {
@@ -84,10 +85,10 @@ package struct RollbackPlan: Sendable {
 
   private mutating func add(
     _ key: TaskKey, _ step: PlannedStep, _ work: inout UndoPreparation, earlier: RunMachine,
-    file: RemoteFile.LookResult?, _ nodes: [NodeName: Value.Object]
+    file: ProbeResult?, _ nodes: [NodeName: Value.Object]
   ) {
     let task = step.tasks[key.index]
-    var undo = Undo(task: key, title: step.title, command: task.undo?.display ?? "")
+    var undo = Undo(task: key, title: step.title, command: task.act?.undoDisplay ?? "")
     undo.effect = step.undo.effect
     undo.note = work.machine.note(on: key, earlier)
     if let host = work.machine.elsewhere[key] { undo.obstacle = Runner.mustBeUndone(on: host) }
@@ -101,7 +102,6 @@ package struct RollbackPlan: Sendable {
       do {
         undo.command = try work.order(for: key, step, on: node).display
       } catch {
-        undo.command = task.work.act?.undoDisplay ?? undo.command
         undo.obstacle = undo.obstacle ?? "\(error)"
       }
       undo.obstacle = undo.obstacle ?? silence(of: node)
@@ -114,10 +114,10 @@ package struct RollbackPlan: Sendable {
       undo.obstacle = undo.obstacle ?? "the undo of \(first.task.step) must succeed first"
     }
     judge(&undo, &work, step, nodes)
-    if work.machine.hasEndedWell { undo.obstacle = undo.obstacle ?? task.work.lossAfterwards }
+    if work.machine.hasEndedWell { undo.obstacle = undo.obstacle ?? task.act?.lossAfterwards }
     // If several acts wrote one file, only the last one's content can still be there.
     if case .file(let written) = task.work, let file, isFirst(written.path, on: undo.node) {
-      undo.obstacle = undo.obstacle ?? written.changeSince(file)
+      undo.obstacle = undo.obstacle ?? written.changeSinceTheRun(file)
     }
     undos.append(undo)
     guard undo.membership != nil else { return }
@@ -205,22 +205,6 @@ extension RunMachine {
     case .running: return "belay first finds out whether it happened: belay stopped while it was running"
     case .failed(let why, _): return "it failed, and may have changed something: \(why)"
     default: return nil
-    }
-  }
-}
-
-extension PlannedFile {
-  /// Why the undo must leave the file alone: it is neither what the run wrote nor the previous version.
-  fileprivate func changeSince(_ sight: RemoteFile.LookResult) -> String? {
-    guard parts == nil else { return nil }
-    switch sight {
-    case .failed(let why): return why
-    case .file(.absent): return previous == .absent ? nil : "\(path) was removed since the run"
-    case .file(.present(let now, _, _)):
-      if now == content { return nil }
-      if case .present(now, _, _) = previous { return nil }
-      return "\(path) was changed since the run, and is left as it is"
-    case .file(.unknown): return nil
     }
   }
 }

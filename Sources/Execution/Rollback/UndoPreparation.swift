@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 import Planning
@@ -74,24 +75,13 @@ struct UndoPreparation {
 
   func order(for key: TaskKey, _ step: PlannedStep, on node: NodeName) throws -> NodeOrder {
     let task = step.tasks[key.index]
-    if let act = task.work.act {
-      let site = ActSite(run: run, task: "\(key)", secrets: secrets)
-      guard machine.reopening != nil else {
-        return NodeOrder(
-          display: act.undoDisplay, command: try act.undoCommand(in: site).run(as: task.become))
-      }
-      let facts = LateUndoFacts(
-        wasDone: machine.tasks[key] == .done, isForgotten: machine.hasEndedWell)
-      let late = try act.lateUndo(in: site, facts)
-      return NodeOrder(
-        display: act.undoDisplay, command: late.command.run(as: task.become), stdin: late.stdin)
+    guard let act = task.act else { throw MissingValue(description: "step \(step.id) has no undo command") }
+    var site = ActSite(run: run, task: "\(key)", secrets: secrets)
+    site.values = scope.inside(step.locals).at(node, loop: task.loop)
+    if machine.reopening != nil {
+      site.ended = .init(wasDone: machine.tasks[key] == .done, isForgotten: machine.hasEndedWell)
     }
-    guard let undo = task.undo else {
-      throw MissingValue(description: "step \(step.id) has no undo command")
-    }
-    let local = scope.inside(step.locals).at(node, loop: task.loop)
-    let text = try undo.rendered(in: local)
-    return NodeOrder(display: text, command: try undo.prepared(text, in: local))
+    return try act.undo(in: site).run(as: task.become)
   }
 }
 

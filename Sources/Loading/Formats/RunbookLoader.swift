@@ -1,10 +1,10 @@
+import Acts
 import YAML
 package import Model
 
 /// Finds the other files that a runbook may name.
 struct RunbookSurroundings {
-  let templates: TemplateSource
-  let files: FileLocator
+  let files: RunbookFiles
   let runbooks: RunbookSource
 }
 
@@ -13,8 +13,9 @@ package typealias RunbookSource = (String) -> LoadResult<LoadedRunbook>
 
 /// Reads and checks a runbook. `name` is the name that its path implies, or nil.
 package func loadRunbook(
-  _ file: SourceFile, name: RunbookName?, templates: TemplateSource,
-  files: @escaping FileLocator = { $0 }, runbooks: RunbookSource = noRunbooks,
+  _ file: SourceFile, name: RunbookName?, templates: @escaping (String) throws(FileProblem) -> SourceFile,
+  files: @escaping (String) throws(FileProblem) -> String = { $0 },
+  runbooks: @escaping RunbookSource = noRunbooks,
   context: RunbookContext = RunbookContext()
 ) -> LoadResult<Runbook> {
   let problems = Problems()
@@ -22,24 +23,18 @@ package func loadRunbook(
   func take(_ source: SourceFile) {
     if !sources.contains(where: { $0.path == source.path }) { sources.append(source) }
   }
-  let runbook = withoutActuallyEscaping(templates) { templates in
-    withoutActuallyEscaping(runbooks) { runbooks in
-      let surroundings = RunbookSurroundings(
-        templates: { template throws(FileProblem) in
-          let source = try templates(template)
-          take(source)
-          return source
-        }, files: files,
-        runbooks: { name in
-          let loaded = runbooks(name)
-          loaded.sources.forEach(take)
-          return loaded
-        })
-      let reader = RunbookReader(
-        problems: problems, expectedName: name, surroundings: surroundings, source: file)
-      return YAMLReader.read(file, problems).flatMap { reader.read($0, context) }
-    }
+  func template(_ name: String) throws(FileProblem) -> SourceFile {
+    let source = try templates(name)
+    take(source)
+    return source
   }
+  let surroundings = RunbookSurroundings(files: RunbookFiles(template: template, path: files)) { name in
+    let loaded = runbooks(name)
+    loaded.sources.forEach(take)
+    return loaded
+  }
+  let reader = RunbookReader(problems: problems, expectedName: name, surroundings: surroundings, source: file)
+  let runbook = YAMLReader.read(file, problems).flatMap { reader.read($0, context) }
   return LoadResult(runbook, problems, sources: sources)
 }
 

@@ -1,3 +1,4 @@
+import Acts
 import YAML
 import Model
 
@@ -95,11 +96,7 @@ struct StepReader {
     _ keys: inout MappingReader, serial: [BatchSize], inner: [WrittenStep]
   ) -> StepBody {
     let run = keys.optional("run", .text).map { StepBody.run($0) }
-    let file = keys.optional("file", .file(surroundings.templates))
-    let service = keys.optional("service", .service)
-    let copy = keys.optional("copy", .copy(surroundings.files))
-    let move = keys.optional("move-aside", .moveAside)
-    let wipe = keys.optional("wipe", .wipe)
+    let acts = builtInActs.compactMap { $0.read(&keys, surroundings.files) }
     let loop = readLoop(&keys, serial: serial, inner: inner).map { StepBody.loop($0) }
     let call = readCall(&keys).map { StepBody.call($0) }
     let written = bodyKeys.filter(keys.has)
@@ -109,7 +106,7 @@ struct StepReader {
         at: keys.location(of: second), help: "make it two steps",
         notes: [.init("\"\(written[0])\" is here", at: keys.location(of: written[0]))])
     }
-    return loop ?? call ?? run ?? file ?? service ?? copy ?? move ?? wipe ?? .query
+    return loop ?? call ?? run ?? acts.first ?? .query
   }
 
   /// `out: { id: '.member.id' }`
@@ -140,8 +137,7 @@ struct StepReader {
   }
 
   private func impliedRollback(of body: StepBody) -> Rollback? {
-    if case .own(.wipe(let act)) = body, act.archive == nil { return Rollback.none(because: act.because) }
-    return body.ownUndoKey == nil ? nil : .implied
+    body.builtInAct.map { act in act.reasonForNoUndo.map { Rollback.none(because: $0) } ?? .implied }
   }
 
   /// Checks have `within`, `every` and `steady`; acts have `retries` and `every`.

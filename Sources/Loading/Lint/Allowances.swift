@@ -70,15 +70,7 @@ struct Allowances {
   }
 
   /// The index of the step that contains a line; -1 before the first.
-  private func span(of line: Int) -> Int {
-    var low = 0
-    var high = starts.count
-    while low < high {
-      let middle = (low + high) / 2
-      if starts[middle] <= line { low = middle + 1 } else { high = middle }
-    }
-    return low - 1
-  }
+  private func span(of line: Int) -> Int { starts.firstIndex(after: line) - 1 }
 
   /// Whether the author accepts this warning.
   mutating func allow(_ diagnostic: Diagnostic) -> Bool {

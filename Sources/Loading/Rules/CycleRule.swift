@@ -3,7 +3,7 @@ import Model
 /// Reports steps that wait for themselves. Each cycle is reported once, at its first step.
 func cycleRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
   // The search for a shortest cycle takes quadratic time, so first check whether there is one.
-  if context.graph.hasOrder { return [] }
+  if context.graph.order != nil { return [] }
   var settled: Set<StepID> = []
   return runbook.steps.compactMap { step in
     guard !settled.contains(step.id), let circle = circle(through: step.id, context.graph.needs) else {

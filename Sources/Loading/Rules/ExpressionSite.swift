@@ -1,3 +1,4 @@
+import Acts
 import Model
 
 /// A text with references, or a query, and the names that it may use.
@@ -26,8 +27,9 @@ extension Step {
     var sites = site(title, .text, whole) + site(when, .query, whole)
     switch body {
     case .run(let command): sites += site(command, .command, task)
-    case .file(let file): sites += site(file.path, .text, task) + site(file.content, .text, hidden)
-    case .own(let act): sites += act.texts.flatMap { site($0, .text, task) }
+    case .builtIn:
+      sites += body.builtInAct?.texts.flatMap { site($0, .text, task) } ?? []
+      sites += body.builtInAct?.textsWithSecrets.flatMap { site($0, .text, hidden) } ?? []
     case .call(let call): sites += call.arguments.flatMap { site($0.value, .text, whole) }
     case .query, .loop: break
     }

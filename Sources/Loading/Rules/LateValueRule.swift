@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 
@@ -55,11 +56,6 @@ func lateContentRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic]
 extension Step {
   /// The texts that a plan shows in full.
   fileprivate var reviewedTexts: [ScalarText] {
-    let input = [stdin].compactMap(\.self)
-    switch body {
-    case .file(let file): return input + [file.path, file.content]
-    case .own(let act): return input + act.texts
-    case .run, .query, .loop, .call: return input
-    }
+    [stdin].compactMap(\.self) + (body.builtInAct.map { $0.texts + $0.textsWithSecrets } ?? [])
   }
 }

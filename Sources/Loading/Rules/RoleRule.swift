@@ -1,3 +1,4 @@
+import Acts
 import Model
 
 /// Reports keys that a step's role needs or does not support.
@@ -25,7 +26,7 @@ private func misplacedInComposite(_ step: Step, _ context: RuleContext) -> [Diag
 }
 
 private func misplaced(in step: Step, _ context: RuleContext) -> [Diagnostic] {
-  let ownUndo = step.body.ownUndoKey
+  let ownUndo = step.body.builtInAct.map { type(of: $0).key }
   var hasBody = true
   if case .query = step.body { hasBody = false }
   let hasOwnUndo = if case .implied? = step.rollback { false } else { step.rollback != nil }
@@ -103,25 +104,14 @@ private func absent(from step: Step, _ context: RuleContext) -> [Diagnostic] {
 }
 
 /// The keys that define what a step does.
-let bodyKeys = ["run", "file", "service", "copy", "move-aside", "wipe"]
-
-extension StepBody {
-  /// The key of an act with a built-in undo.
-  var ownUndoKey: String? {
-    switch self {
-    case .file: "file"
-    case .own(let act): act.key
-    case .run, .query, .loop, .call: nil
-    }
-  }
-}
+let bodyKeys = ["run"] + builtInActs.map { $0.key }
 
 extension Step {
-  /// True if an earlier act's undo covers it, or for a wipe without an archive.
+  /// True if an earlier act's undo covers it, or if the act itself is irreversible.
   fileprivate var mayForgoItsUndo: Bool {
-    switch (rollback, body) {
-    case (.covered?, _): true
-    case (.none?, .own(.wipe(let act))): act.archive == nil
+    switch rollback {
+    case .covered?: true
+    case .none?: body.builtInAct?.reasonForNoUndo != nil
     default: false
     }
   }

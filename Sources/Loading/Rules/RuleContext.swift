@@ -107,14 +107,3 @@ struct RuleContext {
     written[step.id]?.places[key] ?? step.location
   }
 }
-
-extension Step {
-  /// Whether the step is an act or contains one.
-  fileprivate var containsAnAct: Bool {
-    switch body {
-    case .loop(let loop): loop.steps.contains(where: \.containsAnAct)
-    case .call(let call): call.runbook.steps.contains(where: \.containsAnAct)
-    case .run, .file, .own, .query: role == .act
-    }
-  }
-}

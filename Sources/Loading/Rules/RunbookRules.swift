@@ -8,7 +8,7 @@ func checkRules(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
   let rules: [RunbookRule] = [
     needsRule, cycleRule, undoRule, roleRule, pollRule, retryRule, batchRule, pauseRule, callRule,
     selectorRule, loopVariableRule, durationRule, dangerRule, commandKeyRule, findingRule, expressionRule,
-    lateWhenRule, lateSelectionRule, lateContentRule, ownActRule,
+    lateWhenRule, lateSelectionRule, lateContentRule, builtInActRule,
   ]
   return rules.flatMap { $0(runbook, context) } + runbook.steps.flatMap { checkLoop($0, runbook, context) }
 }

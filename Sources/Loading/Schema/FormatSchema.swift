@@ -1,3 +1,4 @@
+import Acts
 import YAML
 package import Model
 
@@ -21,9 +22,10 @@ package enum WrittenFormat: String, CaseIterable, Sendable {
     switch self {
     case .runbook:
       let surroundings = RunbookSurroundings(
-        templates: { name throws(FileProblem) in
-          throw FileProblem("no-such-template", "there is no template \(quoted(name))")
-        }, files: { $0 }, runbooks: noRunbooks)
+        files: RunbookFiles(
+          template: { name throws(FileProblem) in
+            throw FileProblem("no-such-template", "there is no template \(quoted(name))")
+          }, path: { $0 }), runbooks: noRunbooks)
       let reader = RunbookReader(problems: problems, expectedName: nil, surroundings: surroundings)
       _ = reader.read(root, RunbookContext())
     case .system: _ = SystemReader(problems: problems, expectedName: nil).read(root)

@@ -1,3 +1,4 @@
+import Acts
 package import Model
 
 internal import Planning
@@ -40,9 +41,9 @@ package struct RunbookGraph: Sendable {
   package init(_ runbook: Runbook) {
     name = runbook.name.rawValue
     summary = runbook.summary
-    let graph = StepGraph(runbook.steps.map { (id: $0.id, needs: $0.needs?.map(\.value)) })
+    let graph = StepGraph(runbook.steps)
     let written = Dictionary(runbook.steps.map { ($0.id, $0) }) { first, _ in first }
-    let steps = graph.map { $0.order.compactMap { written[$0] } } ?? runbook.steps
+    let steps = graph.order?.compactMap { written[$0] } ?? runbook.steps
     let places = Dictionary(steps.enumerated().map { ($1.id, $0) }) { first, _ in first }
     nodes = steps.map { step in
       Node(
@@ -51,7 +52,7 @@ package struct RunbookGraph: Sendable {
     }
     edges = []
     for (index, step) in steps.enumerated() {
-      for need in graph?.needs[step.id] ?? [] {
+      for need in graph.needs[step.id] ?? [] {
         if let place = places[need] { edges.append(Edge(from: place, to: index, kind: .order)) }
       }
       if case .covered(let cover)? = step.rollback, let place = places[cover.value] {
@@ -140,7 +141,7 @@ extension BatchSize {
 extension StepBody {
   fileprivate var text: String? {
     switch self {
-    case .file(let file): "writes \(oneLine(file.path.text))"
+    case .builtIn(let file as FileAct): "writes \(oneLine(file.path.text))"
     case .loop(let loop): "for each \(loop.variable) of \(loop.over.value), these steps:"
     case .call(let call): "the steps of \(call.name.value)" + (call.runbook.steps.isEmpty ? "" : ":")
     default: nil

@@ -1,3 +1,5 @@
+import Planning
+
 /// Draws how many voters were healthy during the run, and how many a quorum needed. Positions across are in percent, so
 /// the drawing fits any width and its text keeps its size.
 struct MembershipSVG {
@@ -93,7 +95,7 @@ struct MembershipSVG {
   /// For a screen reader. The table says the rest.
   private var description: String {
     let member = hasVotes ? "voters" : "members"
-    func state(_ standing: PlanReview.Standing) -> String {
+    func state(_ standing: TimelineEntry) -> String {
       "\(standing.healthy) of \(standing.voters.count)"
         + (hasVotes ? " with a quorum of \(standing.quorum)" : "")
     }
@@ -104,6 +106,6 @@ struct MembershipSVG {
   }
 }
 
-extension PlanReview.Standing {
+extension TimelineEntry {
   fileprivate var healthy: Int { quorum + tolerates }
 }

@@ -1,3 +1,4 @@
+import Planning
 import Model
 
 /// A plan as one HTML file, without scripts and without requests.

@@ -1,3 +1,4 @@
+import Planning
 import Model
 
 /// A plan for a pull request: acts are open, checks are folded. Foreign text cannot become markup.
@@ -83,7 +84,7 @@ package struct PlanMarkdown {
       + Markdown.table(["after", "members", "quorum and reserve"], rows)
   }
 
-  private func cells(of standing: PlanReview.Standing) -> [String] {
+  private func cells(of standing: TimelineEntry) -> [String] {
     let numbers = Markdown.htmlWords(standing.numbers)
     return [
       Markdown.htmlCode(standing.names), standing.tolerates < 0 ? HTML.element("b", "", numbers) : numbers,

@@ -1,3 +1,4 @@
+import Acts
 import Execution
 import Model
 import Planning
@@ -5,19 +6,19 @@ import Platform
 
 extension PlanPage.Action.Work {
   /// Nil for queries, which run on no node.
-  init?(_ work: PlannedTask.Work) {
+  init?(_ work: TaskWork) {
     switch work {
-    case .query: return nil
     case .command(let command):
       self = .script(command.shownLines, input: command.stdin?.shown.scriptLines ?? [])
     case .file(let file): self = .file(PlanPage.FileChange(file))
-    case .service, .copy, .moveAside, .wipe:
-      let seen = work.now.map { now in
+    default:
+      guard let act = work.act(undo: nil) else { return nil }
+      let seen = act.before.map {
         PlanPage.Fact(
-          label: work.isChangedBefore ? "by then" : "now",
-          text: now + (work.isNothingToDo ? "; nothing to do" : ""))
+          label: $0.isForecast ? "by then" : "now",
+          text: $0.text + ($0.isNothingToDo ? "; nothing to do" : ""))
       }
-      self = .act(work.display, seen: seen)
+      self = .act(act.display, seen: seen)
     }
   }
 }
@@ -70,56 +71,4 @@ private func nearChanges(_ lines: [DiffLine]) -> [Bool] {
     for near in max(0, index - context)...min(lines.count - 1, index + context) { isNear[near] = true }
   }
   return isNear.count { !$0 } > 8 ? isNear : isNear.map { _ in true }
-}
-
-extension PlannedTask.Work {
-  /// Whether an earlier act changes the same service.
-  fileprivate var isChangedBefore: Bool {
-    if case .service(let service) = self { service.byThen != nil } else { false }
-  }
-
-  /// What belay saw on the node, or expects there after earlier acts; nil if it has not looked.
-  fileprivate var now: String? {
-    switch self {
-    case .service(let service): (service.byThen ?? service.previous)?.text(of: service.name)
-    case .copy(let copy):
-      if case .file(let digest, _, _)? = copy.previous, digest == copy.content {
-        "the same content"
-      } else {
-        copy.previous?.text
-      }
-    case .moveAside(let move): move.previous?.text
-    case .wipe(let wipe):
-      [wipe.previous?.text, wipe.status?.text(of: wipe.service)].compactMap(\.self).joined(separator: "; ")
-    case .command, .file, .query: nil
-    }
-  }
-
-  fileprivate var isNothingToDo: Bool {
-    switch self {
-    case .service(let service): service.isSoAlready
-    case .moveAside(let move): move.previous == .absent && move.mayBeMissing
-    case .wipe(let wipe): wipe.previous == .absent
-    case .command, .file, .copy, .query: false
-    }
-  }
-}
-
-extension ServiceStatus {
-  fileprivate func text(of name: String) -> String {
-    isKnown ? "\(name) is \(active)\(enabled.isEmpty ? "" : ", \(enabled)")" : "systemd has no unit \(name)"
-  }
-}
-
-extension PathSight {
-  fileprivate var text: String {
-    switch self {
-    case .absent: "nothing is there"
-    case .file(let digest, let mode, let owner):
-      "a file of \(byteSize(digest.size)), SHA-256 \(digest.sha256.prefix(16))…, mode \(mode), \(owner)"
-    case .directory(let mode, let owner): "a directory, mode \(mode), \(owner)"
-    case .link: "a symbolic link"
-    case .other: "neither a file nor a directory"
-    }
-  }
 }

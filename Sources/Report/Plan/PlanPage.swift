@@ -14,7 +14,7 @@ package struct PlanPage: Hashable, Sendable {
   package var notes: [Note]
   package var steps: [StepPart]
   /// The membership before the run, and after each act that changes it.
-  package var membership: [PlanReview.Standing]
+  package var membership: [TimelineEntry]
   package var review: PlanReview
   /// Shell code at the beginning of every command on a node.
   package var beforeRun: [String]
@@ -114,11 +114,7 @@ extension PlanPage {
     }
     notes += plan.warnings.map { Note(kind: .warning, text: $0) }
     notes += (plan.safety?.concerns ?? []).map { Note(kind: .warning, text: $0.text) }
-    membership = plan.timeline.map { entry in
-      PlanReview.Standing(
-        step: entry.step, voters: entry.voters, learners: entry.learners, quorum: entry.quorum,
-        tolerates: entry.tolerates)
-    }
+    membership = plan.timeline
     let steps = StepParts(plan, review)
     self.steps = plan.steps.enumerated().map { steps.part($1, number: $0 + 1) }
     let running = plan.steps.filter { !$0.isSkipped }

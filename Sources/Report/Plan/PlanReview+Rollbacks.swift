@@ -39,18 +39,18 @@ extension Plan {
     var undos: [PlanReview.Undoing] = []
     for id in order.prefix(Self.undoLimit) {
       guard let step = byID[id] else { continue }
-      let effect = step.undoEffect
+      let effect = step.undo.effect
       if let effect { membership = membership?.applying(effect.kind, to: effect.node) }
       undos.append(
         PlanReview.Undoing(
           step: id, actions: step.undoActions,
-          membership: effect == nil ? nil : membership.map { PlanReview.Standing($0, after: id) }))
+          membership: effect == nil ? nil : membership.map { TimelineEntry($0, after: id) }))
     }
     let undone = Set(order)
     let finished = finishedTurns(before: failing.id)
     let stays = acts.filter { $0.stays(whenUndoing: undone) && !$0.isKept(after: finished) }
     return PlanReview.Rollback(
-      failing: [failing.id], membership: start.map { PlanReview.Standing($0, after: failing.id) },
+      failing: [failing.id], membership: start.map { TimelineEntry($0, after: failing.id) },
       undos: undos,
       more: order.count - undos.count, stays: stays.map(\.id),
       finished: finished.isEmpty ? nil : finished.map(\.node))
@@ -79,14 +79,7 @@ extension PlanReview.Rollback {
   }
 }
 
-extension PlanReview.Standing {
-  init(_ membership: Membership, after step: StepID?) {
-    let needed = membership.hasVotes ? Planning.quorum(of: membership.voters.count) : 0
-    self.init(
-      step: step, voters: membership.voters.map(\.label), learners: membership.learners.map(\.label),
-      quorum: needed, tolerates: membership.healthyVoters.count - needed)
-  }
-
+extension TimelineEntry {
   /// For example `3 voters, quorum 2, tolerates 1 more failure`.
   var numbers: String {
     quorum == 0

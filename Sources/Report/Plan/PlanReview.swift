@@ -1,3 +1,4 @@
+import Acts
 package import Model
 package import Planning
 
@@ -13,22 +14,11 @@ package struct PlanReview: Codable, Hashable, Sendable {
   package var keeps: [Restoring]
   package var estimate: TimeEstimate?
 
-  /// The voters after a step, and how many failures they tolerate.
-  package struct Standing: Codable, Hashable, Sendable {
-    /// Nil for the state before the run.
-    package var step: StepID?
-    package var voters: [String]
-    package var learners: [String]
-    package var quorum: Int
-    /// How many more healthy voters may fail; negative if there is no quorum.
-    package var tolerates: Int
-  }
-
   /// The undos, in order, when one of these steps fails.
   package struct Rollback: Codable, Hashable, Sendable {
     package var failing: [StepID]
     /// The membership that the failed step may have left; nil without an agreed membership.
-    package var membership: Standing?
+    package var membership: TimelineEntry?
     package var undos: [Undoing]
     /// The number of further undos that are not listed.
     package var more: Int
@@ -42,7 +32,7 @@ package struct PlanReview: Codable, Hashable, Sendable {
     package var step: StepID
     package var actions: [Action]
     /// Nil if the undo does not change the membership.
-    package var membership: Standing?
+    package var membership: TimelineEntry?
   }
 
   /// What an undo does on a node, ready to be shown.
@@ -82,8 +72,10 @@ extension PlanReview {
       return NoReturn(step: step.id, because: because)
     }
     late = plan.lateValues
-    restores = plan.steps.flatMap(\.restored)
-    keeps = plan.steps.flatMap(\.kept)
+    let coverage = plan.undoCoverage
+    func rows(_ act: UndoCoverage) -> [Restoring] { act.restores.map { Restoring(step: act.step, what: $0) } }
+    restores = coverage.filter { $0.kind != .never }.flatMap(rows)
+    keeps = coverage.filter { $0.kind == .never }.flatMap(rows)
     estimate = TimeEstimate(plan, past: past)
   }
 }
@@ -104,35 +96,5 @@ extension Plan {
       }
     }
     return found.values.sorted { $0.path < $1.path }
-  }
-}
-
-extension PlannedStep {
-  private func entries(_ texts: [String]) -> [PlanReview.Restoring] {
-    var once: [String] = []
-    for text in texts where once.last != text { once.append(text) }
-    return once.map { PlanReview.Restoring(step: id, what: $0) }
-  }
-
-  fileprivate var restored: [PlanReview.Restoring] {
-    guard role == .act, !isSkipped else { return [] }
-    switch undo {
-    case .nothing, .none: return []
-    case .covered(let by): return entries(["by the undo of \(by)"])
-    case .commands(let effect, _):
-      let what = effect.map { "\($0.kind.rawValue) \($0.node), by the runbook's own command" }
-      return entries([what ?? "by the runbook's own command"])
-    case .restoreFile, .restore:
-      return entries(tasks.map { "\(belayUndo(of: $0)) on \($0.placeText)" })
-    }
-  }
-
-  fileprivate var kept: [PlanReview.Restoring] {
-    guard role == .act, !isSkipped else { return [] }
-    switch undo {
-    case .none(let because): return entries([because])
-    case .nothing: return effect?.kind.needsNoUndo == true ? [] : entries(["it has no undo"])
-    case .commands, .restoreFile, .restore, .covered: return []
-    }
   }
 }

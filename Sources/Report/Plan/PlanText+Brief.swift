@@ -11,7 +11,7 @@ extension PlanText {
     for block in blocks {
       for step in block.steps { outline(step, &lines) }
       if !block.others.isEmpty {
-        let names = PlanReview.Standing.shortened(block.others)
+        let names = TimelineEntry.shortened(block.others)
         lines.prose([Span("the same for \(names)", .dim)], indent: 5, hang: 7)
       }
     }

@@ -127,7 +127,7 @@ package struct PlanText {
     }
   }
 
-  func spans(of standing: PlanReview.Standing) -> [Span] {
+  func spans(of standing: TimelineEntry) -> [Span] {
     [Span("\(standing.names): "), Span(standing.numbers, standing.tolerates < 0 ? .error : nil)]
   }
 

@@ -1,16 +1,9 @@
+import Acts
 import Execution
 import Model
 import Planning
 
 extension PlannedStep {
-  var undoEffect: PlannedEffect? {
-    switch undo {
-    case .commands(let effect, _): effect
-    case .restore(let effect): effect
-    case .nothing, .restoreFile, .covered, .none: nil
-    }
-  }
-
   /// The undo's commands and nodes. The same command on several nodes is listed once.
   var undoActions: [PlanReview.Action] {
     guard undo.acts else { return [] }
@@ -23,7 +16,7 @@ extension PlannedStep {
         lines = command.shownLines
         if let elsewhere { place = elsewhere.text }
       } else {
-        lines = [belayUndo(of: task)]
+        lines = [task.act?.undoDisplay ?? ""]
       }
       if let last = actions.last, last.lines == lines {
         if last.place != place { actions[actions.count - 1].place += ", \(place)" }
@@ -32,32 +25,6 @@ extension PlannedStep {
       }
     }
     return actions
-  }
-
-  /// A built-in undo, in words.
-  func belayUndo(of task: PlannedTask) -> String {
-    guard case .file(let file) = task.work else { return task.work.undoDisplay }
-    switch file.previous {
-    case .absent: return "remove \(file.path) again"
-    case .present, .unknown: return "put the previous \(file.path) back"
-    }
-  }
-}
-
-extension PlannedTask {
-  var placeText: String {
-    place.text + (loop.map { " for \($0.node)" } ?? "") + (become.map { " as \($0)" } ?? "")
-  }
-}
-
-extension PlannedTask.Place {
-  var text: String {
-    switch self {
-    case .node(let name): name.rawValue
-    case .leader(let now): "leader" + (now.map { " (now \($0))" } ?? "")
-    case .anyOf(let names): "any of \(names.map(\.rawValue).joined(separator: ", "))"
-    case .belay: "belay"
-    }
   }
 }
 

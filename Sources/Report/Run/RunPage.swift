@@ -40,7 +40,7 @@ package struct RunPage: Sendable {
     var place: Int
     /// The act or undo before this observation.
     var after: String
-    var standing: PlanReview.Standing
+    var standing: TimelineEntry
   }
 
   /// `journal`: the results of the journal's verification.
@@ -131,7 +131,7 @@ extension RunPage.Change {
     var changes: [Self] = []
     var after = "before the run"
     func note(_ membership: Membership, at time: Timestamp) {
-      let standing = PlanReview.Standing(membership, after: nil)
+      let standing = TimelineEntry(membership, after: nil)
       guard changes.last?.standing != standing else { return }
       changes.append(
         Self(time: clock(time), place: timeline.place(of: time), after: after, standing: standing))

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 
@@ -54,7 +55,8 @@ extension LintRunbook {
   var serviceStops: [(step: Step, unit: ScalarText, isOwn: Bool)] {
     let defaults = context.known.system?.nodeDefaults ?? []
     return steps.compactMap { step in
-      guard case .own(.service(let act)) = step.body, act.state == .stopped || act.state == .restarted else {
+      guard case .builtIn(let act as ServiceAct) = step.body, act.state == .stopped || act.state == .restarted
+      else {
         return nil
       }
       let references = TextTemplate.parse(act.name.text).template.references

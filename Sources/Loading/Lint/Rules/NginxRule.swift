@@ -1,3 +1,4 @@
+import Acts
 import Model
 
 extension LintRule {
@@ -9,8 +10,10 @@ extension LintRule {
 
 private func findNginxConfig(_ runbook: LintRunbook) -> [LintFinding] {
   runbook.steps.flatMap { step -> [LintFinding] in
-    guard case .file(let file) = step.body, file.path.text.contains("nginx") else { return [] }
-    let text = file.content.text
+    guard case .builtIn(let file as FileAct) = step.body, let content = file.content,
+      file.path.text.contains("nginx")
+    else { return [] }
+    let text = content.text
     // An included file may contain the certificate.
     let hasCertificate = text.contains("ssl_certificate") || text.contains("include ")
     var offset = 0
@@ -34,6 +37,8 @@ private func findNginxConfig(_ runbook: LintRunbook) -> [LintFinding] {
 
 /// For a template, the finding points to the step: only there can an `allow` comment stand.
 private func finding(_ message: String, _ range: Range<Int>, in file: FileAct) -> LintFinding {
-  guard let template = file.template else { return LintFinding(message, at: range, of: file.content) }
+  guard let template = file.template else {
+    return LintFinding(message, at: range, of: file.content ?? file.path)
+  }
   return LintFinding("\(message), in \(template)", at: file.path.location)
 }

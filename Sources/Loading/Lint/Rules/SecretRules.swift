@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 import Model
 
@@ -121,7 +122,8 @@ private func findReadableKey(_ runbook: LintRunbook) -> [LintFinding] {
     }
   }
   let files = runbook.steps.compactMap { step -> LintFinding? in
-    guard case .file(let file) = step.body, let mode = file.mode, isForEverybody(mode), isKey(file.path.text)
+    guard case .builtIn(let file as FileAct) = step.body, let mode = file.mode, isForEverybody(mode),
+      isKey(file.path.text)
     else {
       return nil
     }

@@ -1,10 +1,12 @@
-package import Model
+import Model
 
 /// A part of a text with secrets. The plan stores only where each secret goes.
-package enum PlannedTextPart: Codable, Hashable, Sendable {
+package enum PlannedTextPart: Codable, Hashable, Sendable, SchemaCases {
   case text(String)
   /// The name of a secret input.
   case secret(String)
+
+  package static let caseNames = ["text", "secret"]
 }
 
 extension [PlannedTextPart] {
@@ -13,18 +15,16 @@ extension [PlannedTextPart] {
     map { if case .text(let text) = $0 { text } else { Secret.shown } }.joined()
   }
 
-  /// The text with the secrets filled in; nil if one is missing.
-  package func revealed(_ secrets: [String: Secret]) -> String? {
-    var result = ""
-    for part in self {
+  /// The text with the secrets filled in, right before it is sent.
+  func revealed(_ secrets: [String: Secret]) throws -> [UInt8] {
+    try flatMap { part in
       switch part {
-      case .text(let text): result += text
+      case .text(let text): return text.utf8
       case .secret(let name):
-        guard let secret = secrets[name] else { return nil }
-        result += secret.reveal()
+        guard let secret = secrets[name] else { throw MissingValue(description: "a secret was not given") }
+        return secret.reveal().utf8
       }
     }
-    return result
   }
 
   var holdsSecrets: Bool { contains { if case .secret = $0 { true } else { false } } }

@@ -14,7 +14,20 @@ struct ExpandedStep {
   var turn: PlannedTurn?
 }
 
-extension PlanDraft {
+/// A runbook as a flat list of steps: each loop is repeated for its nodes, and each call is replaced by its steps.
+struct Expansion {
+  /// In an order in which they can run; empty after an error.
+  private(set) var steps: [ExpandedStep] = []
+  /// The steps before which an act may run.
+  private(set) var afterActs: Set<StepID> = []
+  /// The inputs of called runbooks. The planner checks their nodes against the cluster's members.
+  private(set) var arguments: [(InputDeclaration, InputValue)] = []
+
+  private let basis: PlanBasis
+  private let problems: PlanProblems
+  private var expanded: [ExpandedStep] = []
+  private var acts: Set<StepID> = []
+
   /// Enough for a loop of twenty steps over a thousand nodes. Stops runbooks that call each other without end.
   private static let stepLimit = 20_000
 
@@ -30,37 +43,53 @@ extension PlanDraft {
     var isCalled = false
   }
 
-  private struct Expansion {
+  private struct Block {
     /// The steps that must be done before the next one may start.
     var exits: [StepID]
     var names: [String: StepID]
   }
 
-  mutating func expandSteps() {
-    _ = expand(planner.runbook.steps, Frame())
+  init(_ basis: PlanBasis, _ problems: PlanProblems) {
+    (self.basis, self.problems) = (basis, problems)
+    let runbook = basis.planner.runbook
+    _ = expand(runbook.steps, Frame())
     if expanded.count > Self.stepLimit {
-      complain(
+      problems.report(
         "too-many-steps", "written out, the runbook has more than \(Self.stepLimit) steps",
-        at: planner.runbook.location)
+        at: runbook.location)
     }
+    var byID: [StepID: ExpandedStep] = [:]
+    // Names may collide: `loop.n1.a` is step `a` on node `n1`, or a step on a node called `n1.a`.
+    if let second = expanded.first(where: { byID.updateValue($0, forKey: $0.step.id) != nil })?.step {
+      problems.report(
+        "bad-name", "two steps of the plan would be called \"\(second.id)\"", at: second.location,
+        help: "rename the step or its loop")
+    }
+    // Report only the first errors: later ones would follow from the same wrong argument.
+    guard !problems.hasErrors else { return }
+    steps = StepGraph(expanded.map { ($0.step.id, $0.needs) }).order?.compactMap { byID[$0] } ?? []
   }
 
-  /// Names may collide: `loop.n1.a` is step `a` on node `n1`, or a step on a node called `n1.a`.
-  mutating func areNamesUnique() -> Bool {
-    var names: Set<StepID> = []
-    guard let second = expanded.first(where: { !names.insert($0.step.id).inserted })?.step else {
-      return true
-    }
-    complain(
-      "bad-name", "two steps of the plan would be called \"\(second.id)\"", at: second.location,
-      help: "rename the step or its loop")
-    return false
+  private mutating func notePlace(of step: StepID, after needs: [StepID], acts isAct: Bool) {
+    if isAct { acts.insert(step) }
+    if needs.contains(where: { acts.contains($0) || afterActs.contains($0) }) { afterActs.insert(step) }
   }
 
-  private mutating func expand(_ steps: [Step], _ outer: Frame) -> Expansion {
-    guard let graph = StepGraph(steps.map { (id: $0.id, needs: $0.needs?.map(\.value)) }) else {
-      complain("cycle", "the steps' needs form a cycle", at: planner.runbook.location)
-      return Expansion(exits: outer.entry, names: [:])
+  /// The planner for a loop or a call itself. A skipped one may name missing nodes or bad values, so its problems are dropped.
+  private func planner(of step: Step, in outer: Frame, skipped: String?) -> StepPlanner {
+    var step = step
+    step.id = StepID(outer.prefix + step.id.rawValue)
+    return StepPlanner(
+      step: step, scope: basis.scope.inside(outer.locals), basis: basis,
+      afterActs: afterActs.contains(step.id) ? [step.id] : [],
+      problems: skipped == nil ? problems : PlanProblems())
+  }
+
+  private mutating func expand(_ steps: [Step], _ outer: Frame) -> Block {
+    let graph = StepGraph(steps)
+    guard let order = graph.order else {
+      problems.report("cycle", "the steps' needs form a cycle", at: basis.planner.runbook.location)
+      return Block(exits: outer.entry, names: [:])
     }
     var frame = outer
     var names: [String: StepID] = [:]
@@ -68,7 +97,7 @@ extension PlanDraft {
     if frame.locals != nil { frame.locals?.steps.merge(names) { _, own in own } }
     var exits: [StepID: [StepID]] = [:]
     let byID = Dictionary(steps.map { ($0.id, $0) }) { first, _ in first }
-    for id in graph.order {
+    for id in order {
       guard let step = byID[id], expanded.count <= Self.stepLimit else { continue }
       let needs = graph.needs[id] ?? []
       var inner = frame
@@ -77,7 +106,7 @@ extension PlanDraft {
     }
     let needed = Set(graph.needs.values.joined())
     let ends = steps.map(\.id).filter { !needed.contains($0) }
-    return Expansion(exits: ends.flatMap { exits[$0] ?? [] }.withoutRepetitions, names: names)
+    return Block(exits: ends.flatMap { exits[$0] ?? [] }.withoutRepetitions, names: names)
   }
 
   private mutating func expand(_ step: Step, _ frame: Frame) -> [StepID] {
@@ -101,10 +130,9 @@ extension PlanDraft {
 
   private mutating func expand(_ loop: StepLoop, of step: Step, _ outer: Frame) -> [StepID] {
     var frame = inside(step, outer)
-    var place = step
-    place.id = StepID(outer.prefix + step.id.rawValue)
-    var nodes = judging(frame) { $0.selected(loop.over, in: place) }
-    if loop.isLeaderLast, let leader = facts.observation?.membership?.leader?.node {
+    var nodes = planner(of: step, in: outer, skipped: frame.skipped).selected(
+      loop.over, mayBeEmpty: step.mayBeEmpty)
+    if loop.isLeaderLast, let leader = basis.observation?.membership?.leader?.node {
       nodes = nodes.filter { $0 != leader } + nodes.filter { $0 == leader }
     }
     if nodes.isEmpty {
@@ -119,7 +147,7 @@ extension PlanDraft {
       for node in batch {
         var copy = frame
         copy.prefix = "\(frame.prefix)\(node)."
-        var locals = outer.locals ?? StepLocals(inputs: planner.inputs, steps: [:])
+        var locals = outer.locals ?? StepLocals(inputs: basis.planner.inputs, steps: [:])
         locals.inputs[loop.variable] = .node(node)
         copy.locals = locals
         if loop.onFailure == .pause, !frame.isCalled {
@@ -135,11 +163,13 @@ extension PlanDraft {
   private mutating func expand(_ call: RunbookCall, of step: Step, _ outer: Frame) -> [StepID] {
     var frame = inside(step, outer)
     frame.isCalled = true
-    let isLate = followsAnAct(StepID(outer.prefix + step.id.rawValue))
-    frame.locals = judging(frame) { StepLocals(inputs: $0.inputs(of: call, isLate: isLate), steps: [:]) }
-    enter(frame.locals)
-    frame.dangers += judging(frame) { draft in
-      call.runbook.danger.map { [draft.phrase($0, in: draft.scope)] } ?? []
+    let planner = planner(of: step, in: outer, skipped: frame.skipped)
+    let given = planner.arguments(of: call)
+    if frame.skipped == nil { arguments += given }
+    frame.locals = StepLocals(
+      inputs: Dictionary(given.map { ($0.name, $1) }) { first, _ in first }, steps: [:])
+    if let danger = call.runbook.danger {
+      frame.dangers.append(basis.scope.inside(frame.locals).phrase(danger, planner.problems))
     }
     let expansion = expand(call.runbook.steps, frame)
     guard !step.out.isEmpty else { return expansion.exits }
@@ -158,68 +188,52 @@ extension PlanDraft {
   /// The frame for the steps of a loop or a call, without its own inputs.
   private mutating func inside(_ step: Step, _ outer: Frame) -> Frame {
     notePlace(of: StepID(outer.prefix + step.id.rawValue), after: outer.entry, acts: false)
-    enter(outer.locals)
     var frame = outer
     frame.prefix = "\(outer.prefix)\(step.id)."
     // Conditions on a loop or a call can only use what is known while planning.
-    if outer.skipped == nil, let when = step.when, case .skipped(let why) = condition(when, isSettled: true) {
+    if outer.skipped == nil,
+      case .skipped(let why) = planner(of: step, in: outer, skipped: nil).condition(isSettled: true)
+    {
       frame.skipped = why
     }
     return frame
   }
+}
 
-  /// Evaluates a part of a skipped loop or call without keeping its errors: it may name missing nodes or bad values.
-  private mutating func judging<Result>(_ frame: Frame, _ look: (inout PlanDraft) -> Result) -> Result {
-    if frame.skipped == nil { return look(&self) }
-    var draft = self
-    return look(&draft)
-  }
-
-  /// `isLate`: acts before the called runbook may change its nodes' member values.
-  private mutating func inputs(of call: RunbookCall, isLate: Bool) -> [String: InputValue] {
-    let given = Dictionary(call.arguments.map { ($0.name.value, $0.value) }) { first, _ in first }
-    var values: [String: InputValue] = [:]
-    for input in call.runbook.inputs {
-      let text: String
-      if let argument = given[input.name] {
-        guard let written = written(argument, for: input, isLate: isLate) else { continue }
-        text = written
-      } else if let standard = input.defaultText {
-        text = standard
-      } else {
-        continue
-      }
+extension StepPlanner {
+  fileprivate func arguments(of call: RunbookCall) -> [(InputDeclaration, InputValue)] {
+    call.runbook.inputs.compactMap { input in
+      let argument = call.arguments.first { $0.name.value == input.name }?.value
+      let text = if let argument { written(argument, for: input) } else { input.defaultText }
+      guard let text else { return nil }
       do throws(InputMisfit) {
-        let value = try InputValue(text, for: input, in: planner.cluster)
-        values[input.name] = value
-        checkedInputs.append((input, value))
+        return (input, try InputValue(text, for: input, in: basis.planner.cluster))
       } catch {
-        complain(
-          of: error.unknownNode?.rawValue ?? text, for: input, error.expected,
-          at: given[input.name]?.location ?? input.location, help: error.help)
+        problems.report(
+          error.unknownNode?.rawValue ?? text, for: input, error.expected,
+          at: argument?.location ?? input.location, help: error.help)
+        return nil
       }
     }
-    return values
   }
 
   /// The text of a `with:` argument, as an operator would type it.
-  private mutating func written(_ argument: ScalarText, for input: InputDeclaration, isLate: Bool) -> String?
-  {
+  private func written(_ argument: ScalarText, for input: InputDeclaration) -> String? {
     let template = TextTemplate.parse(argument.text).template
-    let isWhole = wholeReference(argument.text) != nil
+    let isWhole = argument.wholeReference != nil
     var isComplete = true
     let written = template.render { reference in
       let path = reference.path
       if isWhole, scope.isNoNode(at: path) { return InputDeclaration.noNode }
-      if self.isLate(path, in: scope, isAfterAct: isLate) {
-        complain(
+      if scope.isLate(path, isAfterAct: followsAnAct) {
+        problems.report(
           "late-argument", "${\(reference.text)} may change before \(input.name) is needed",
           at: argument.location, help: "pass the node itself; the called runbook can look up the value")
       } else if let text = scope.text(at: path) {
         guard isWhole, let number = scope.value(at: path), case .number = number else { return text }
         return InputValue.value(number).written(for: input.type)
       } else {
-        complainOfMissingValue(reference, in: scope, at: argument)
+        problems.reportMissing(reference, in: scope, at: argument)
       }
       isComplete = false
       return ""
@@ -230,11 +244,4 @@ extension PlanDraft {
 
 extension Step {
   fileprivate var isLoop: Bool { if case .loop = body { true } else { false } }
-}
-
-extension [StepID] {
-  fileprivate var withoutRepetitions: [StepID] {
-    var seen: Set<StepID> = []
-    return filter { seen.insert($0).inserted }
-  }
 }

@@ -1,15 +1,15 @@
 import Model
 
 /// A shell program that runs on nodes. Each is a file beside this one, and is compiled into belay.
-struct NodeScript: Sendable {
-  static let checkup = Self(PackageResources.checkup_sh)
-  static let file = Self(PackageResources.file_sh)
-  static let lock = Self(PackageResources.lock_sh)
-  static let move = Self(PackageResources.move_sh)
-  static let receipt = Self(PackageResources.receipt_sh)
-  static let service = Self(PackageResources.service_sh)
-  static let sight = Self(PackageResources.sight_sh)
-  static let wipe = Self(PackageResources.wipe_sh)
+package struct NodeScript: Sendable {
+  package static let checkup = Self(PackageResources.checkup_sh)
+  package static let file = Self(PackageResources.file_sh)
+  package static let lock = Self(PackageResources.lock_sh)
+  package static let move = Self(PackageResources.move_sh)
+  package static let receipt = Self(PackageResources.receipt_sh)
+  package static let service = Self(PackageResources.service_sh)
+  package static let path = Self(PackageResources.path_sh)
+  package static let wipe = Self(PackageResources.wipe_sh)
 
   /// The text is long and sent with every act, so it is quoted only once.
   private let call: String
@@ -19,7 +19,7 @@ struct NodeScript: Sendable {
   }
 
   /// Runs the program with the node's `sh`. Each argument arrives as one word.
-  func command(_ arguments: [String]) -> String {
+  package func command(_ arguments: [String]) -> String {
     ([call] + arguments.map { shellQuoted($0) }).joined(separator: " ")
   }
 

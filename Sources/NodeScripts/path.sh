@@ -1,6 +1,6 @@
 #!/bin/sh
 # Looks at a path without reading its content.
-# usage: sight.sh PATH [exactly]     with `exactly`, a path that leads through a symbolic link is a link
+# usage: path.sh PATH [exactly]     with `exactly`, a path that leads through a symbolic link is a link
 p=$1
 if [ -L "$p" ]; then echo link
 elif [ ! -e "$p" ]; then echo absent

@@ -1,0 +1,100 @@
+package import Model
+import YAML
+
+/// `copy: { from: files/ca.crt, path: /etc/ssl/ca.crt }`: copies a file from the controller, also a binary one.
+struct CopyAct: WrittenAct {
+  static let key = "copy"
+
+  var from: ScalarText
+  var path: ScalarText
+  var mode: String?
+  var owner: String?
+
+  static func shape(_ files: RunbookFiles) -> Shape<Self> {
+    Shape("a mapping with \"from\" and \"path\"") { node, name, problems in
+      guard var keys = MappingReader(node, name, problems) else { return nil }
+      let from = keys.required(
+        "from", Shape<ScalarText>("the path of a file here", read: Shape<ScalarText>.text.read))
+      let path = keys.required("path", .text)
+      let mode = keys.optional("mode", .fileMode)
+      let owner = keys.optional("owner", .fileOwner)
+      keys.finish()
+      guard var from, let path else { return nil }
+      do throws(FileProblem) {
+        // A path with references is looked up later, when the values are known.
+        if !from.text.contains("${") { from = ScalarText(try files.path(from.text), at: from.location) }
+        return Self(from: from, path: path, mode: mode, owner: owner)
+      } catch {
+        problems.report(error.diagnostic(at: from.location))
+        return nil
+      }
+    }
+  }
+
+  var texts: [ScalarText] { [from, path] }
+
+  func planned(on site: some PlanningSite) -> TaskWork {
+    var copy = PlannedCopy(source: site.text(from), path: site.text(path), mode: mode, owner: owner)
+    copy.previous = site.expected(.path(copy.path))?.path
+    let source = site.now(.local(copy.source))
+    if case .local(let digest)? = source { copy.content = digest }
+    if let reason = source?.failure { site.refuse(reason, on: nil) }
+    if let reason = copy.previous?.obstacle(toWriting: copy.path) { site.refuse(reason) }
+    return .copy(copy)
+  }
+}
+
+package struct PlannedCopy: PlannedAct, Codable, Hashable {
+  /// A path on the controller.
+  var source: String
+  var path: String
+  var mode: String?
+  var owner: String?
+  /// Nil if the file could not be read.
+  package var content: FileDigest?
+  var previous: PathState?
+
+  package var probes: [Probe] { [.local(source), .path(path)] }
+
+  package var leaves: [Probe: ProbeResult] {
+    let old = if case .file(_, let mode, let owner)? = previous { (mode, owner) } else { ("0644", "") }
+    let unknown = ProbeResult.failed(reason: "an earlier act copies it")
+    let copied = content.map { ProbeResult.path(.file($0, mode: mode ?? old.0, owner: owner ?? old.1)) }
+    return [.content(path): unknown, .path(path): copied ?? unknown]
+  }
+
+  package func order(in site: ActSite) throws -> NodeOrder {
+    let command = file.writeCommand(checksum: try checksum(), in: site)
+    guard let bytes = try site.readFile?(source), FileDigest(of: bytes) == content else {
+      throw MissingValue(description: "\(source) has changed since the plan was made")
+    }
+    return NodeOrder(display: display, command: command, stdin: bytes)
+  }
+
+  package func undo(in site: ActSite) throws -> NodeOrder { try file.undo(in: site, checksum: checksum) }
+  package func forgetCommand(in site: ActSite) -> String? { file.forgetCommand(in: site) }
+  package var lossAfterwards: String? { file.lossAfterwards }
+
+  package var display: String { "copy \(source) to \(path)" + (content.map { " (\($0.text))" } ?? "") }
+  package var undoDisplay: String { file.undoDisplay }
+  package var before: StateBefore? {
+    previous.map { StateBefore(text: content != nil && $0.digest == content ? "the same content" : $0.text) }
+  }
+
+  package func change(to fresh: Self, in step: StepID) -> String? {
+    if content != fresh.content { return "\(fresh.source), which step \(step) copies, has changed" }
+    return previous == fresh.previous ? nil : "\(fresh.path) of step \(step) has changed on its node"
+  }
+
+  private var file: RemoteFile {
+    let why = "the plan holds only the SHA-256 of the previous version"
+    return RemoteFile(
+      path: path, mode: mode, owner: owner,
+      previous: previous == .absent ? .absent : .lost(why: why, digest: previous?.digest?.sha256 ?? ""))
+  }
+
+  private func checksum() throws -> String {
+    guard let content else { throw MissingValue(description: "\(source) was not read while planning") }
+    return content.sha256
+  }
+}

@@ -1,0 +1,117 @@
+import Expressions
+package import Model
+
+/// `run:` with its `rollback:`.
+struct PlannedRun: PlannedAct {
+  var command: PlannedCommand
+  var undoCommand: PlannedCommand?
+
+  var display: String { command.display }
+  var undoDisplay: String { undoCommand?.display ?? "" }
+
+  func order(in site: ActSite) throws -> NodeOrder { try command.order(site.values, site.secrets) }
+
+  func undo(in site: ActSite) throws -> NodeOrder {
+    guard let undoCommand else { throw MissingValue(description: "\(site.task) has no undo command") }
+    return try undoCommand.order(site.values, site.secrets)
+  }
+
+  func change(to fresh: Self, in step: StepID) -> String? {
+    guard display != fresh.display else { return nil }
+    let (old, new) = differingLines(display, fresh.display)
+    return "step \(step) would run \"\(new)\" instead of \"\(old)\""
+  }
+}
+
+/// Looks values up right before a command runs.
+package protocol LateValues: Sendable {
+  func text(at path: [String]) -> String?
+  /// Only the values of the node on which the command runs.
+  var ofNodeAlone: Self { get }
+}
+
+/// A command with the values known now; `late` names the others.
+package struct PlannedCommand: Codable, Hashable, Sendable {
+  package var template: String
+  /// Values by dotted path, fixed when the plan was made.
+  package var fixed: [String: String] = [:]
+  /// Dotted paths that belay resolves right before the command runs, with their values at planning time.
+  package var late: [String: String?] = [:]
+  /// The command as it will run; late values are shown as `${…}`.
+  package var display = ""
+  /// The standard input.
+  package var stdin: [PlannedTextPart]?
+  /// The user that it runs as, if not the one as which belay works on the node.
+  package var become: String?
+  /// Programs that the system declares safe for any text in their arguments; nil if there are none.
+  package var dataPrograms: [String]?
+  /// Shell code that comes before the command on a node: the system's `before_run`.
+  package var before: String?
+  /// The values in `before` that were known when the plan was made. A later rollback uses the same.
+  package var beforeValues: [String: String]?
+
+  package init(template: String) { self.template = template }
+
+  /// Whether the command uses a value that only a new observation of the cluster can give.
+  package var dependsOnTheCluster: Bool {
+    late.keys.contains { !$0.hasPrefix("run.") && !$0.hasPrefix("steps.") }
+  }
+
+  /// Fills in the late values, each quoted as one word. Journals and plans show the command without `before`.
+  package func order(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> NodeOrder {
+    let text = try render(template, fixed, values) { "${\($0)} is not known yet" }
+    let input = try stdin?.revealed(secrets) ?? []
+    return NodeOrder(display: text, command: try preamble(values) + text, stdin: input).run(as: become)
+  }
+
+  /// `before`, ready to run.
+  package func preamble(_ values: (any LateValues)?) throws -> String {
+    guard let before else { return "" }
+    return try render(before, beforeValues ?? [:], values?.ofNodeAlone) {
+      "nothing is at ${\($0)}, which before_run needs"
+    } + "\n"
+  }
+
+  private func render(
+    _ template: String, _ known: [String: String], _ values: (any LateValues)?, missing: (String) -> String
+  ) throws -> String {
+    try ShellTemplate.parse(template).template.render(programs: dataPrograms ?? []) { reference in
+      guard let value = known[reference.text] ?? values?.text(at: reference.path) else {
+        throw MissingValue(description: missing(reference.text))
+      }
+      return value
+    }
+  }
+}
+
+extension NodeOrder {
+  package func run(as user: String?) -> NodeOrder {
+    NodeOrder(display: display, command: command.run(as: user), stdin: stdin)
+  }
+}
+
+extension String {
+  /// This command, run as the user. Its request must have the same user as `rootFor`.
+  package func run(as user: String?) -> String {
+    guard let user = user.map(shellWord) else { return self }
+    return """
+      set -- sh -c \(shellQuoted(self))
+      [ "$(id -un)" != \(user) ] || exec "$@"
+      if [ "$(id -u)" != 0 ]; then
+        echo "only root can run this as "\(user) >&2
+        exit 1
+      fi
+      HOME=$(getent passwd \(user) | cut -d: -f6)
+      export HOME
+      exec runuser -u \(user) -- "$@"
+      """
+  }
+}
+
+/// The first lines that differ between two texts, or both whole if one only has more lines.
+func differingLines(_ old: String, _ new: String) -> (old: String, new: String) {
+  func lines(_ script: String) -> [Substring] {
+    script.split(separator: "\n", omittingEmptySubsequences: false)
+  }
+  return zip(lines(old), lines(new)).first { $0 != $1 }.map { (String($0), String($1)) } ?? (old, new)
+}

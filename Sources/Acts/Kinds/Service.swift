@@ -1,0 +1,130 @@
+package import Model
+import NodeScripts
+package import YAML
+
+/// `service: { name: etcd, state: stopped, enabled: false }`
+package struct ServiceAct: WrittenAct {
+  package static let key = "service"
+
+  package var name: ScalarText
+  package var state: ServiceState?
+  var enabled: Bool?
+
+  package static func shape(_ files: RunbookFiles) -> Shape<Self> {
+    Shape("a mapping with \"name\" and \"state\" or \"enabled\"") { node, name, problems in
+      guard var keys = MappingReader(node, name, problems) else { return nil }
+      let unit = keys.required("name", .text)
+      let state = keys.optional("state", Shape<ServiceState>.choice)
+      let enabled = keys.optional("enabled", .flag)
+      if !keys.has("state"), !keys.has("enabled") {
+        keys.reportMissing(
+          ["state", "enabled"],
+          Diagnostic(
+            .error, "missing-key", "\(name) has neither \"state\" nor \"enabled\"", at: keys.location,
+            help:
+              "add \"state:\" with started, stopped, restarted or reloaded, or \"enabled:\" with true or false"
+          ))
+      }
+      keys.finish()
+      guard let unit, state != nil || enabled != nil else { return nil }
+      return Self(name: unit, state: state, enabled: enabled)
+    }
+  }
+
+  package var texts: [ScalarText] { [name] }
+
+  package func problems(wipeable: [String]?, _ text: (ScalarText) -> String) -> [Diagnostic] {
+    unitProblems(text(name), at: name.location)
+  }
+
+  package func planned(on site: some PlanningSite) -> TaskWork {
+    let name = site.text(name)
+    let now = site.now(.service(name))
+    // For a deferred act, the node records the earlier state when the act runs.
+    if let reason = now?.failure, !site.isDeferred { site.refuse("\(name) could not be checked: \(reason)") }
+    if now?.service?.isKnown == false, !site.followsAnAct { site.refuse("systemd has no unit \(name)") }
+    return .service(
+      PlannedService(
+        name: name, state: state, enabled: enabled, previous: now?.service,
+        byThen: site.byThen(.service(name))?.service))
+  }
+}
+
+package enum ServiceState: String, CaseIterable, Codable, Sendable {
+  case started, stopped, restarted, reloaded
+}
+
+func unitProblems(_ name: String, at place: SourceLocation) -> [Diagnostic] {
+  let isValid = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "@:._-\\".contains($0)) }
+  if name.contains("${") || isValid && !name.isEmpty && !name.hasPrefix("-") { return [] }
+  return [Diagnostic(.error, "service-name", "\(quoted(name)) is not a valid systemd unit name", at: place)]
+}
+
+/// The node saves the unit's state before the act. The undo restores only what the act sets: running, enabled, or both.
+package struct PlannedService: PlannedAct, Codable, Hashable {
+  var name: String
+  var state: ServiceState?
+  var enabled: Bool?
+  /// Nil if belay has not looked.
+  var previous: ServiceStatus?
+  /// The state that earlier acts of the plan leave; nil if none changes this service.
+  var byThen: ServiceStatus?
+
+  private var expected: ServiceStatus? { byThen ?? previous }
+
+  private var after: ServiceStatus? {
+    var status = expected
+    if state == .started || state == .restarted { status?.active = "active" }
+    if state == .stopped { status?.active = "inactive" }
+    if let enabled { status?.enabled = enabled ? "enabled" : "disabled" }
+    return status
+  }
+
+  package var probes: [Probe] { [.service(name)] }
+  package var leaves: [Probe: ProbeResult] { after.map { [.service(name): .service($0)] } ?? [:] }
+
+  package func order(in site: ActSite) -> NodeOrder {
+    NodeOrder(display: display, command: call("act", site))
+  }
+
+  package func undo(in site: ActSite) throws -> NodeOrder {
+    guard site.ended?.isForgotten == true else {
+      return NodeOrder(display: undoDisplay, command: call("undo", site))
+    }
+    guard let expected else { throw MissingValue(description: lossAfterwards ?? "") }
+    let known = "ActiveState=\(expected.active)\nUnitFileState=\(expected.enabled)"
+    return NodeOrder(display: undoDisplay, command: call("undo", site, known: known))
+  }
+
+  package func forgetCommand(in site: ActSite) -> String? { call("forget", site) }
+  package var lossAfterwards: String? { expected == nil ? "the earlier state of \(name) is unknown" : nil }
+
+  package var display: String {
+    let verbs: [ServiceState: String] = [
+      .started: "start", .stopped: "stop", .restarted: "restart", .reloaded: "reload",
+    ]
+    let words = [enabled.map { $0 ? "enable" : "disable" }, state.flatMap { verbs[$0] }].compactMap(\.self)
+    return "\(words.joined(separator: " and ")) \(name)"
+  }
+
+  package var undoDisplay: String { "put \(name) back into the state that it had" }
+
+  package var before: StateBefore? {
+    let isNothingToDo = after == expected && state != .restarted && state != .reloaded
+    return expected.map {
+      StateBefore(text: $0.text(of: name), isNothingToDo: isNothingToDo, isForecast: byThen != nil)
+    }
+  }
+
+  package func change(to fresh: Self, in step: StepID) -> String? {
+    previous == fresh.previous
+      ? nil : "the service \(fresh.name) of step \(step) is not in the state that it was in"
+  }
+
+  /// `known`: what the plan knows of the earlier state, for a node that has deleted its record.
+  private func call(_ verb: String, _ site: ActSite, known: String = "") -> String {
+    NodeScript.service.command([
+      verb, name, state?.rawValue ?? "", enabled.map { "\($0)" } ?? "", "\(site.run)", site.task, known,
+    ])
+  }
+}

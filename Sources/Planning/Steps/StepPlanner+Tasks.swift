@@ -1,0 +1,162 @@
+import Acts
+import Expressions
+import Model
+
+/// Makes the tasks of a step, with their commands and files. Fills in all values that are known while planning.
+extension StepPlanner {
+  func tasks(_ forecast: inout Forecast) -> [PlannedTask] {
+    var places: [PlannedTask.Place] = [.belay]
+    if let at = step.at { places = self.places(of: at, mayBeEmpty: step.mayBeEmpty) }
+    var loops: [LoopBinding?] = [nil]
+    if let each = step.each {
+      loops = selected(each.over, mayBeEmpty: step.mayBeEmpty).map {
+        LoopBinding(variable: each.variable, node: $0)
+      }
+    }
+    var tasks: [PlannedTask] = []
+    // `serial:` divides the nodes into batches. If there is only one node, it divides the elements of `each:`.
+    let dividesNodes = places.count > 1
+    let count = dividesNodes ? places.count : loops.count
+    var batches: [Int] = []
+    for (batch, members) in (step.serial ?? [.percent(100)]).batches(of: Array(0..<count)).enumerated() {
+      batches += members.map { _ in batch }
+    }
+    for (placeIndex, place) in places.enumerated() {
+      for (loopIndex, loop) in loops.enumerated() {
+        var task = task(at: place, loop: loop, forecast)
+        if let node = place.name, let act = task.act { forecast.apply(act, on: node) }
+        task.batch = batches[dividesNodes ? placeIndex : loopIndex]
+        tasks.append(task)
+      }
+    }
+    return tasks
+  }
+
+  private func task(at place: PlannedTask.Place, loop: LoopBinding?, _ forecast: Forecast) -> PlannedTask {
+    let local = scope.at(place.name, loop: loop)
+    var task = PlannedTask(place: place, loop: loop, work: .query)
+    if case .command(let undo)? = step.rollback {
+      // In an undo, `here` is the node where the undo runs.
+      let there = placeOfUndo(undo.at) ?? place
+      task.undo = command(undo.run, in: scope.at(there.name, loop: loop), isAfterAct: true)
+    }
+    if let act = step.body.builtInAct {
+      task.work = act.planned(on: Site(planner: self, scope: local, forecast: forecast))
+      task.become = step.become
+      problems.report(act.problems(wipeable: basis.planner.system?.wipeable ?? [], local.preview))
+    } else if case .run(let text) = step.body {
+      var command = command(text, in: local, isAfterAct: followsAnAct)
+      if let stdin = step.stdin {
+        command.stdin = parts(of: stdin, in: local)
+        reportCode(in: stdin, of: command, in: local)
+      }
+      task.work = .command(command)
+    }
+    return task
+  }
+
+  private struct Site: PlanningSite {
+    let planner: StepPlanner
+    let scope: Scope
+    let forecast: Forecast
+
+    private var observation: Observation? { planner.basis.observation }
+
+    var node: NodeName? { scope.here }
+    var isMember: Bool { node.flatMap { observation?.membership?.member(of: $0) } != nil }
+    var followsAnAct: Bool { planner.followsAnAct }
+    var isDeferred: Bool {
+      planner.step.unreachable == .later && observation?.unreachableNodes.contains { $0 == node } == true
+    }
+
+    func parts(of text: ScalarText) -> [PlannedTextPart] { planner.parts(of: text, in: scope) }
+    func value(of text: ScalarText) -> Value? { text.wholeReference.flatMap(scope.value) }
+    func refuse(_ reason: String, on node: NodeName?) {
+      planner.problems.refuse(planner.step.id, (node.map { "\($0): " } ?? "") + reason)
+    }
+  }
+
+  /// Reports a value in the standard input of a program, such as a shell, that may run it as code.
+  private func reportCode(in stdin: ScalarText, of command: PlannedCommand, in local: Scope) {
+    let programs = command.dataPrograms ?? []
+    for reference in TextTemplate.parse(stdin.text).template.references {
+      let isSecret = local.secret(at: reference.path) != nil
+      guard isSecret || local.text(at: reference.path).flatMap({ specialCharacter(in: $0) }) != nil,
+        let interpreter = ShellTemplate.parse(command.template).template.interpreter(programs: programs),
+        !isSecret || isInterpreter(interpreter.name)
+      else { continue }
+      problems.report(
+        "command",
+        "\(interpreter.name) might run the value of ${\(reference.text)} in its standard input as code",
+        at: stdin.location, help: interpreter.help)
+    }
+  }
+
+  private func command(_ text: ScalarText, in local: Scope, isAfterAct: Bool) -> PlannedCommand {
+    let template = ShellTemplate.parse(text.text).template
+    var command = PlannedCommand(template: text.text)
+    command.become = step.become
+    let programs = basis.planner.system?.dataPrograms ?? []
+    if !programs.isEmpty { command.dataPrograms = programs }
+    if local.here != .controller, let before = basis.planner.system?.beforeRun?.text {
+      let own = local.ofNodeAlone
+      let values = ShellTemplate.parse(before).template.references.compactMap { reference in
+        own.text(at: reference.path).map { (reference.text, $0) }
+      }
+      command.before = before
+      if !values.isEmpty { command.beforeValues = Dictionary(values) { first, _ in first } }
+    }
+    for reference in template.references {
+      let path = reference.path
+      let value = local.text(at: path)
+      if local.isLate(path, isAfterAct: isAfterAct) {
+        command.late[reference.text] = .some(value)
+      } else if let value {
+        command.fixed[reference.text] = value
+      } else {
+        problems.reportMissing(reference, in: local, at: text)
+      }
+    }
+    do {
+      command.display = try template.display(programs: programs) { command.fixed[$0.text] }
+      // Check the current text of late values too, to refuse a value that is not allowed before the run starts.
+      _ = try template.display(programs: programs) { command.fixed[$0.text] ?? command.late[$0.text] ?? nil }
+    } catch let error as ShellTemplate.RenderError {
+      problems.report("command", error.message, at: text.location, help: error.help)
+    } catch {
+      problems.report("command", "\(error)", at: text.location)
+    }
+    return command
+  }
+
+  /// Plans show files as a diff, so every value in a file must be known while planning.
+  private func parts(of text: ScalarText, in local: Scope) -> [PlannedTextPart] {
+    var parts: [PlannedTextPart] = []
+    for part in TextTemplate.parse(text.text).template.parts {
+      switch part {
+      case .text(let text): parts.append(.text(text))
+      case .reference(let reference, _, _):
+        if let name = local.secret(at: reference.path) {
+          parts.append(.secret(name))
+        } else if let value = local.text(at: reference.path) {
+          parts.append(.text(value))
+        } else if reference.path.first == "steps" {
+          // The diagnosis failed or has not run yet, so the draft shows the reference itself.
+          parts.append(.text("${\(reference.text)}"))
+          reportLateValue(reference, in: local, at: text)
+        } else {
+          problems.reportMissing(reference, in: local, at: text)
+        }
+      }
+    }
+    return parts
+  }
+
+  /// Reports a value that is known only after an act, because the plan cannot show it.
+  private func reportLateValue(_ reference: Reference, in local: Scope, at text: ScalarText) {
+    guard reference.path.count > 1, afterActs.contains(local.stepID(reference.path[1])) else { return }
+    problems.report(
+      "late-content", "${\(reference.text)} is known only after an act, but the plan must show this",
+      at: text.location, help: "move its step before the first act, with `needs: []`")
+  }
+}
