@@ -61,7 +61,8 @@ let package = Package(
     room("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
     room("YAML", ["Model", "CYAML"]),
     room(
-      "Loading", ["Model", "Expressions", "YAML", "Acts"], texts: ["Pages/errors.md", "Pages/lint.md"]),
+      "Loading", ["Model", "Expressions", "YAML", "Acts", "Lint"],
+      texts: ["Pages/errors.md", "Pages/lint.md"]),
     room("Editing", ["Model", "YAML"]),
     room(
       "NodeScripts", ["Model"],
@@ -70,6 +71,7 @@ let package = Package(
         "wipe",
       ].map { "\($0).sh" }),
     room("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
+    room("Lint", ["Model", "Expressions", "YAML", "Acts"]),
     room("Planning", ["Model", "Expressions", "Hashing", "Acts"]),
     room("Journal", ["Model", "Hashing", "Platform"]),
     room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),

@@ -110,3 +110,8 @@ package struct InputLimits: Hashable, Sendable {
     self.max = max
   }
 }
+
+extension InputDeclaration {
+  package var isNode: Bool { if case .node = type { true } else { false } }
+  package var isNodes: Bool { if case .nodes = type { true } else { false } }
+}

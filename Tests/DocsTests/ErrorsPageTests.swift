@@ -39,7 +39,8 @@ import Testing
   @Test func everyIdentifierIsThere() throws {
     let page = try DocPage("docs/errors.md")
     let known = try [
-      "Sources/YAML", "Sources/Acts", "Sources/Loading", "Sources/Planning", "Sources/CLI/Samples",
+      "Sources/YAML", "Sources/Acts", "Sources/Lint", "Sources/Loading", "Sources/Planning",
+      "Sources/CLI/Samples",
     ]
     .reduce(into: Set<String>()) { try $0.formUnion(Self.codes(in: $1)) }
     #expect(known.count > 70, "\(known.sorted())")

@@ -1,3 +1,4 @@
+import Lint
 import Loading
 import Model
 import Testing

@@ -1,3 +1,4 @@
+import Lint
 import YAML
 package import Model
 

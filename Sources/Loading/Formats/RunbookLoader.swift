@@ -1,3 +1,4 @@
+import Lint
 import Acts
 import YAML
 package import Model
@@ -33,8 +34,15 @@ package func loadRunbook(
     loaded.sources.forEach(take)
     return loaded
   }
-  let reader = RunbookReader(problems: problems, expectedName: name, surroundings: surroundings, source: file)
+  let reader = RunbookReader(problems: problems, expectedName: name, surroundings: surroundings)
   let runbook = YAMLReader.read(file, problems).flatMap { reader.read($0, context) }
+  let warnings = runbook.map { lint($0, system: context.system, clusters: context.clusters, in: file) } ?? []
+  let found = problems.diagnostics
+  // An error may already report the same problem.
+  for warning in warnings
+  where !found.contains(where: { $0.code == warning.code && $0.location?.line == warning.location?.line }) {
+    problems.report(warning)
+  }
   return LoadResult(runbook, problems, sources: sources)
 }
 
@@ -48,8 +56,6 @@ struct RunbookReader {
   let problems: Problems
   let expectedName: RunbookName?
   let surroundings: RunbookSurroundings
-  /// The runbook's text, if available. Its comments can disable lint rules.
-  var source: SourceFile?
 
   /// A larger runbook could not be reviewed, and some rules take quadratic time.
   fileprivate static let stepLimit = 500
@@ -98,15 +104,7 @@ struct RunbookReader {
     runbook.findings = findings ?? []
     let unreadable = inputs.filter { $0.declaration == nil }.map(\.name)
     let ruleContext = RuleContext(runbook, context, written: steps, unreadableInputs: Set(unreadable))
-    let found = checkRules(runbook, ruleContext)
-    found.forEach(problems.report)
-    if let source {
-      // Skip lint warnings if an error already reports the same problem.
-      lint(runbook, ruleContext, in: source).filter { suspected in
-        !found.contains { $0.code == suspected.code && $0.location?.line == suspected.location?.line }
-      }
-      .forEach(problems.report)
-    }
+    checkRules(runbook, ruleContext).forEach(problems.report)
     return runbook
   }
 

@@ -1,3 +1,4 @@
+import Lint
 import YAML
 import Expressions
 package import Model
@@ -5,15 +6,15 @@ package import Model
 /// Reads and checks a `system.yaml`. `name` is the name of its directory, or nil.
 package func loadSystem(_ file: SourceFile, name: SystemName? = nil) -> LoadResult<ClusterSystem> {
   let problems = Problems()
-  let reader = SystemReader(problems: problems, expectedName: name, source: file)
+  let reader = SystemReader(problems: problems, expectedName: name)
   let system = YAMLReader.read(file, problems).flatMap(reader.read)
+  if let system { lint(system, in: file).forEach(problems.report) }
   return LoadResult(system, problems, sources: [file])
 }
 
 struct SystemReader {
   let problems: Problems
   let expectedName: SystemName?
-  var source: SourceFile?
 
   func read(_ root: YAMLNode) -> ClusterSystem? {
     guard var keys = MappingReader(root, "the system", problems) else { return nil }
@@ -47,7 +48,6 @@ struct SystemReader {
     written.beforeRun = beforeRun
     let system = written.speaking(dialects?.first?.name) ?? written
     check(system)
-    if let source { lint(system, in: source).forEach(problems.report) }
     return system
   }
 

@@ -2,13 +2,14 @@ package import Model
 
 /// The system and the clusters of a runbook, as far as known. Rules skip checks that need a missing part.
 package struct RunbookContext: Sendable {
-  package var system: ClusterSystem?
+  package let system: ClusterSystem?
   /// The clusters that the runbook may run on.
-  package var clusters: [Cluster]?
+  package let clusters: [Cluster]?
 
   package init(system: ClusterSystem? = nil, clusters: [Cluster]? = nil) {
     self.system = system
-    self.clusters = clusters
+    let own = clusters?.filter { system == nil || $0.system.value == system?.name } ?? []
+    self.clusters = own.isEmpty ? nil : own
   }
 }
 
@@ -55,12 +56,9 @@ struct RuleContext {
     actingSteps = Set(runbook.steps.filter(\.containsAnAct).map(\.id))
     let own = Dictionary(runbook.steps.map { ($0.id, $0.out.map(\.name)) }) { first, _ in first }
     self.outputs = outside.merging(own) { _, own in own }
-    // Ignore the variables of clusters of other systems.
-    let clusters =
-      known.clusters?.filter { known.system == nil || $0.system.value == known.system?.name } ?? []
-    self.known = RunbookContext(system: known.system, clusters: clusters.isEmpty ? nil : clusters)
+    self.known = known
     self.graph = StepGraph(runbook.steps)
-    let variables = clusters.flatMap(\.nodes).flatMap(\.variables.keys)
+    let variables = (known.clusters ?? []).flatMap(\.nodes).flatMap(\.variables.keys)
     let defaults = known.system?.nodeDefaults.map(\.name) ?? []
     self.nodeFields = Scope.builtInNodeFields.union(defaults).union(variables).sorted()
     self.stepNames = written.map(\.id)

@@ -204,8 +204,3 @@ struct Scope {
       field, of: system.name, among: context.nodeFields, isSure: context.known.clusters != nil)
   }
 }
-
-extension InputDeclaration {
-  var isNode: Bool { if case .node = type { true } else { false } }
-  var isNodes: Bool { if case .nodes = type { true } else { false } }
-}

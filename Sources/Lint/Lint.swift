@@ -1,9 +1,11 @@
 import Expressions
-import Model
+package import Model
 
 /// The lint warnings for a runbook, without those that its author accepts.
-func lint(_ runbook: Runbook, _ context: RuleContext, in file: SourceFile) -> [Diagnostic] {
-  let subject = LintRunbook(runbook, context)
+package func lint(_ runbook: Runbook, system: ClusterSystem?, clusters: [Cluster]?, in file: SourceFile)
+  -> [Diagnostic]
+{
+  let subject = LintRunbook(runbook, system: system, clusters: clusters)
   var found = lint(subject.scripts)
   for rule in LintRule.all {
     if case .runbook(let check) = rule.check { found += check(subject).diagnostics(rule) }
@@ -20,7 +22,7 @@ private func lines(of steps: [Step]) -> [Int] {
 }
 
 /// The lint warnings for a system's questions and values.
-func lint(_ system: ClusterSystem, in file: SourceFile) -> [Diagnostic] {
+package func lint(_ system: ClusterSystem, in file: SourceFile) -> [Diagnostic] {
   let texts = (system.beforeRun.map { [$0] } ?? []) + system.observe.questions.map(\.run)
   let scripts = texts.map { text in
     LintScript(
@@ -36,7 +38,7 @@ func lint(_ system: ClusterSystem, in file: SourceFile) -> [Diagnostic] {
 }
 
 /// The lint warnings for the inventory in these files.
-func lint(_ inventory: Inventory, in files: [SourceFile]) -> [Diagnostic] {
+package func lint(_ inventory: Inventory, in files: [SourceFile]) -> [Diagnostic] {
   var found: [Diagnostic] = []
   for rule in LintRule.all {
     if case .inventory(let check) = rule.check { found += check(inventory).diagnostics(rule) }

@@ -9,7 +9,7 @@ extension LintRule {
 }
 
 private func findTextThatMayRun(_ runbook: LintRunbook) -> [LintFinding] {
-  let programs = runbook.context.known.system?.dataPrograms ?? []
+  let programs = runbook.system?.dataPrograms ?? []
   let texts = runbook.runbook.inputs.filter(\.canBeAnyText).map(\.name)
   return runbook.scripts.compactMap { script in
     let template = ShellTemplate.parse(script.text.text).template

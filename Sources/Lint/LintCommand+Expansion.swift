@@ -78,7 +78,7 @@ extension LintCommand {
   }
 
   private var inner: Inner? {
-    if let wrapper = Loading.wrappers[program] { return .words(rest(of: wrapper)) }
+    if let wrapper = Lint.wrappers[program] { return .words(rest(of: wrapper)) }
     switch program {
     case "command": return option("-v", "-V") == nil ? .words(arguments.drop { $0.text == "-p" }) : nil
     case "eval": return .code(arguments)
@@ -99,7 +99,7 @@ extension LintCommand {
 
   /// The arguments before the wrapped program.
   var ownPart: ArraySlice<ShellCommand.Word> {
-    guard let wrapper = Loading.wrappers[program] else {
+    guard let wrapper = Lint.wrappers[program] else {
       return program == "ssh" ? arguments.dropLast(remoteCommand.count) : arguments
     }
     return arguments.dropLast(rest(of: wrapper).count)

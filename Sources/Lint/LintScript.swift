@@ -81,7 +81,9 @@ final class LintScript {
 /// A runbook with all its command texts.
 struct LintRunbook {
   let runbook: Runbook
-  let context: RuleContext
+  let system: ClusterSystem?
+  /// The clusters that the runbook may run on, if known.
+  let clusters: [Cluster]?
   /// All steps that run something themselves, in the order of the file. Steps of called runbooks are not included.
   let steps: [Step]
   let scripts: [LintScript]
@@ -90,10 +92,9 @@ struct LintRunbook {
   /// All commands except those of undos.
   let forward: [(script: LintScript, command: LintCommand)]
 
-  init(_ runbook: Runbook, _ context: RuleContext) {
-    self.runbook = runbook
-    self.context = context
-    let defaults = context.known.system?.nodeDefaults ?? []
+  init(_ runbook: Runbook, system: ClusterSystem?, clusters: [Cluster]?) {
+    (self.runbook, self.system, self.clusters) = (runbook, system, clusters)
+    let defaults = system?.nodeDefaults ?? []
     steps = runbook.plainSteps
     scripts = steps.flatMap { step -> [LintScript] in
       var scripts: [LintScript] = []

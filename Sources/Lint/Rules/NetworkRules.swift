@@ -50,8 +50,8 @@ private func findPlainHTTP(_ runbook: LintRunbook) -> [LintFinding] {
     }
   }
   if isSecured(runbook) {
-    for entry in runbook.context.known.system?.nodeDefaults ?? [] where entry.name.hasSuffix("port") {
-      let place = entry.location ?? runbook.context.known.system?.location
+    for entry in runbook.system?.nodeDefaults ?? [] where entry.name.hasSuffix("port") {
+      let place = entry.location ?? runbook.system?.location
       if let place, secure[entry.name] == nil { secure[entry.name] = place }
       if case .constant(let value) = entry.value, let place {
         secure[value.json()] = secure[value.json()] ?? place
@@ -83,13 +83,13 @@ extension LintCommand {
 
 /// Whether the nodes have values such as `ca_file`, in the system or in the inventory.
 private func isSecured(_ runbook: LintRunbook) -> Bool {
-  let defaults = (runbook.context.known.system?.nodeDefaults ?? []).map { entry -> (String, Value) in
+  let defaults = (runbook.system?.nodeDefaults ?? []).map { entry -> (String, Value) in
     switch entry.value {
     case .text(let text): (entry.name, .string(text.text))
     case .constant(let value): (entry.name, value)
     }
   }
-  let variables = (runbook.context.known.clusters ?? []).flatMap(\.nodes).flatMap(\.variables.entries)
+  let variables = (runbook.clusters ?? []).flatMap(\.nodes).flatMap(\.variables.entries)
     .map { ($0.key, $0.value) }
   return (defaults + variables).contains { saysTLS($0.0, $0.1) }
 }

@@ -73,7 +73,7 @@ extension LintRunbook {
     case .list(let parts): parts.count > 1 || parts.contains(where: selectsMembers)
     case .range(let range): range.names.count > 1
     case .name(let name):
-      context.known.clusters?.contains { ($0.group(name.rawValue)?.members.count ?? 0) > 1 } ?? false
+      clusters?.contains { ($0.group(name.rawValue)?.members.count ?? 0) > 1 } ?? false
     case .leader, .spares, .controller, .any, .reference: false
     }
   }
@@ -123,7 +123,7 @@ private func findNestedSSH(_ command: LintCommand, _ script: LintScript) -> [Lin
 
 private func findHardCodedNode(_ runbook: LintRunbook) -> [LintFinding] {
   guard runbook.runbook.inputs.contains(where: \.isNode) else { return [] }
-  let nodes = (runbook.context.known.clusters ?? []).flatMap(\.nodes)
+  let nodes = (runbook.clusters ?? []).flatMap(\.nodes)
   let known = Set(nodes.map(\.address) + nodes.map(\.name.rawValue))
   return runbook.scripts.flatMap { script in
     script.commands.filter { !["echo", "printf", "for", "grep", "case"].contains($0.program) }.flatMap {

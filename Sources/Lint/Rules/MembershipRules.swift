@@ -36,7 +36,7 @@ private func findMemberAddWithoutKind(_ command: LintCommand, _ script: LintScri
 }
 
 private func findEvenVoters(_ runbook: LintRunbook) -> [LintFinding] {
-  guard runbook.context.known.system?.voting.hasVotes ?? true else { return [] }
+  guard runbook.system?.voting.hasVotes ?? true else { return [] }
   // The number of voters is unknown if the runbook has loops or calls.
   guard !runbook.runbook.steps.contains(where: \.isComposite) else { return [] }
   let queries = runbook.steps.flatMap { step in

@@ -53,7 +53,7 @@ extension LintScript {
 extension LintRunbook {
   /// Acts with `service:` that stop or restart a unit.
   var serviceStops: [(step: Step, unit: ScalarText, isOwn: Bool)] {
-    let defaults = context.known.system?.nodeDefaults ?? []
+    let defaults = system?.nodeDefaults ?? []
     return steps.compactMap { step in
       guard case .builtIn(let act as ServiceAct) = step.body, act.state == .stopped || act.state == .restarted
       else {
