@@ -103,7 +103,9 @@ let package = Package(
       name: "journal-speed", dependencies: ["Model", "Hashing", "Journal", "Platform"],
       path: "Benchmarks/journal", swiftSettings: strict, linkerSettings: [.linkedLibrary("m")]),
 
-    room("TestSupport", ["Model", "Platform", "Transport", "Journal"]),
+    .target(
+      name: "TestSupport", dependencies: ["Model", "Platform", "Transport", "Journal"],
+      path: "Tests/TestSupport", swiftSettings: strict),
     tests("ModelTests", ["Model"]),
     tests("ExpressionsTests", ["Expressions", "Model", "Platform"], exclude: ["Fixtures"]),
     tests("EditingTests", ["Editing", "Model", "Platform"]),
