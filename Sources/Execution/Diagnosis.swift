@@ -74,7 +74,7 @@ package struct Diagnosis: Sendable {
           group.addTask {
             let attempt = await checker.check(step, task, in: seen) { Task.isCancelled }
             let answer = StepReport.Answer(
-              node: checker.node(of: task.place, in: attempt.observation.map(seen.looking) ?? seen),
+              node: (attempt.observation.map(seen.looking) ?? seen).node(at: task.place),
               loop: task.loop,
               problem: attempt.outcome == .done ? nil : attempt.reason, out: attempt.output.out)
             return (step.id, index, answer)

@@ -291,18 +291,4 @@ package struct RunMachine: Sendable {
     else { return }
     undos[task] = .pending
   }
-
-  /// Whether the act has changed something, or may have.
-  package func mayBeUndone(_ key: TaskKey) -> Bool {
-    if undos[key] == .undone { return false }
-    return switch tasks[key] {
-    case .done, .failed(_, mayHaveActed: true), .unknown, .running, .retryable, .undecidable: true
-    case .pending, .failed(_, mayHaveActed: false), .unnecessary, .postponed, nil: actedBefore(key)
-    }
-  }
-
-  func mayRetry(_ task: TaskKey) -> Bool {
-    guard phase == .forward, let limit = step(task.step)?.retries?.times else { return false }
-    return retries[task, default: 0] < limit
-  }
 }

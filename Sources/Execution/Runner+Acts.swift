@@ -18,7 +18,7 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }
-    guard let (order, node, basis) = await readyAct(step, task, key), isStillToStart(key) else { return }
+    guard let (order, node, context) = await readyAct(step, task, key), isStillToStart(key) else { return }
     if let reason = lackOfRoom() { return refuse(key, reason) }
     record(.intended(task: key, node: node, command: order.display, attempt: nextAttempt(key)))
     await secure()
@@ -32,7 +32,7 @@ extension Runner {
       return record(.finished(task: key, outcome: .failed(reason: reason), output: TaskOutput()))
     }
     let sent = await carryOut(
-      order, on: node, receipt: receipt(key), step: step, task: task, basis: basis)
+      order, on: node, receipt: receipt(key), step: step, task: task, context: context)
     var (outcome, output) = (sent.outcome, sent.output)
     if let reason = rehearsed(step, .at), outcome == .done { outcome = .failed(reason: reason) }
     if outcome == .done { remember(output.out, of: key) }
@@ -42,11 +42,11 @@ extension Runner {
     if let reason = rehearsed(step, .after), outcome == .done { record(.interrupted(reason: reason)) }
   }
 
-  /// The act's command, its node, and the time of the last check; nil after a refusal. If the observation gets too old
+  /// The act's command, its node, and its context; nil after a refusal. If the observation gets too old
   /// while the members confirm the lock, everything is checked again.
   private func readyAct(
     _ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey
-  ) async -> (NodeOrder, NodeName, Basis)? {
+  ) async -> (NodeOrder, NodeName, ActContext)? {
     for _ in 0..<3 {
       guard let ready = await judgedAct(step, task, key),
         await stillHolds(or: { refuse(key, $0) })
@@ -59,28 +59,26 @@ extension Runner {
 
   private func judgedAct(
     _ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey
-  ) async -> (NodeOrder, NodeName, Basis)? {
-    func refused(_ reason: String) -> (NodeOrder, NodeName, Basis)? {
+  ) async -> (NodeOrder, NodeName, ActContext)? {
+    func refused(_ reason: String) -> (NodeOrder, NodeName, ActContext)? {
       refuse(key, reason)
       return nil
     }
-    func skipped(_ why: String) -> (NodeOrder, NodeName, Basis)? {
+    func skipped(_ why: String) -> (NodeOrder, NodeName, ActContext)? {
       skip(key, why)
       return nil
     }
-    var basis = Basis(time: world.clock.now, isObserved: false)
+    var context = unobserved
     // Starting a member cannot cost the quorum, so it needs no guard and no observation.
     let isJudged = plan.isJudged(step.effect)
     let act = task.act
     if isJudged || task.isBoundLate || act?.isRefusedOnMembers == true {
-      guard let observation = await look(purpose: "before \(step.id)"),
-        let membership = observation.membership
-      else {
-        return refused(disagreement)
+      context = await look(purpose: "before \(step.id)")
+      guard let observation = context.observation, let membership = observation.membership else {
+        return refused(context.reasonForNoMembership)
       }
-      basis = Basis(time: lookedAt ?? basis.time, isObserved: true)
       if let effect = step.effect {
-        let landed = hasLanded(step, task)
+        let landed = context.scope.hasLanded(step, task)
         if landed == true, let why = membership.hasAlready(effect) { return skipped(why) }
         if let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) {
           let isStopped = landed == true && effect.kind == .stop && observation.isSilent(effect.node)
@@ -88,12 +86,13 @@ extension Runner {
         }
       }
     }
-    guard let node = currentNode(task.place) else { return refused("the cluster has no leader") }
-    if act?.isRefusedOnMembers == true, scope.now?.membership?.member(of: node) != nil {
+    guard let node = context.scope.node(at: task.place) else { return refused("the cluster has no leader") }
+    if act?.isRefusedOnMembers == true, context.membership?.member(of: node) != nil {
       return refused("\(node) is a member of the cluster")
     }
     do {
-      return (try order(for: task, key, on: node, step: step), node, basis)
+      let scope = context.scope.inside(step.locals).at(node, loop: task.loop)
+      return (try order(for: task, key, in: scope), node, context)
     } catch {
       return refused("\(error)")
     }
@@ -112,8 +111,6 @@ extension Runner {
     guard world.rehearsal == Rehearsal(step: step.id, moment: moment) else { return nil }
     return "a failure was rehearsed \(moment.rawValue) \(step.id)"
   }
-
-  var disagreement: String { Observation.reasonForNoMembership(scope.now) }
 
   /// Why a guard refuses the effect, or nil. Journals each verdict. `landed`: the result of the step's `landed:`.
   func guardReason(
@@ -138,12 +135,10 @@ extension Runner {
     return nil
   }
 
-  private func order(for task: PlannedTask, _ key: TaskKey, on node: NodeName, step: PlannedStep) throws
-    -> NodeOrder
-  {
+  private func order(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> NodeOrder {
     guard let act = task.act else { throw MissingValue(description: "an act without a command") }
     var site = site(key)
-    (site.values, site.readFile) = (scope.inside(step.locals).at(node, loop: task.loop), readFileToCopy)
+    (site.values, site.readFile) = (scope, readFileToCopy)
     return try act.order(in: site).run(as: task.become)
   }
 
@@ -151,10 +146,10 @@ extension Runner {
 
   private func carryOut(
     _ order: NodeOrder, on node: NodeName, receipt: Receipt, step: PlannedStep, task: PlannedTask,
-    basis: Basis
+    context: ActContext
   ) async -> (outcome: TaskOutcome, output: TaskOutput, notStarted: String?) {
     do {
-      let sent = try await send(order, to: node, for: step, under: receipt, basis: basis)
+      let sent = try await send(order, to: node, for: step, under: receipt, context: context)
       switch sent.state {
       case .done(exit: 124):
         return (.failed(reason: timeout(of: step)), sent.output, nil)
@@ -183,8 +178,7 @@ extension Runner {
     // Ask the receipt first: it waits until the act has ended. Only then is an observation conclusive.
     let elsewhere = machine.elsewhere[key]
     let answer = elsewhere == nil ? await ask(receipt(key), of: step, on: node) : nil
-    await look(purpose: "settling \(key)")
-    var landed = hasLanded(step, step.tasks[key.index])
+    var landed = await look(purpose: "settling \(key)").scope.hasLanded(step, step.tasks[key.index])
     if landed == false, case .unknown? = answer?.state {
       landed = await hasLandedSince(key, step, "settling \(key)")
     }
@@ -265,15 +259,9 @@ extension Runner {
   /// Members may learn of a change late. So belay observes them once more before it relies on a missing effect.
   func hasLandedSince(_ key: TaskKey, _ step: PlannedStep, _ purpose: String) async -> Bool? {
     await world.clock.sleep(for: Self.membershipDelay)
-    await look(purpose: purpose)
-    return hasLanded(step, step.tasks[key.index])
+    return await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
   }
 
   /// How long the members may need to learn of a change.
   static let membershipDelay = Duration.seconds(1)
-
-  /// The result of the step's `landed:` on the last observation; nil if it has none.
-  func hasLanded(_ step: PlannedStep, _ task: PlannedTask) -> Bool? {
-    preparation.hasLanded(step, task)
-  }
 }

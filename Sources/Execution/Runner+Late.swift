@@ -16,7 +16,7 @@ extension Runner {
       return "\(node) cannot be reached: \(error.message)"
     }
     guard machine.late.isCatchingUp else { return nil }
-    let membership = await look(purpose: "before \(step.id), which had to wait")?.membership
+    let membership = await look(purpose: "before \(step.id), which had to wait").membership
     return machine.reasonToLeaveLate(key, on: node, now: membership)
   }
 }

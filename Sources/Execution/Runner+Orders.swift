@@ -17,17 +17,10 @@ extension Runner {
     }
   }
 
-  /// When belay last checked that the order is safe. If the order depends on the cluster, this is the time of the
-  /// observation.
-  struct Basis {
-    var time: ContinuousClock.Instant
-    var isObserved: Bool
-  }
-
-  /// How old the basis may be when the order is sent. Time during which the machine sleeps counts too.
+  /// How old the context may be when the order is sent. Time during which the machine sleeps counts too.
   static let freshness = Duration.seconds(5)
 
-  func isFresh(_ basis: Basis) -> Bool { world.clock.now - basis.time <= Self.freshness }
+  func isFresh(_ context: ActContext) -> Bool { world.clock.now - context.time <= Self.freshness }
 
   func receipt(_ key: TaskKey, undoAttempt: Int? = nil) -> Receipt {
     machine.receipt(of: key, undoAttempt: undoAttempt, in: world.run)
@@ -35,12 +28,12 @@ extension Runner {
 
   /// Sends the order. If the connection breaks and belay sends it again, the receipt prevents a second run.
   func send(
-    _ order: NodeOrder, to node: NodeName, for step: PlannedStep, under receipt: Receipt, basis: Basis,
+    _ order: NodeOrder, to node: NodeName, for step: PlannedStep, under receipt: Receipt, context: ActContext,
     isUndo: Bool = false
   )
     async throws(TransportFailure) -> Sent
   {
-    guard isFresh(basis) else {
+    guard isFresh(context) else {
       throw TransportFailure(
         node: node, kind: .timeout, message: "not sent: the last observation was too old")
     }
@@ -51,7 +44,7 @@ extension Runner {
         order.command, timeoutSeconds: seconds, fence: fence(for: node), inputSize: order.stdin.count),
       stdin: order.stdin, timeout: .seconds(seconds + 15), endsOnNode: false, rootFor: step.become)
     // The request may have to wait for its turn or for a new connection.
-    if basis.isObserved { request.startBefore = basis.time + Self.freshness }
+    if context.observation != nil { request.startBefore = context.time + Self.freshness }
     let result = try await world.transport.run(request)
     let (state, stdout) = Receipt.read(result)
     return Sent(

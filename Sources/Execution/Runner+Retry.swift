@@ -31,8 +31,7 @@ extension Runner {
     }
     if step.isIdempotent { return nil }
     let purpose = "before trying \(key) again"
-    await look(purpose: purpose)
-    var landed = hasLanded(step, step.tasks[key.index])
+    var landed = await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
     if landed == false { landed = await hasLandedSince(key, step, purpose) }
     return switch landed {
     case false?: nil

@@ -7,7 +7,7 @@ import Planning
 extension Runner {
   func decide(_ id: StepID) async {
     guard let step = plan.step(id), case .when(let text) = step.condition else { return }
-    await look(purpose: "when of \(id)")
+    let scope = await look(purpose: "when of \(id)").scope
     do {
       let runs = try Query.compile(text).isTrue(.null, scope.inside(step.locals).bindings)
       record(.decided(step: id, runs: runs))
@@ -32,27 +32,26 @@ extension Runner {
   }
 
   /// Observes the cluster, and journals the observation.
-  @discardableResult
-  func look(purpose: String) async -> Observation? {
-    guard let observer else { return nil }
+  func look(purpose: String) async -> ActContext {
+    guard let observer else { return unobserved }
     var observation: Observation
     var looks = 0
     repeat {
       let start = world.clock.now
       observation = await observer.observeSettled()
-      lookedAt = world.clock.now
       looks += 1
       // An observation takes this long only if the machine slept. Then its first answers are too old.
       let isWhole = world.clock.now - start < .seconds(30) || looks > 2
       if observation.isOfNobody {
-        guard await hadNoNetwork(isKnown: true) else { return nil }
+        guard await hadNoNetwork(isKnown: true) else { return unobserved }
       } else if isWhole {
         break
       }
     } while canAct
     remember(observation)
+    let context = ActContext(scope: scope, time: world.clock.now, observation: observation)
     record(.observed(purpose: purpose, observation: observation))
-    return observation
+    return context
   }
 
   /// Observes the cluster before the run reports success, because a member may have failed since the last observation.
@@ -72,7 +71,7 @@ extension Runner {
     let scope = scope
     record(
       .intended(
-        task: key, node: checker.node(of: task.place, in: scope), command: task.act?.display ?? "",
+        task: key, node: scope.node(at: task.place), command: task.act?.display ?? "",
         attempt: nextAttempt(key)))
     await secure()
     let eventsBefore = eventCount
@@ -102,6 +101,4 @@ extension Runner {
     StepChecker(
       transport: world.transport, observer: observer, secrets: world.secrets, clock: world.clock)
   }
-
-  func currentNode(_ place: PlannedTask.Place) -> NodeName? { checker.node(of: place, in: scope) }
 }

@@ -14,22 +14,19 @@ extension Runner {
       return await finishUndo(key, step, .undone, TaskOutput())
     }
     if let first = machine.undoBefore(key) { return owe(key, "the undo of \(first.step) must succeed first") }
-    let before = lookedAt
-    switch await standing(of: key, step) {
+    var context = unobserved
+    switch await standing(of: key, step, &context) {
     case .due: break
     case .nothing(let why), .notYet(let why):
       return record(.undoFinished(task: key, outcome: .nothingToUndo(why: why), output: TaskOutput()))
     case .blocked(let why): return owe(key, why)
     }
-    let basis = Basis(
-      time: lookedAt == before ? world.clock.now : lookedAt ?? world.clock.now, isObserved: lookedAt != before
-    )
-    guard let node = preparation.node(of: key, step) else {
+    guard let node = preparation(in: context).node(of: key, step) else {
       return owe(key, "belay does not know on which node to undo it")
     }
     let order: NodeOrder
     do {
-      order = try preparation.order(for: key, step, on: node)
+      order = try preparation(in: context).order(for: key, step, on: node)
     } catch {
       return owe(key, "\(error)")
     }
@@ -41,7 +38,7 @@ extension Runner {
       .undoIntended(
         task: key, node: node, command: order.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
     guard canAct else { return }
-    let (outcome, output) = await carryOutUndo(order, on: node, step: step, key: key, basis)
+    let (outcome, output) = await carryOutUndo(order, on: node, step: step, key: key, context)
     guard canAct, machine.takenOver == nil else { return }
     await finishUndo(key, step, outcome, output)
   }
@@ -71,7 +68,9 @@ extension Runner {
 
   /// Observes the cluster and checks the guards. A guard may refuse only because a member that this run restarted is
   /// not healthy yet. Then belay retries for a while, because a failed undo needs an operator.
-  private func standing(of key: TaskKey, _ step: PlannedStep) async -> UndoPreparation.Standing {
+  private func standing(of key: TaskKey, _ step: PlannedStep, _ context: inout ActContext) async
+    -> UndoPreparation.Standing
+  {
     // Starting a member cannot cost the quorum, so it must be possible even if the members do not agree.
     let isJudged = plan.isJudged(step.undo.effect)
     let needsLook =
@@ -82,9 +81,10 @@ extension Runner {
     var patience = Patience(world.comparing, clock: world.clock)
     var isSure = false
     while true {
-      let membership = await look(purpose: "before undoing \(step.id)")?.membership
-      if membership == nil, needsLook { return .blocked(why: disagreement) }
-      var standing = preparation.standing(of: key, step)
+      context = await look(purpose: "before undoing \(step.id)")
+      let membership = context.membership
+      if membership == nil, needsLook { return .blocked(why: context.reasonForNoMembership) }
+      var standing = preparation(in: context).standing(of: key, step)
       if case .notYet(let why) = standing {
         if canAct, !patience.isOver {
           await patience.pause(Self.membershipDelay)
@@ -110,8 +110,8 @@ extension Runner {
     }
   }
 
-  var preparation: UndoPreparation {
-    UndoPreparation(machine: machine, scope: scope, run: world.run, secrets: world.secrets)
+  private func preparation(in context: ActContext) -> UndoPreparation {
+    UndoPreparation(machine: machine, scope: context.scope, run: world.run, secrets: world.secrets)
   }
 
   /// Whether an undo that was interrupted has succeeded, according to its receipt.
@@ -144,16 +144,16 @@ extension Runner {
   }
 
   private func carryOutUndo(
-    _ order: NodeOrder, on node: NodeName, step: PlannedStep, key: TaskKey, _ decided: Basis
+    _ order: NodeOrder, on node: NodeName, step: PlannedStep, key: TaskKey, _ decided: ActContext
   ) async -> (UndoOutcome, TaskOutput) {
-    var basis = decided
+    var context = decided
     var receipt = receipt(key, undoAttempt: machine.undoAttempts[key] ?? 1)
     var reason = "its node is unreachable"
     var mayHaveBegun = false
     // If the connection breaks, the undo is sent again. The receipt prevents a second run.
     var tries = 0
     while tries < 3, canAct {
-      if !isFresh(basis) {
+      if !isFresh(context) {
         // The observation is too old. If the undo has not started, it is judged again, and it is sent only if its
         // command is still the same.
         switch mayHaveBegun ? await ask(receipt, of: step, on: node)?.state : .never {
@@ -163,21 +163,20 @@ extension Runner {
         case .unknown(let why), .notStarted(let why): return (.owed(reason: why), TaskOutput())
         case .outranked, nil: return (.owed(reason: reason), TaskOutput())
         }
-        let start = world.clock.now
-        switch await standing(of: key, step) {
+        context = unobserved
+        switch await standing(of: key, step, &context) {
         case .due: break
         case .nothing(let why), .notYet(let why): return (.nothingToUndo(why: why), TaskOutput())
         case .blocked(let why): return (.owed(reason: why), TaskOutput())
         }
-        guard (try? preparation.order(for: key, step, on: node).command) == order.command else {
+        guard (try? preparation(in: context).order(for: key, step, on: node).command) == order.command else {
           return (.owed(reason: "the cluster changed before belay could undo it"), TaskOutput())
         }
-        basis.time = lookedAt.map { max($0, start) } ?? start
         guard await stillHolds(or: { reason = $0 }) else { break }
         mayHaveBegun = false
       }
       do {
-        let sent = try await send(order, to: node, for: step, under: receipt, basis: basis, isUndo: true)
+        let sent = try await send(order, to: node, for: step, under: receipt, context: context, isUndo: true)
         switch sent.state {
         case .done(exit: 0): return (.undone, sent.output)
         case .done(exit: 124): return (.owed(reason: timeout(of: step, isUndo: true)), sent.output)

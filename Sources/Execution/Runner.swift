@@ -64,8 +64,6 @@ package actor Runner {
   var waitingForSync: [CheckedContinuation<Void, Never>] = []
   /// Whether the store did not answer when the last undo began.
   var isStoreLate = false
-  /// When belay last journaled an observation.
-  var lookedAt: ContinuousClock.Instant?
   /// When the observation in `scope.now` began.
   private var seenAt: ContinuousClock.Instant?
   private(set) var eventCount = 0
@@ -95,6 +93,9 @@ package actor Runner {
   }
 
   var plan: Plan { machine.plan }
+
+  /// For an act that needs no observation of its own.
+  var unobserved: ActContext { ActContext(scope: scope, time: world.clock.now) }
 
   /// Its list of expected members includes the changes of this run.
   var observer: Observer? { world.observer?.expecting(machine.changes) }

@@ -88,7 +88,7 @@ package struct StepChecker: Sendable {
 
   private func ask(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) async -> Attempt {
     guard case .command(let command) = task.work else { return judge(step, task, nil, in: scope) }
-    guard let node = node(of: task.place, in: scope) else {
+    guard let node = scope.node(at: task.place) else {
       return Attempt(outcome: .failed(reason: "the cluster has no leader"), isAnswered: false)
     }
     do {
@@ -123,10 +123,6 @@ package struct StepChecker: Sendable {
     }
   }
 
-  package func node(of place: PlannedTask.Place, in scope: Scope) -> NodeName? {
-    scope.node(at: place)
-  }
-
   /// Reads a command's output with `parse:`, and evaluates `expect:`, `out:` and `progress:`.
   func judge(_ step: PlannedStep, _ task: PlannedTask, _ result: CommandResult?, in given: Scope) -> Attempt {
     let scope = given.inside(step.locals)
@@ -147,7 +143,7 @@ package struct StepChecker: Sendable {
     }
     do {
       let parsed = try result.map { try step.parse.parse($0.stdout.bytes) } ?? .null
-      let bindings = scope.at(node(of: task.place, in: scope), loop: task.loop).bindings
+      let bindings = scope.at(scope.node(at: task.place), loop: task.loop).bindings
       if let left = step.poll?.progress?.left {
         attempt.left = try Query.compile(left).firstValue(parsed, bindings).numberValue
       }

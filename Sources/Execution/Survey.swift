@@ -111,7 +111,7 @@ package struct Survey: Sendable {
       }
       outputs.add(
         attempt.output.out, of: TaskKey(step.id, index),
-        on: checker.node(of: step.tasks[index].place, in: scope))
+        on: scope.node(at: step.tasks[index].place))
     }
     return .passed(out: outputs[step.id] ?? [:])
   }

@@ -24,10 +24,11 @@ struct UndoPreparation {
     guard let membership = scope.now?.membership else { return .due }
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
     // member.
-    if machine.hasNotLanded(key, hasLanded(step, step.tasks[key.index])),
+    if machine.hasNotLanded(key, scope.hasLanded(step, step.tasks[key.index])),
       !machine.mayOwe(whatIsSeenOf: step, toAnotherUndoThan: key, listsDead: membership.listsDead == true)
     {
-      let findings = landing(step, step.tasks[key.index]).map { $0.query.findings(.null, $0.bindings) } ?? ""
+      let findings =
+        scope.landing(step, step.tasks[key.index]).map { $0.query.findings(.null, $0.bindings) } ?? ""
       return .nothing(why: "the cluster shows nothing of it" + (findings.isEmpty ? "" : ": \(findings)"))
     }
     guard let effect = step.undo.effect else { return .due }
@@ -51,20 +52,6 @@ struct UndoPreparation {
     return .due
   }
 
-  /// The result of the step's `landed:` on the last observation; nil if it has none.
-  func hasLanded(_ step: PlannedStep, _ task: PlannedTask) -> Bool? {
-    landing(step, task).flatMap { try? $0.query.isTrue(.null, $0.bindings) }
-  }
-
-  private func landing(_ step: PlannedStep, _ task: PlannedTask) -> (query: Query, bindings: [String: Value])?
-  {
-    guard let landed = step.landed, scope.now?.membership != nil, let query = try? Query.compile(landed)
-    else {
-      return nil
-    }
-    return (query, scope.inside(step.locals).at(scope.node(at: task.place), loop: task.loop).bindings)
-  }
-
   /// A built-in act is undone on its node. A command is undone where the runbook says, by default where the act ran.
   func node(of key: TaskKey, _ step: PlannedStep) -> NodeName? {
     let task = step.tasks[key.index]
@@ -86,6 +73,21 @@ struct UndoPreparation {
 }
 
 extension Scope {
+  /// The result of the step's `landed:` on the last observation; nil if it has none.
+  func hasLanded(_ step: PlannedStep, _ task: PlannedTask) -> Bool? {
+    landing(step, task).flatMap { try? $0.query.isTrue(.null, $0.bindings) }
+  }
+
+  fileprivate func landing(_ step: PlannedStep, _ task: PlannedTask) -> (
+    query: Query, bindings: [String: Value]
+  )? {
+    guard let landed = step.landed, now?.membership != nil, let query = try? Query.compile(landed)
+    else {
+      return nil
+    }
+    return (query, inside(step.locals).at(node(at: task.place), loop: task.loop).bindings)
+  }
+
   /// The node that the place means at this moment.
   func node(at place: PlannedTask.Place) -> NodeName? {
     let membership = now?.membership

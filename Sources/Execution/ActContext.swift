@@ -1,0 +1,14 @@
+import Model
+import Planning
+
+/// The facts on which one act or undo is judged and prepared. Steps that run beside it cannot change them.
+struct ActContext {
+  let scope: Scope
+  /// When belay last checked that the act is safe.
+  let time: ContinuousClock.Instant
+  /// Nil if belay did not observe the cluster for this act.
+  var observation: Observation?
+
+  var membership: Membership? { observation?.membership }
+  var reasonForNoMembership: String { Observation.reasonForNoMembership(scope.now) }
+}
