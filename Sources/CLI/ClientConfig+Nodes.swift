@@ -14,7 +14,10 @@ extension ClientConfig {
     let nodes = nodes.filter { $0.ssh.configFile.map { $0 != "none" } ?? hasConfig }
     var configs: [NodeName: ClientConfig] = [:]
     for (file, nodes) in Dictionary(grouping: nodes, by: \.ssh.configFile) {
-      let families = nodes.count > few ? await ConfigFamilies(file: file, host: nodes[0].clientHost) : nil
+      let first = nodes[0]
+      let families =
+        nodes.count > few
+        ? await ConfigFamilies(file: file, host: first.clientHost, arguments: first.ssh.clientArguments) : nil
       let groups = Dictionary(grouping: nodes) { Question($0, families) }
         .map { (question: $0.key, nodes: $0.value) }.sorted { $0.nodes[0].name < $1.nodes[0].name }
       var memory: Memory?
@@ -25,7 +28,10 @@ extension ClientConfig {
       }
       var answers = memory?.read() ?? []
       if answers.count != groups.count {
-        answers = try await inParallel(groups, atMost: 16) { try await $0.question.ask(for: $0.nodes[0]) }
+        answers = try await inParallel(groups, atMost: 16) {
+          try await $0.question.ask(
+            for: $0.nodes[0], known: $0.nodes[0].name == first.name ? families?.answer : nil)
+        }
         memory?.write(answers)
       }
       for (group, answer) in zip(groups, answers) { for node in group.nodes { configs[node.name] = answer } }
@@ -48,9 +54,12 @@ extension ClientConfig {
       host = family == nil ? node.clientHost : nil
     }
 
-    func ask(for node: Node) async throws -> ClientConfig {
+    func ask(for node: Node, known: ClientConfig?) async throws -> ClientConfig {
       do {
-        var config = try await ClientConfig.ask(arguments, file: node.ssh.configFile, host: node.clientHost)
+        var config =
+          if let known { known } else {
+            try await ClientConfig.ask(arguments, file: node.ssh.configFile, host: node.clientHost)
+          }
         if host == nil { config.forgetHost() }
         return config
       } catch {

@@ -110,6 +110,8 @@ struct Arguments: Sendable {
       let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       let name = String(parts[0])
       guard let flag = flags.first(where: { $0.matches(name) }) else {
+        // As in Ansible. It needs no code, because belay always asks when sudo wants a password.
+        if word == "-K" || word == "--ask-become-pass" { continue }
         if ["-o", "--output", "--format"].contains(name),
           flags.contains(where: { $0.name == Flag.json.name }),
           (parts.count > 1 ? String(parts[1]) : rest.first) == "json"

@@ -26,7 +26,6 @@ enum Guess {
     }
   }
 
-  private static let askedByItself = "leave it out: belay asks for the password if sudo needs one"
   private static let hints: [String: [String]] = [
     "--dry-run": ["`belay plan` changes nothing"], "--dryrun": ["`belay plan` changes nothing"],
     "--check": ["`belay plan` changes nothing"], "-C": ["`belay plan` changes nothing"],
@@ -38,7 +37,6 @@ enum Guess {
     "--cluster": ["type --limit CLUSTER", "name the cluster itself"],
     "--extra-vars": ["type --set NAME=VALUE"], "--var": ["type --set NAME=VALUE"],
     "--force": ["see --override GUARD"], "--debug": ["type --verbose"],
-    "-K": [askedByItself], "--ask-become-pass": [askedByItself],
     "--become": ["write `ssh: { become: root }` in the inventory"],
   ]
 }

@@ -1,6 +1,7 @@
 // What the Glibc module of Swift leaves out because it is Linux's own.
 #ifdef __linux__
 #include <linux/falloc.h>
+#include <malloc.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/types.h>

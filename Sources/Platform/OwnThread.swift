@@ -1,4 +1,5 @@
 internal import Glibc
+import CLinux
 
 /// Runs the work on a new thread that takes no signals and may block. Returns errno if no thread can be started.
 package func onOwnThread(_ work: @escaping @Sendable () -> Void) -> Int32? {
@@ -35,4 +36,11 @@ package func onOwnThread(_ work: @escaping @Sendable () -> Void) -> Int32? {
 private final class Work: Sendable {
   let run: @Sendable () -> Void
   init(_ run: @escaping @Sendable () -> Void) { self.run = run }
+}
+
+/// Call this before threads start. Otherwise glibc grows the heap of a thread page by page, with a system call for each.
+package func reserveHeap() {
+  #if os(Linux)
+    mallopt(M_TOP_PAD, 16 << 20)
+  #endif
 }

@@ -17,15 +17,18 @@ package struct ConfigFamilies: Sendable {
   private var isByName = true
   /// The answers of `ssh` stay the same while these texts do.
   package private(set) var basis: [String] = []
+  /// The settings of the host that was asked.
+  package let answer: ClientConfig
 
   /// Nil if the files cannot be read, or let a program, the network or the environment decide.
-  /// `file`: an ssh_config file; nil means the user's own. `host`: any host.
-  package init?(file: String?, host: String) async {
+  /// `file`: an ssh_config file; nil means the user's own. `host`, `arguments`: those of any login.
+  package init?(file: String?, host: String, arguments: [String] = []) async {
     // With `-v`, ssh names each file that it reads, also for other hosts.
-    let options = ["-v", "-G"] + (file.map { ["-F", $0] } ?? []) + ["--", host]
+    let options = ["-v", "-G"] + (file.map { ["-F", $0] } ?? []) + arguments + ["--", host]
     let label = "debug1: Reading configuration data "
     guard let result = try? await Subprocess("ssh", options, timeout: .seconds(20)).run(), result.isSuccess
     else { return nil }
+    answer = ClientConfig(result.stdout.text)
     basis += [result.stdout.text, Host.name, Host.userName]
     for line in result.stderr.text.split(whereSeparator: \.isNewline) where line.hasPrefix(label) {
       guard let bytes = try? readFile(String(line.dropFirst(label.count)), limit: 1 << 20),

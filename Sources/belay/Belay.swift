@@ -9,6 +9,7 @@ import Platform
     let words = Array(CommandLine.arguments.dropFirst())
     // Answer before starting threads and signal handling, which would take a third of the time.
     if let code = CommandLineTool.answerAtOnce(words) { exitNow(code.rawValue) }
+    reserveHeap()
     SignalWatch.begin()
     Task.detached {
       let code = await CommandLineTool.run(words).rawValue
