@@ -31,7 +31,7 @@ extension Selector {
   package var reasonForNoEffect: String? {
     switch self {
     case .name, .reference: nil
-    case .leader: "an effect happens to one node, and another one may lead by then"
+    case .leader, .freshest: "an effect happens to one node, and \"\(self)\" may be another one by then"
     default: "an effect happens to one node, and \"\(self)\" may be several"
     }
   }

@@ -3,6 +3,8 @@ package indirect enum Selector: Hashable, Sendable, CustomStringConvertible {
   case leader, followers, members, spares, controller
   /// The members that were healthy when the plan was made.
   case healthy
+  /// The healthy follower with the least lag when the plan was made.
+  case freshest
   /// A node, or a group of the inventory.
   case name(NodeName)
   /// For example `db-[1-3]`.
@@ -24,6 +26,7 @@ package indirect enum Selector: Hashable, Sendable, CustomStringConvertible {
     case .members: "members"
     case .spares: "spares"
     case .healthy: "healthy"
+    case .freshest: "freshest"
     case .controller: "controller"
     case .name(let name): name.rawValue
     case .reference(let path): "${\(path.joined(separator: "."))}"

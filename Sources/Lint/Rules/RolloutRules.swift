@@ -74,7 +74,7 @@ extension LintRunbook {
     case .range(let range): range.names.count > 1
     case .name(let name):
       clusters?.contains { ($0.group(name.rawValue)?.members.count ?? 0) > 1 } ?? false
-    case .leader, .spares, .controller, .any, .reference: false
+    case .leader, .freshest, .spares, .controller, .any, .reference: false
     }
   }
 }

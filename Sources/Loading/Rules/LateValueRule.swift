@@ -23,7 +23,7 @@ func lateSelectionRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnosti
 extension Selector {
   fileprivate var dependsOnTheLeader: Bool {
     switch self {
-    case .leader, .followers: true
+    case .leader, .followers, .freshest: true
     case .any(let inner): inner.dependsOnTheLeader
     case .minus(let a, let b), .both(let a, let b): a.dependsOnTheLeader || b.dependsOnTheLeader
     case .list(let parts): parts.contains(where: \.dependsOnTheLeader)

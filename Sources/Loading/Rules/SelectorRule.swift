@@ -53,7 +53,7 @@ private func problems(
   _ context: RuleContext
 ) -> [Diagnostic] {
   switch selector {
-  case .leader, .followers, .members, .spares, .healthy, .controller:
+  case .leader, .followers, .members, .spares, .healthy, .freshest, .controller:
     ambiguity(of: selector.description, at: place, runbook).map { [$0] } ?? []
   case .any(let inner): problems(in: inner, at: place, variables, runbook, context)
   case .minus(let a, let b), .both(let a, let b):

@@ -72,7 +72,7 @@ extension StepPlanner {
     case .healthy:
       let membership = try membership()
       return inventory.filter { membership?.member(of: $0)?.health == .healthy }
-    case .leader, .followers:
+    case .leader, .followers, .freshest:
       if followsAnAct {
         problems.report(
           "late-selection", "the leader may change before this step starts", at: place,
@@ -80,6 +80,7 @@ extension StepPlanner {
         return []
       }
       let leader = try leader()
+      if selector == .freshest { return try freshest(of: inventory) }
       return inventory.filter { basis.members.contains($0) && ($0 == leader) == (selector == .leader) }
     case .name(let name):
       if let group = basis.planner.cluster?.group(name.rawValue) { return group.members }
@@ -102,6 +103,23 @@ extension StepPlanner {
     case .any(let inner): return try nodes(inner, at: place)
     case .controller: return []
     }
+  }
+
+  private func freshest(of nodes: [NodeName]) throws(Unknown) -> [NodeName] {
+    let membership = try membership()
+    var best: (node: NodeName, progress: Double)?
+    for node in nodes {
+      guard let member = membership?.member(of: node), member.health == .healthy, member.isVoter,
+        !member.isLeader
+      else { continue }
+      let position = member.record["offset"]?.numberValue ?? member.index.map(Double.init)
+      guard let progress = member.record["lag"]?.numberValue.map(-) ?? position else {
+        throw Unknown(
+          reason: "\(node) reports no `lag`, `offset` or `index`, so belay cannot find the freshest follower")
+      }
+      if best.map({ progress > $0.progress }) ?? true { best = (node, progress) }
+    }
+    return best.map { [$0.node] } ?? []
   }
 
   /// If the members are unknown, every node would look like a spare.
