@@ -18,9 +18,13 @@ struct RemoteFile {
   var mode: String?
   var owner: String?
   var previous: Previous
+  /// False for a file with a secret. The node gets no digest of it, so a retry could not recognise the first attempt.
+  var checksPrevious = true
 
   /// The node replaces only this version; any version if it is empty.
-  private var expected: String {
+  private var expected: String { checksPrevious ? previousDigest : "" }
+
+  private var previousDigest: String {
     switch previous {
     case .absent: "absent"
     case .content(let bytes, _, _): sha256(bytes).hex
@@ -41,9 +45,9 @@ struct RemoteFile {
     }
     let (words, stdin): ([String], [UInt8]) =
       switch previous {
-      case .absent: (["absent", expected, "", "", ""], [])
-      case .content(let bytes, let mode, let owner): (["content", expected, mode, owner, ""], bytes)
-      case .lost(let why, _): (["lost", expected, "", "", why], [])
+      case .absent: (["absent", previousDigest, "", "", ""], [])
+      case .content(let bytes, let mode, let owner): (["content", previousDigest, mode, owner, ""], bytes)
+      case .lost(let why, _): (["lost", previousDigest, "", "", why], [])
       }
     let command = call("late", site, [try checksum(), ended.isForgotten ? "yes" : ""] + words)
     return NodeOrder(display: undoDisplay, command: command, stdin: stdin)

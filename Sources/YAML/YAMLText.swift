@@ -9,7 +9,7 @@ package enum YAMLLimits {
   /// Linux limits each argument of a command to the same length.
   static let scalarBytes = 128 << 10
   /// libyaml compares each %TAG with all earlier ones, which takes quadratic time.
-  static let directives = 16
+  package static let directives = 16
 }
 
 /// The file's text if it is valid for YAML; otherwise nil, with the reason in `problems`.
@@ -21,7 +21,7 @@ func checkedYAMLText(_ file: SourceFile, _ problems: Problems) -> String? {
       at: SourceLocation(file: file.path, line: 1, column: 1))
     return nil
   }
-  var directives = 0
+  package var directives = 0
   var startsLine = true
   var position = 0
   while position < bytes.count {

@@ -136,6 +136,16 @@ import Testing
     empty:
     """ + "\n"
 
+  @Test(arguments: [
+    ("a: {c: &q {e: 1}, d: *q}\n", "a.c.e"), ("a: {c: &q 1, d: *q}\n", "a.c"), ("a: [&q 1]\nb: *q\n", "a"),
+    ("a: !!map {c: 1}\n", "a.c"), ("!!map {c: 1}\n", "c"),
+    ((0..<101).map { "%TAG !t\($0)! x\n" }.joined() + "---\na: 1\n", "a"),
+  ])
+  func yamlWithAnchorsOrTagsIsRefused(_ text: String, _ key: String) {
+    #expect(throws: EditError.self) { try edit(text, .yaml, set: [key: .integer(9)]) }
+    #expect(throws: EditError.self) { try edit(text, .yaml, remove: [key]) }
+  }
+
   @Test func yamlKeepsWhatItDoesNotChange() throws {
     let changed = try edit(
       yaml, .yaml,
@@ -165,6 +175,7 @@ import Testing
     ("---\n# nothing yet\n", "a.b", "---\n# nothing yet\na:\n  b: 9\n"),
     ("\u{FEFF}ä: {ö: 1, ü: 2}\r\n", "b", "\u{FEFF}ä: {ö: 1, ü: 2}\r\nb: 9\r\n"),
     ("a: |\n  x\n    \n", "b", "a: |\n  x\n    \nb: 9\n"), ("a: |\n  x\n\n", "b", "a: |\n  x\nb: 9\n\n"),
+    ("s:\n  a: |\n    x \n\n", "s.k", "s:\n  a: |\n    x \n  k: 9\n\n"),
     ("%YAML 1.1\n--- {é: 1, a: 1}\n", "a", "%YAML 1.1\n--- {é: 1, a: 9}\n"),
     ("a: one\n  two\nb: 1", "a", "a: 9\nb: 1"),
     ("- 1\n", "", ""), ("a:\n  - x\n  - y\n", "a", "a: 9\n"),

@@ -52,7 +52,7 @@ import Testing
     "a copy is taken away again, but what it replaced is in no plan, and what came after it is left alone",
     arguments: [
       ("", "", ExitCode.rolledBack, nil, ""),
-      ("printf old > key", "", .needsPerson, "new", "a plan holds only the SHA-256"),
+      ("printf old > key", "", .needsPerson, "new", "the plan holds only the SHA-256"),
       ("", "printf theirs > key", .needsPerson, "theirs", "was changed since the run"),
       ("", "rm key", .rolledBack, nil, ""), ("printf old > key", "printf old > key", .rolledBack, "old", ""),
       ("", "rm key; ln -s view.json key", .needsPerson, nil, "symbolic link"),

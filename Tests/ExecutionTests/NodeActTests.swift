@@ -20,6 +20,16 @@ import Testing
     try await machine.run(try act.undo(in: site).command)
   }
 
+  @Test func aNewFileWithASecretCanBeRetried() async throws {
+    let machine = try LocalShell(#require(Self.shells.first))
+    let site = ActSite(run: RunID("r1"), task: "act.0", secrets: ["key": Secret("hunter22")])
+    let act = PlannedFile(path: "f", content: Secret.shown, previous: .absent, parts: [.secret("key")])
+    let order = try act.order(in: site)
+    for _ in 0..<2 { #expect(try await machine.run(order.command, stdin: order.stdin).isSuccess) }
+    #expect(try await undo(act, on: machine).isSuccess)
+    #expect(try await machine.run("test ! -e f").isSuccess)
+  }
+
   // MARK: Services
 
   @Test("a service goes back to the state that it had", arguments: shells)

@@ -122,7 +122,7 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
   package var undoDisplay: String { file.undoDisplay }
 
   package func change(to fresh: Self, in step: StepID) -> String? {
-    if previous != fresh.previous { return "\(fresh.path) of step \(step) has changed on its node" }
+    if previous != fresh.previous { return "a file of step \(step) has changed on its node: \(fresh.path)" }
     guard content != fresh.content else { return nil }
     let (old, new) = differingLines(content, fresh.content)
     return "step \(step) would write \"\(new)\" instead of \"\(old)\" into \(fresh.path)"
@@ -137,7 +137,7 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
       case .present: .lost(why: "the plan holds only a part of the previous version")
       case .unknown: .lost(why: "belay could not read the previous version while planning")
       }
-    return RemoteFile(path: path, mode: mode, owner: owner, previous: known)
+    return RemoteFile(path: path, mode: mode, owner: owner, previous: known, checksPrevious: parts == nil)
   }
 
   private func bytes(_ site: ActSite) throws -> [UInt8] {

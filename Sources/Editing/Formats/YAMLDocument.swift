@@ -32,6 +32,7 @@ struct YAMLDocument: SettingsDocument {
     guard let root else {
       return bytes.insertingLine(lines(path[...], value, indent: ""), at: bytes.count)
     }
+    try refuseAnchors(along: path, in: root, unlessItIs: value)
     return try setting(path[...], of: root, to: value)
   }
 
@@ -50,7 +51,6 @@ struct YAMLDocument: SettingsDocument {
     let rest = path.dropFirst()
     if rest.isEmpty { return try set(entry, to: value) }
     if entry.value.isTable {
-      try refuseAnchored(entry)
       return try setting(rest, of: entry.value, to: value)
     }
     guard entry.value.range.isEmpty else {
@@ -68,12 +68,6 @@ struct YAMLDocument: SettingsDocument {
       throw EditFault("\(SettingPath(entry.keys)) is a mapping here", at: node.range.lowerBound)
     }
     if node.range.isEmpty { return bytes.inserting(" " + yamlText(value), at: colonEnd(of: entry)) }
-    if let mark = bytes[node.range].first, "&*!".utf8.contains(mark) {
-      throw EditFault(
-        "\(SettingPath(entry.keys)) has an anchor, an alias or a tag, and other places may depend on it",
-        at: node.range.lowerBound)
-    }
-    try refuseAnchors(in: node.range)
     guard case .list = node.content, bytes[node.range.lowerBound] == .dash else {
       return bytes.replacing(node.range, with: yamlText(value))
     }
@@ -113,6 +107,7 @@ struct YAMLDocument: SettingsDocument {
 
   func removing(_ path: [String]) throws(EditFault) -> [UInt8] {
     guard let root else { return bytes }
+    try refuseAnchors(along: path, in: root, unlessItIs: nil)
     return try removing(path[...], from: root, of: nil)
   }
 
@@ -124,12 +119,10 @@ struct YAMLDocument: SettingsDocument {
     }
     guard let entry = entries.first(where: { path.starts(with: $0.keys) }) else { return bytes }
     if path.count > 1 {
-      try refuseAnchored(entry)
       guard entry.value.isTable else { return bytes }
       return try removing(path.dropFirst(), from: entry.value, of: entry)
     }
     let end = max(entry.range.upperBound, colonEnd(of: entry))
-    try refuseAnchors(in: entry.keyRange.lowerBound..<end)
     let lines = bytes.startOfLine(entry.keyRange.lowerBound)..<bytes.endOfLine(end - 1)
     guard entries.count == 1 else { return bytes.replacing(lines, with: "") }
     // Write `{}` for an empty mapping; without it the value would be null.
@@ -155,18 +148,32 @@ struct YAMLDocument: SettingsDocument {
     String(repeating: " ", count: column(entry.keyRange.lowerBound))
   }
 
-  private func refuseAnchors(in range: Range<Int>) throws(EditFault) {
-    let marks = range.filter { bytes[$0] == UInt8(ascii: "&") && $0 > 0 && bytes[$0 - 1].isSpace }
-    guard let mark = marks.first, bytes.contains(UInt8(ascii: "*")) else { return }
-    throw EditFault("an anchor stands here, and other places may depend on it", at: mark)
-  }
-
-  /// Refuses to change an anchored value, because other places may refer to it.
-  private func refuseAnchored(_ entry: SettingEntry) throws(EditFault) {
-    guard let mark = bytes[entry.value.range].first, "&*".utf8.contains(mark) else { return }
-    throw EditFault(
-      "\(SettingPath(entry.keys)) has an anchor or is an alias, and other places may depend on it",
-      at: entry.value.range.lowerBound)
+  /// Refuses to change a value that other places may refer to. `value` is the new value, or nil for a removal.
+  private func refuseAnchors(along path: [String], in root: SettingNode, unlessItIs value: SettingValue?)
+    throws(EditFault)
+  {
+    func refuseMark(of node: SettingNode, _ name: String) throws(EditFault) {
+      guard let mark = bytes[node.range].first, "&*!".utf8.contains(mark) else { return }
+      throw EditFault(
+        "\(name) has an anchor, an alias or a tag, and other places may depend on it",
+        at: node.range.lowerBound)
+    }
+    var (node, name) = (root, "the document")
+    for key in path {
+      try refuseMark(of: node, name)
+      guard case .table(let entries) = node.content, let entry = entries.first(where: { $0.keys == [key] })
+      else { return }
+      (node, name) = (entry.value, "\(SettingPath(entry.keys))")
+    }
+    if let value {
+      if node.value == value { return }
+      try refuseMark(of: node, name)
+    }
+    let anchor = node.range.first {
+      bytes[$0] == UInt8(ascii: "&") && $0 > 0 && " \t\n[{,:".utf8.contains(bytes[$0 - 1])
+    }
+    guard let anchor, bytes.contains(UInt8(ascii: "*")) else { return }
+    throw EditFault("an anchor stands here, and other places may depend on it", at: anchor)
   }
 
   /// Refuses to add after a block text that ends the file without a line feed: the new line would join the text.

@@ -26,6 +26,11 @@ struct YAMLTree: ~Copyable {
 
   /// Nil for a document without content.
   mutating func document() throws(EditFault) -> SettingNode? {
+    // libyaml takes quadratic time for directives.
+    let directives = offsets.compactMap(\.first).filter { bytes[$0] == UInt8(ascii: "%") }
+    if let place = directives.dropFirst(YAMLLimits.directives).first {
+      throw EditFault("too many lines begin with %", at: place)
+    }
     var root: SettingNode?
     while true {
       let event = try next()
@@ -69,7 +74,7 @@ struct YAMLTree: ~Copyable {
   /// libyaml's range includes the empty lines after a block text. They belong to it only if its value has them.
   private func range(ofBlock text: String, in range: Range<Int>) -> Range<Int> {
     let tail = text.utf8.reversed().prefix(while: \.isSpace)
-    let keepsLines = tail.count > 1 || !tail.isEmpty && tail.count == text.utf8.count
+    let keepsLines = tail.dropFirst().contains(.newline) || !tail.isEmpty && tail.count == text.utf8.count
     let last = bytes[range].lastIndex { keepsLines || !$0.isSpace } ?? range.lowerBound
     var end = bytes.endOfLine(last)
     for byte in [UInt8.newline, .carriageReturn] where bytes[end - 1] == byte { end -= 1 }
