@@ -6,7 +6,7 @@ package let builtInActs: [any WrittenAct.Type] = [
   FileAct.self, ServiceAct.self, CopyAct.self, MoveAct.self, WipeAct.self,
 ]
 
-/// What a task does. Saved plans and journals contain these names.
+/// The kinds of task. Saved plans and journals contain these names.
 package enum TaskWork: Codable, Hashable, Sendable, SchemaCases {
   case command(PlannedCommand)
   case file(PlannedFile)

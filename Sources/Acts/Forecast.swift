@@ -8,6 +8,6 @@ package struct Forecast {
   package init(from now: [NodeProbe: ProbeResult]) { self.now = now }
 
   package mutating func apply(_ act: some PlannedAct, on node: NodeName) {
-    for (probe, result) in act.leaves { changed[NodeProbe(probe, on: node)] = result }
+    for (probe, result) in act.stateAfter { changed[NodeProbe(probe, on: node)] = result }
   }
 }

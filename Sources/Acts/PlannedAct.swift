@@ -1,44 +1,45 @@
 package import Model
 
-/// An act on one node, with its values filled in. Its commands run under a receipt.
+/// An act on one node, with its values filled in.
 package protocol PlannedAct: Sendable {
-  /// What belay looks at to plan the act.
+  /// The files and services that belay inspects to plan the act.
   var probes: [Probe] { get }
-  /// What later acts on this node will find.
-  var leaves: [Probe: ProbeResult] { get }
+  /// Their state after the act. Later acts on this node are planned on it.
+  var stateAfter: [Probe: ProbeResult] { get }
 
+  /// True if the act is allowed only on nodes outside the cluster.
   var isRefusedOnMembers: Bool { get }
   func order(in site: ActSite) throws -> NodeOrder
 
   /// It must work even if the act ended halfway.
   func undo(in site: ActSite) throws -> NodeOrder
-  /// Deletes the act's backup after a successful run or a complete rollback; nil if the node keeps it.
-  func forgetCommand(in site: ActSite) -> String?
+  /// The command that deletes the act's backup after a successful run or a complete rollback; nil if the node keeps it.
+  func cleanUpCommand(in site: ActSite) -> String?
   /// Why the act cannot be undone without that backup; nil if it can.
-  var lossAfterwards: String? { get }
+  var reasonToNeedBackup: String? { get }
 
   var display: String { get }
   var undoDisplay: String { get }
-  /// Nil if belay has not looked.
+  /// Nil if belay has not inspected the node.
   var before: StateBefore? { get }
   /// Why a saved plan is stale, if this act is the reason.
-  func change(to fresh: Self, in step: StepID) -> String?
+  func difference(to fresh: Self, in step: StepID) -> String?
 }
 
 extension PlannedAct {
   package var probes: [Probe] { [] }
-  package var leaves: [Probe: ProbeResult] { [:] }
+  package var stateAfter: [Probe: ProbeResult] { [:] }
   package var isRefusedOnMembers: Bool { false }
-  package func forgetCommand(in site: ActSite) -> String? { nil }
-  package var lossAfterwards: String? { nil }
+  package func cleanUpCommand(in site: ActSite) -> String? { nil }
+  package var reasonToNeedBackup: String? { nil }
   package var before: StateBefore? { nil }
 
-  package func change(toAny fresh: (any PlannedAct)?, in step: StepID) -> String? {
-    (fresh as? Self).flatMap { change(to: $0, in: step) }
+  package func difference(toAny fresh: (any PlannedAct)?, in step: StepID) -> String? {
+    (fresh as? Self).flatMap { difference(to: $0, in: step) }
   }
 }
 
-/// What an act will find on its node, in words.
+/// The state that an act will find on its node, in words.
 package struct StateBefore {
   package var text: String
   package var isNothingToDo = false
@@ -46,7 +47,7 @@ package struct StateBefore {
   package var isForecast = false
 }
 
-/// What an act or an undo sends to its node.
+/// The command that an act or an undo sends to its node.
 package struct NodeOrder: Sendable {
   /// The text for the journal and the terminal.
   package var display: String
@@ -56,15 +57,15 @@ package struct NodeOrder: Sendable {
 
 /// The run, as an act on one node sees it.
 package struct ActSite: Sendable {
-  /// The node may have deleted its backup since, and others may have changed the node. So an undo checks first.
+  /// The node may have deleted its backup since the run ended, and others may have changed the node. So an undo checks first.
   package struct EndedRun: Sendable {
     /// The act is known to have succeeded.
     var wasDone: Bool
     /// The run succeeded, and its nodes then deleted their backups.
-    var isForgotten: Bool
+    var areBackupsDeleted: Bool
 
-    package init(wasDone: Bool, isForgotten: Bool) {
-      (self.wasDone, self.isForgotten) = (wasDone, isForgotten)
+    package init(wasDone: Bool, areBackupsDeleted: Bool) {
+      (self.wasDone, self.areBackupsDeleted) = (wasDone, areBackupsDeleted)
     }
   }
 

@@ -21,7 +21,7 @@ extension [PlannedTextPart] {
       switch part {
       case .text(let text): return text.utf8
       case .secret(let name):
-        guard let secret = secrets[name] else { throw MissingValue(description: "a secret was not given") }
+        guard let secret = secrets[name] else { throw MissingValue(description: "a secret is missing") }
         return secret.reveal().utf8
       }
     }

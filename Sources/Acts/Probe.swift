@@ -95,7 +95,7 @@ extension FileDigest {
   package init(of bytes: [UInt8]) { self.init(sha256: Hashing.sha256(bytes).hex, size: bytes.count) }
 }
 
-/// What is at a path of a node, without its content.
+/// The state of a path on a node, without its content.
 package enum PathState: Codable, Hashable, Sendable, SchemaCases {
   case absent
   case file(FileDigest, mode: String, owner: String)

@@ -49,17 +49,17 @@ struct RemoteFile {
       case .content(let bytes, let mode, let owner): (["content", previousDigest, mode, owner, ""], bytes)
       case .lost(let why, _): (["lost", previousDigest, "", "", why], [])
       }
-    let command = call("late", site, [try checksum(), ended.isForgotten ? "yes" : ""] + words)
+    let command = call("late", site, [try checksum(), ended.areBackupsDeleted ? "yes" : ""] + words)
     return NodeOrder(display: undoDisplay, command: command, stdin: stdin)
   }
 
-  func forgetCommand(in site: ActSite) -> String { call("forget", site, []) }
+  func cleanUpCommand(in site: ActSite) -> String { call("forget", site, []) }
 
   var undoDisplay: String {
     if case .absent = previous { "remove \(path) again" } else { "put the previous \(path) back" }
   }
 
-  var lossAfterwards: String? {
+  var reasonToNeedBackup: String? {
     guard case .lost(let why, _) = previous else { return nil }
     return "\(path): \(why), and the node deleted its backup after the run"
   }

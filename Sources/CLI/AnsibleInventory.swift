@@ -11,7 +11,7 @@ struct AnsibleInventory {
   init(_ printed: Value) throws(Stop) {
     guard let variables = printed["_meta"]?["hostvars"], printed.objectValue != nil else {
       throw Stop(
-        .invalid, "this is no output of `ansible-inventory --list`",
+        .invalid, "this is not the output of `ansible-inventory --list`",
         help: "give an Ansible inventory, or save that output in a file that ends with .json")
     }
     groups = printed

@@ -7,9 +7,9 @@ import Report
 extension Flag {
   static let approve = Flag(
     name: "approve", value: "STEP", isRepeatable: true,
-    help: "say yes ahead to an approve step; --yes does not")
+    help: "say yes to an approve step in advance; --yes does not")
   static let deny = Flag(
-    name: "deny", value: "STEP", isRepeatable: true, help: "say no ahead to an approve step")
+    name: "deny", value: "STEP", isRepeatable: true, help: "say no to an approve step in advance")
 }
 
 /// Answers approval steps: from the command line, or by asking the operator at the terminal.

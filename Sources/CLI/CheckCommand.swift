@@ -10,12 +10,12 @@ extension Command {
     flags: [.inventory, .json, .sarif, .record]
   ) { arguments, session in
     guard !arguments.has(.sarif) || !arguments.has(.json) else {
-      throw UsageError("--json and --sarif are two forms: choose one")
+      throw UsageError("give --json or --sarif, not both")
     }
     var arguments = arguments
     if let cluster = arguments.value(.record) {
       guard arguments.positionals.isEmpty else {
-        throw UsageError("--record checks its cluster's system alone")
+        throw UsageError("--record checks only the system of its cluster")
       }
       arguments.positionals = [try await session.recordSample(of: cluster, arguments)]
     }

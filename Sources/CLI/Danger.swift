@@ -19,7 +19,7 @@ extension Session {
     if let odd = given.first(where: { !phrases.contains($0) }) {
       let near = suggestion(for: odd, among: phrases) ?? phrases.first
       throw Stop(
-        .usage, "--confirm \"\(odd)\" answers nothing in this plan; nothing was changed",
+        .usage, "--confirm \"\(odd)\" is not a phrase of this plan; nothing was changed",
         help: near.map { "the phrase is: --confirm \(shellWord($0))" } ?? "leave it out")
     }
     let open = phrases.filter { !given.contains($0) }

@@ -63,7 +63,7 @@ enum DatabaseSearch {
     throw Stop(
       problems.count == nodes.count ? .unreachable : .usage,
       problems.count == nodes.count
-        ? "no host could be asked which database runs there"
+        ? "belay could not look for a database on any host"
         : found.isEmpty
           ? "none of the databases that belay knows runs there"
           : "more than one database runs there: \(found.joined(separator: ", "))",

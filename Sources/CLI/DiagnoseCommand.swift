@@ -27,7 +27,7 @@ extension Command {
       guard !runbooks.isEmpty else {
         throw Stop(
           .usage, "there is no runbook with findings for clusters of \(cluster.system.value)",
-          help: "`belay runbooks` lists those there are")
+          help: "`belay runbooks` lists them")
       }
     }
     var isSerious = false

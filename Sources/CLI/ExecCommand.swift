@@ -46,7 +46,7 @@ extension Command {
       return
     }
     let line = (flags + [chosen, "--"] + rest.dropFirst()).map(shellWord).joined(separator: " ")
-    throw UsageError("`--` must stand between the nodes and the command: belay exec \(line)")
+    throw UsageError("put `--` between the nodes and the command: belay exec \(line)")
   }
 }
 

@@ -1,6 +1,8 @@
 /// One flag, used by the parser, the help and the completions.
 struct Flag: Sendable {
   let name: String
+  /// Still accepted, but no longer shown.
+  var oldName: String?
   var short: Character?
   /// The placeholder for the value in the help; nil for a switch.
   var value: String?
@@ -44,7 +46,7 @@ struct Flag: Sendable {
   static let out = Flag(name: "out", value: "FILE", help: "save the plan to apply it later")
   static let detailedExitCode = Flag(
     name: "detailed-exitcode", help: "exit with 20 when there are changes to make")
-  static let with = Flag(name: "with", value: "NODE", help: "the node that takes the other's place")
+  static let with = Flag(name: "with", value: "NODE", help: "the replacement node")
   static let rehearse = Flag(
     name: "rehearse-failure", value: "STEP[:before|at|after]",
     help: "make this act fail on purpose, to test its rollback (for a lab)")
@@ -150,7 +152,7 @@ func splitLeadingFlags(_ words: [String], known: [Flag]) -> (flags: [String], re
 
 extension Flag {
   func matches(_ word: String) -> Bool {
-    word == "--\(name)" || short.map { word == "-\($0)" } == true
+    word == "--\(name)" || word == oldName.map { "--\($0)" } || short.map { word == "-\($0)" } == true
   }
 
   var usage: String {

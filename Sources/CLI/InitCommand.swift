@@ -5,7 +5,7 @@ import Report
 
 extension Flag {
   static let clusterSystem = Flag(
-    name: "system", value: "NAME", help: "the database, if belay shall not ask the hosts what runs there")
+    name: "system", value: "NAME", help: "the database; by default belay asks the hosts")
   static let spare = Flag(
     name: "spare", value: "HOST", isRepeatable: true, help: "a machine that may join the cluster later")
 }
@@ -22,7 +22,7 @@ extension Command {
     let path = "inventory.yaml"
     guard fileKind(path, followingLinks: false) == nil else {
       throw Stop(
-        .refused, "\(path) is there already, and belay leaves it alone", help: "edit it, or move it away")
+        .refused, "\(path) already exists", help: "edit it, or move it away")
     }
     let systems = session.library.systemNames
     guard !systems.isEmpty else { throw Stop.noRunbooks }

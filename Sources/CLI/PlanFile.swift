@@ -65,7 +65,7 @@ struct PlanFile {
       throw Stop(.invalid, error.description, help: "`belay plan … --out FILE` writes one")
     }
     guard let file = try? JSONReader.parse(bytes), let version = file["belay_plan"]?.intValue else {
-      throw refuse("it is no plan file")
+      throw refuse("it is not a plan file")
     }
     guard version == Plan.currentFormat else {
       throw refuse("its format is \(version), and this belay reads \(Plan.currentFormat)")

@@ -83,7 +83,7 @@ extension Command {
     let isLate = replay.machine.isOnlyWaiting || replay.machine.isBetweenTurns
     if isLate {
       let settled = Set(rulings.words.filter { $0.value.ruling == .done }.map(\.key))
-      let left = replay.machine.debts.filter { $0.task.map { !settled.contains($0) } ?? false }
+      let left = replay.machine.pendingWork.filter { $0.task.map { !settled.contains($0) } ?? false }
       try workspace.refuseOtherNodes(
         than: plan, Set(left.compactMap(\.node)).subtracting(skipped.turns.map(\.node)))
       workspace.warnOfOtherFiles(than: plan, session)
@@ -91,7 +91,7 @@ extension Command {
     guard isLate || workspace.planner.sources == plan.sources else {
       throw Stop(
         .changed, "the files that this run was planned from have changed since",
-        help: "put back what was reviewed: \(plan.sources.keys.sorted().joined(separator: ", "))")
+        help: "restore the reviewed versions: \(plan.sources.keys.sorted().joined(separator: ", "))")
     }
     try workspace.refuseOlderRule(than: plan)
     workspace.warnOfStore(session)

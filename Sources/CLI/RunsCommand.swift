@@ -19,7 +19,7 @@ extension Flag {
 extension Command {
   static let runs = Command(
     name: "runs", usage: "", summary: "list the runs recorded here, newest last",
-    flags: [.owed, .ofCluster, .state, .since, .last, .json, .prometheus]
+    flags: [.pending, .ofCluster, .state, .since, .last, .json, .prometheus]
   ) { arguments, session in
     let store = RunStore()
     var search = RunSearch(limit: try arguments.count(.last, or: Int.max))
@@ -29,14 +29,15 @@ extension Command {
       throw UsageError("--since takes a day, such as 2026-12-20")
     }
     let filter = RunFilter(
-      cluster: arguments.value(.ofCluster), state: arguments.value(.state), isOwing: arguments.has(.owed))
+      cluster: arguments.value(.ofCluster), state: arguments.value(.state),
+      hasPendingWork: arguments.has(.pending))
     let found = store.entries(filter, search, session)
     let replays = found.lazy.compactMap { store.replay($0, session) }
     if arguments.has(.prometheus) {
       session.print(RunMetrics(found.map(\.row)).text)
-    } else if arguments.has(.owed) {
-      for owed in replays.compactMap(OwedListing.init) {
-        session.print(arguments.has(.json) ? owed.json : owed.text)
+    } else if arguments.has(.pending) {
+      for pending in replays.compactMap(PendingListing.init) {
+        session.print(arguments.has(.json) ? pending.json : pending.text)
       }
     } else if arguments.has(.json) {
       for replay in replays { session.print(RunText.json(replay, exit: nil)) }

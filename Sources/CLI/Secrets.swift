@@ -50,9 +50,9 @@ struct Secrets: Sendable {
 
   /// Why a text cannot be used as a secret; nil if it can.
   static func unfitness(of text: String) -> String? {
-    if text.utf8.count < 4 { return "has less than 4 characters, and would be found everywhere by chance" }
+    if text.utf8.count < 4 { return "has fewer than 4 characters, so belay cannot hide it" }
     if text.utf8.count < 8, text.allSatisfy(\.isNumber) {
-      return "is a short number, as the journal has many"
+      return "is a short number, so belay cannot hide it in the journal"
     }
     return text.utf8.contains(0) ? "holds a NUL byte" : nil
   }

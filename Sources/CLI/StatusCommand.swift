@@ -76,8 +76,8 @@ extension Cluster {
 /// The runs recorded here that left something to do, newest last.
 private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: String)] {
   let store = RunStore()
-  let owing = store.latestEntries(RunFilter(cluster: cluster.rawValue, isOwing: true))
-    .compactMap { store.replay($0).flatMap(OwedListing.init) }
+  let owing = store.latestEntries(RunFilter(cluster: cluster.rawValue, hasPendingWork: true))
+    .compactMap { store.replay($0).flatMap(PendingListing.init) }
   return owing.map { ("unfinished", "run \($0.run), \($0.machine.plan.runbook): \($0.next)") }
     + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
 }

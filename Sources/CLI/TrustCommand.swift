@@ -52,7 +52,7 @@ extension Command {
         "Compare each new key with what the node itself says, on its console:\n"
           + "  for f in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $f; done")
       let count = new.count == 1 ? "this key" : "these \(new.count) keys"
-      guard session.ask("Record \(count) in \(files(of: new))? Only yes is a yes:") else {
+      guard session.ask("Record \(count) in \(files(of: new))? Type yes:") else {
         throw Stop(
           .refused, "no key was recorded",
           help: session.canAsk ? nil : "without a terminal, name the keys with --fingerprint SHA256:…")
@@ -69,7 +69,8 @@ extension Command {
     guard others.isEmpty else {
       throw Stop(
         .refused,
-        "not recorded, as no --fingerprint is theirs: \(others.map(\.node.rawValue).joined(separator: ", "))")
+        "not recorded, because no --fingerprint matches: \(others.map(\.node.rawValue).joined(separator: ", "))"
+      )
     }
     return code
   }

@@ -101,7 +101,7 @@ extension Workspace {
   }
 
   /// Reopens a run to roll it back.
-  func goBack(
+  func rollBack(
     _ replay: RunLog.Replay, _ rulings: Rulings, as hold: Hold, journal: JournalWriter,
     _ arguments: Arguments, _ session: Session
   ) async throws -> ExitCode {

@@ -28,7 +28,7 @@ struct BracedTable {
       if rest.isEmpty { return try replacing(entry, with: value) }
       guard case .table = entry.value.content else {
         throw EditFault(
-          "\(SettingPath(entry.keys)) is a value here and no table", at: entry.keyRange.lowerBound)
+          "\(SettingPath(entry.keys)) is a value here, not a table", at: entry.keyRange.lowerBound)
       }
       return try setting(rest, of: entry.value, to: value)
     }

@@ -41,10 +41,10 @@ protocol SettingsDocument {
 
 private func parse(_ bytes: [UInt8], _ format: SettingsFormat) throws(EditFault) -> any SettingsDocument {
   if let offset = firstForbiddenByte(in: bytes) {
-    throw EditFault("a control character stands here: this is no text", at: offset)
+    throw EditFault("a control character is not allowed in a text file", at: offset)
   }
   if format == .yaml, let offset = firstForeignLineEnd(in: bytes) {
-    throw EditFault("a character stands here that ends a line in some versions of YAML only", at: offset)
+    throw EditFault("some versions of YAML read this character as a line break", at: offset)
   }
   return switch format {
   case .toml: try TOMLDocument(bytes)
@@ -81,7 +81,7 @@ private func reread(
   do throws(EditFault) {
     return try parse(bytes, format)
   } catch {
-    throw EditFault("\(edit.path) cannot be changed here: the file would no longer be read", at: 0)
+    throw EditFault("\(edit.path) cannot be changed here: the file would become invalid", at: 0)
   }
 }
 

@@ -87,7 +87,7 @@ struct FindingJudge {
       mend: finding.mend.flatMap { mend(ShellTemplate.parse($0.text).template, text) })
   }
 
-  /// If a value cannot stand in a command, the command shows the value's name instead.
+  /// If a value is not allowed in a command, the command shows the value's name instead.
   private func mend(_ template: ShellTemplate, _ text: (Reference) -> String) -> String? {
     let programs = planner.system?.dataPrograms ?? []
     return (try? template.display(programs: programs, text)) ?? (try? template.display { _ in nil })
@@ -107,7 +107,7 @@ struct FindingJudge {
 extension NodeReport.Answer {
   fileprivate var text: String {
     switch self {
-    case .view: "the node answers, and says that it is no member"
+    case .view: "the node answers, and says that it is not a member"
     case .unreachable(let why, _): "the node cannot be reached: \(why)"
     case .silent(let why): "the node gives no view of the cluster: \(why)"
     }

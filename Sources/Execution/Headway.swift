@@ -17,7 +17,7 @@ package struct Headway {
     since = start
     guard now - start >= patience else { return nil }
     let seconds = Int((now - start).components.seconds)
-    guard let least else { return "stuck: for \(seconds) s nothing has said how much is left" }
+    guard let least else { return "stuck: for \(seconds) s the check has not reported how much is left" }
     return "stuck: \(text(of: least)) left, and no less for \(seconds) s"
   }
 

@@ -48,7 +48,7 @@ package struct Receipt: Sendable, Hashable {
 
   /// Deletes the receipts of a finished run, and makes the node refuse later requests with its token. Otherwise a
   /// request from a dead connection would find no receipt, and the act would run again.
-  package static func forgetCommand(run: RunID, fence: Fence? = nil) -> String {
+  package static func cleanUpCommand(run: RunID, fence: Fence? = nil) -> String {
     Receipt(run: run, name: "-").shell(["forget", "\(run)", "-", "", "", "", ""] + words(fence))
   }
 
@@ -127,7 +127,7 @@ package struct Receipt: Sendable, Hashable {
       let reason =
         switch words.dropFirst(2).first {
         case "rebooted": "the node was rebooted before its end was on disk"
-        case "forgotten": "what the node kept of it was deleted after \(daysKept) days"
+        case "forgotten": "the node deleted its receipt after \(daysKept) days"
         default: "its process on the node died before it ended"
         }
       return (.unknown(reason: reason), rest)

@@ -43,7 +43,7 @@ extension RunLog {
     for record in records.dropFirst().prefix(max(0, count)) {
       guard record.kind == partKind, let path = record.data["at"]?.arrayValue,
         path.count <= JournalFormat.depthLimit, plan.add(record.data["add"] ?? .null, at: path[...])
-      else { throw Unreadable(description: "record \(record.sequence) is no part of the plan") }
+      else { throw Unreadable(description: "record \(record.sequence) is not a part of the plan") }
     }
     data["plan"] = plan
     return (.object(data), count + 1)

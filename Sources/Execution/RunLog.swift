@@ -95,7 +95,7 @@ package enum RunLog {
   fileprivate static func understand<T>(_ record: JournalRecord, _ read: () throws -> T) throws -> T {
     do { return try read() } catch {
       throw Unreadable(
-        description: "record \(record.sequence), \(record.kind), is none that this belay understands; "
+        description: "record \(record.sequence), \(record.kind), is unknown to this belay; "
           + "a newer one may have written it")
     }
   }

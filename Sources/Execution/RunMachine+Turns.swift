@@ -132,7 +132,7 @@ extension RunMachine {
     return RunSummary(
       happened: "paused: \(reason); finished: \(names(keptTurns))"
         + (open.isEmpty ? "" : "; still to do: \(names(open))"),
-      undone: undone, owed: debts.filter { $0.kind != .later }.map(\.text),
+      undone: undone, owed: pendingWork.filter { $0.kind != .later }.map(\.text),
       next: next
         + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
   }

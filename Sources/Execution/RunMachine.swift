@@ -19,6 +19,7 @@ package struct RunMachine: Sendable {
     case unknown(reason: String)
     /// It failed, and may be retried if it had no effect.
     case retryable(reason: String)
+    /// belay checked an unknown outcome and still cannot tell. An operator must decide.
     case undecidable(reason: String)
   }
 
@@ -34,9 +35,10 @@ package struct RunMachine: Sendable {
   /// Undos that were refused before they were sent. They are retried after the membership has changed.
   var refusedUndos: Set<TaskKey> = []
   package internal(set) var decisions: [StepID: Bool] = [:]
+  /// Set after a Ctrl-C that rolls back.
   package private(set) var interruption: String?
   package private(set) var restoration: Restoration?
-  /// The node of each task's last attempt. It has the receipt, even if another node is the leader now.
+  /// The node of each task's last attempt. It has recorded the outcome, even if another node is the leader now.
   package private(set) var sentTo: [TaskKey: NodeName] = [:]
   package private(set) var attempts: [TaskKey: Int] = [:]
   package internal(set) var retries: [TaskKey: Int] = [:]
@@ -57,19 +59,19 @@ package struct RunMachine: Sendable {
   package private(set) var signatures: [PlanSignature] = []
   /// Whether any act was started. If not, the run has changed nothing.
   package private(set) var hasActed = false
-  /// The machine on which belay runs now, if it is not the first one.
+  /// The machine on which belay runs now; nil unless the run has moved.
   package private(set) var host: String?
-  /// Acts that ran `at: controller` on another machine than this one, with its name. Only that machine has their
+  /// Acts that ran `at: controller` on another machine, with that machine's name. Only that machine has their
   /// receipts and files.
   package private(set) var elsewhere: [TaskKey: String] = [:]
-  /// Why the run is paused. It undoes nothing.
+  /// Set after a Ctrl-C that keeps the finished acts, or when no node is reachable.
   package private(set) var pause: String?
   /// An operator's request to undo the run. After that, the run can only roll back, even when it is resumed.
   package private(set) var reopening: Reopening?
-  /// How often an operator settled a task as `never`. Each time, the task starts again with a new receipt.
+  /// How often an operator declared that a task did not run. Each time, the task starts again with a new receipt.
   package internal(set) var restarts: [TaskKey: Int] = [:]
   package internal(set) var late = LateActs()
-  /// Set while a run undoes only its unfinished turns, and while it is paused after that.
+  /// Set after a rolling change has failed. It undoes its unfinished turns and pauses. A turn is all steps for one node.
   package internal(set) var halt: Halt?
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
@@ -102,7 +104,7 @@ package struct RunMachine: Sendable {
 
   package mutating func apply(_ event: RunEvent) throws(IllegalEvent) {
     if case .ended = phase, !event.isReopening {
-      throw IllegalEvent(reason: "the run has ended, yet \(event.kind) follows")
+      throw IllegalEvent(reason: "the event \(event.kind) comes after the end of the run")
     }
     switch event {
     case .guarded, .judged: break
@@ -185,10 +187,10 @@ package struct RunMachine: Sendable {
       if step(task.step)?.role == .act { hasActed = true }
     case .finished(let task, let outcome, _):
       try finish(task, outcome)
-      withdraw(task)
+      undoToleratedFailure(task)
     case .settled(let task, let settlement, _):
       try settle(task, settlement)
-      withdraw(task)
+      undoToleratedFailure(task)
       beginTurnsAgain()
     case .retried(let task, let again, let why):
       guard dueActions.contains(.retry(task)), case .retryable? = tasks[task] else {
@@ -196,7 +198,7 @@ package struct RunMachine: Sendable {
       }
       retries[task, default: 0] += again ? 1 : 0
       tasks[task] = again ? .pending : .failed(reason: why, mayHaveActed: true)
-      withdraw(task)
+      undoToleratedFailure(task)
     case .interrupted(let reason) where late.isCatchingUp: pause = pause ?? reason
     case .interrupted(let reason): interruption = interruption ?? reason
     case .postponed(let task, _, let why): try postpone(task, why)
@@ -284,7 +286,7 @@ package struct RunMachine: Sendable {
   }
 
   /// If a step tolerates the failure of an act, belay undoes this act at once.
-  private mutating func withdraw(_ task: TaskKey) {
+  private mutating func undoToleratedFailure(_ task: TaskKey) {
     if late.isCatchingUp { return waitAgain(task) }
     guard case .failed(_, mayHaveActed: true)? = tasks[task], step(task.step)?.role == .act,
       isTolerated(task), undos[task] == nil

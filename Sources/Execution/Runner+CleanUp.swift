@@ -18,9 +18,9 @@ extension Runner {
         let key = TaskKey(step.id, index)
         guard let node = machine.sentTo[key] else { continue }
         for node in [node, machine.undoSentTo[key] ?? node] {
-          add(node, Receipt.forgetCommand(run: world.run, fence: fence(for: node)), step.become)
+          add(node, Receipt.cleanUpCommand(run: world.run, fence: fence(for: node)), step.become)
         }
-        if let command = task.act?.forgetCommand(in: site(key)) {
+        if let command = task.act?.cleanUpCommand(in: site(key)) {
           add(node, command.run(as: step.become), step.become)
         }
       }

@@ -30,7 +30,7 @@ extension Runner {
     var patience = Patience(world.offline, clock: world.clock)
     while canAct {
       let observation = await observer.observe()
-      if !observation.isOfNobody {
+      if !observation.reachedNoNode {
         isOffline = false
         return wasDown
       }
@@ -70,7 +70,7 @@ extension Runner {
 
 extension Observation {
   /// Whether no node at all could be reached.
-  package var isOfNobody: Bool {
+  package var reachedNoNode: Bool {
     !reports.isEmpty
       && reports.allSatisfy { if case .unreachable = $0.answer { true } else { false } }
   }

@@ -42,7 +42,7 @@ extension Runner {
       looks += 1
       // An observation takes this long only if the machine slept. Then its first answers are too old.
       let isWhole = world.clock.now - start < .seconds(30) || looks > 2
-      if observation.isOfNobody {
+      if observation.reachedNoNode {
         guard await hadNoNetwork(isKnown: true) else { return unobserved }
       } else if isWhole {
         break
@@ -79,7 +79,7 @@ extension Runner {
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }
     while attempt.outcome != .done, !isStopping,
-      await hadNoNetwork(isKnown: attempt.observation?.isOfNobody == true)
+      await hadNoNetwork(isKnown: attempt.observation?.reachedNoNode == true)
     {
       attempt = await checker.check(step, task, in: scope) { self.isStopping }
     }

@@ -37,7 +37,7 @@ extension RunMachine {
     if exit == .interrupted, halt != nil { return summaryOfPause(reason, undone: backwards, run: run) }
     if exit == .busy, let takenOver {
       return RunSummary(
-        happened: "stopped: \(takenOver)", undone: backwards, owed: debts.map(\.text),
+        happened: "stopped: \(takenOver)", undone: backwards, owed: pendingWork.map(\.text),
         next: "belay show \(run); then, once the lock is free, belay resume \(run)")
     }
     switch exit {
@@ -62,7 +62,7 @@ extension RunMachine {
       let start = reopening == nil ? "failed, and only partly rolled back" : "only partly rolled back"
       return RunSummary(
         happened: "\(start): \(reason)" + (restoration.map { "; \($0.text)" } ?? ""), undone: backwards,
-        owed: debts.map(\.text),
+        owed: pendingWork.map(\.text),
         next: "belay rollback \(run)"
           + (owed.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
     }

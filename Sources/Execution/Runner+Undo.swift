@@ -9,31 +9,33 @@ import Transport
 extension Runner {
   func undo(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
-    if let host = machine.elsewhere[key] { return owe(key, Self.mustBeUndone(on: host)) }
+    if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
     if await wasUndone(step, key) {
       return await finishUndo(key, step, .undone, TaskOutput())
     }
-    if let first = machine.undoBefore(key) { return owe(key, "the undo of \(first.step) must succeed first") }
+    if let first = machine.undoBefore(key) {
+      return leavePending(key, "the undo of \(first.step) must succeed first")
+    }
     var context = unobserved
     switch await standing(of: key, step, &context) {
     case .due: break
     case .nothing(let why), .notYet(let why):
       return record(.undoFinished(task: key, outcome: .nothingToUndo(why: why), output: TaskOutput()))
-    case .blocked(let why): return owe(key, why)
+    case .blocked(let why): return leavePending(key, why)
     }
     guard let node = preparation(in: context).node(of: key, step) else {
-      return owe(key, "belay does not know on which node to undo it")
+      return leavePending(key, "belay does not know on which node to undo it")
     }
     let order: NodeOrder
     do {
       order = try preparation(in: context).order(for: key, step, on: node)
     } catch {
-      return owe(key, "\(error)")
+      return leavePending(key, "\(error)")
     }
-    guard await stillHolds(or: { owe(key, $0) }), await !hasLostTheStore() else { return }
+    guard await stillHolds(or: { leavePending(key, $0) }), await !hasLostTheStore() else { return }
     // Meanwhile, the operator may have stopped the run.
     guard machine.actions.contains(.undo(key)) else { return }
-    if let reason = lackOfRoom(forUndo: true) { return owe(key, reason) }
+    if let reason = lackOfRoom(forUndo: true) { return leavePending(key, reason) }
     record(
       .undoIntended(
         task: key, node: node, command: order.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
@@ -139,7 +141,7 @@ extension Runner {
     return false
   }
 
-  private func owe(_ key: TaskKey, _ reason: String) {
+  private func leavePending(_ key: TaskKey, _ reason: String) {
     record(.undoFinished(task: key, outcome: .owed(reason: reason), output: TaskOutput()))
   }
 
@@ -205,7 +207,7 @@ extension Runner {
     var inARow = 0
     while canAct {
       let observation = await observer.observe()
-      if observation.isOfNobody, await hadNoNetwork(isKnown: true) {
+      if observation.reachedNoNode, await hadNoNetwork(isKnown: true) {
         patience = Patience(world.comparing, clock: world.clock)
         continue
       }

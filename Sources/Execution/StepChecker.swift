@@ -137,7 +137,7 @@ package struct StepChecker: Sendable {
       guard attempt.outcome == .done else { return attempt }
       // The missing part could hold what the check looks for.
       if step.readsOutput, let truncation = result.stdout.truncation {
-        attempt.fail(for: "\(truncation), and nothing is concluded from a part of it")
+        attempt.fail(for: "\(truncation), and belay does not judge incomplete output")
         return attempt
       }
     }

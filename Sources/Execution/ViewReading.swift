@@ -10,7 +10,7 @@ struct ViewReading {
     self.value = value
     guard value != .null else { return }
     guard let keys = value.objectValue?.keys else {
-      complain("the view is of type \(value.typeName), and a mapping is wanted")
+      complain("the view is of type \(value.typeName), but must be a mapping")
       return
     }
     let needed = ObserveRules.neededViewKeys(voting).filter { !keys.contains($0) }

@@ -27,7 +27,7 @@ package enum JournalError: Error, Sendable, CustomStringConvertible {
       "\(path) is being written by another belay process; wait for it to end, or read with `belay show`"
     case .poisoned(let path, let cause):
       "nothing more is written to \(path) because an earlier write failed (\(cause)); "
-        + "mend the cause, then `belay resume` this run"
+        + "fix the cause, then `belay resume` this run"
     case .damaged(let path, let findings):
       "\(path) is damaged and cannot be relied on: \(findings.first?.description ?? "unknown damage"); "
         + "`belay journal verify \(path)` lists everything that was found"

@@ -130,7 +130,7 @@ struct JournalScanner: ~Copyable {
     if let expected {
       if record.sequence != expected.sequence {
         report(
-          .sequence, "record \(expected.sequence) belongs here, but record \(record.sequence) stands here")
+          .sequence, "record \(expected.sequence) belongs here, but this is record \(record.sequence)")
       } else if record.previous != expected.previous {
         report(.chain, "record \(record.sequence) does not follow from the record before it")
       }

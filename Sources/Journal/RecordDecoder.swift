@@ -64,7 +64,7 @@ enum RecordDecoder {
   }
 
   private static func form(_ message: String) -> Failure {
-    Failure(check: .form, message: "this is no record of a journal: \(message)")
+    Failure(check: .form, message: "this is not a journal record: \(message)")
   }
 
   private static func take(_ text: StaticString, from rest: inout ArraySlice<UInt8>) -> Bool {

@@ -108,7 +108,7 @@ struct LabBuilder {
           guard isReached else {
             throw LabError(
               "\(node.name) did not answer ssh in time; it said last: \(answer)",
-              help: "what it said while it booted is in \(files.log(of: node.name))")
+              help: "its boot log is \(files.log(of: node.name))")
           }
         }
       }

@@ -92,7 +92,7 @@ extension LabControl {
     }
     if spec.standIn != nil, chosen == .loopback {
       throw LabError(
-        "\(spec.system) is played on machines of its own only",
+        "\(spec.system) needs a lab with real machines",
         help: "run `belay lab up` as root, without --rootless")
     }
     let id = hexadecimal(randomBytes(3))

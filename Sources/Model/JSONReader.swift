@@ -160,7 +160,7 @@ package struct JSONReader: ~Copyable {
         text += bytes[start..<position]
         text += try escape()
         start = position
-      case 0..<0x20: throw failure("a control character stands unescaped in a string")
+      case 0..<0x20: throw failure("a control character in a string is not escaped")
       default: position += 1
       }
     }

@@ -27,7 +27,7 @@ package struct NodeRange: Hashable, Sendable, CustomStringConvertible {
     let rest = text[text.index(after: close)...]
     guard bounds.count == 2, !rest.contains(where: { $0 == "[" || $0 == "]" }),
       let first = NodeRange.number(bounds[0]), let last = NodeRange.number(bounds[1])
-    else { throw refuse("\"\(text)\" is no range of names") }
+    else { throw refuse("\"\(text)\" is not a range of names") }
     guard first <= last else { throw refuse("\"\(text)\" counts backwards: it holds no name") }
     guard last - first < NodeRange.limit else {
       throw refuse("\"\(text)\" holds more than \(NodeRange.limit) names")

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Changes a systemd unit, and puts it back into the state that it had.
+# Changes a systemd unit, and puts it back into its earlier state.
 # usage: service.sh act|undo|forget UNIT STATE ENABLED RUN TASK [KNOWN]
 # STATE and ENABLED are empty where they stay as they are. KNOWN is what the plan knows of the unit's earlier state, for a
 # node that has deleted its own record.

@@ -19,7 +19,7 @@ extension Plan {
         continue
       }
       if old.condition != step.condition {
-        text = "step \(step.id) (\(step.source)) would be decided otherwise: \(step.condition.text)"
+        text = "step \(step.id) (\(step.source)) has another condition now: \(step.condition.text)"
       } else if old.withoutPreviews != step.withoutPreviews {
         text = old.change(to: step)
       } else {
@@ -39,7 +39,7 @@ extension Plan {
 extension PlannedStep {
   fileprivate func change(to fresh: PlannedStep) -> String {
     let changed = zip(tasks, fresh.tasks).filter { $0.place.name == $1.place.name }.compactMap { old, new in
-      old.act?.change(toAny: new.act, in: id).map { (text: $0, node: new.place.name) }
+      old.act?.difference(toAny: new.act, in: id).map { (text: $0, node: new.place.name) }
     }
     if let text = changed.first?.text {
       let nodes = changed.filter { $0.text == text }.compactMap(\.node?.rawValue).withoutRepetitions
@@ -59,7 +59,7 @@ extension PlannedStep {
       return "step \(id) would wait for \(after.isEmpty ? "nothing" : after) (\(fresh.source))"
     }
     let changes = (fields.map { $0.changes(to: fresh.fields ?? [:]) } ?? []).joined(separator: "; ")
-    return "step \(id) would run otherwise: \(changes) (\(fresh.source))"
+    return "step \(id) has changed: \(changes) (\(fresh.source))"
   }
 
   private var placeNames: [String] { withoutPreviews.tasks.map(\.place.text) }

@@ -1,3 +1,4 @@
+import CLinux
 internal import Glibc
 internal import Synchronization
 

@@ -1,3 +1,4 @@
+import CLinux
 internal import Glibc
 
 extension Subprocess {

@@ -50,7 +50,7 @@ package struct ProgressText: Sendable {
       }
       return isVerbose ? "  guard  \(task.step): \(lines(verdict.text))" : nil
     case .observed(_, let observation):
-      guard observation.isOfNobody else { return nil }
+      guard observation.reachedNoNode else { return nil }
       return paint("waiting: ", .warning)
         + "no node can be reached; is the network of this machine down?"
     case .unwinding(let reason):

@@ -28,7 +28,8 @@ package struct RollbackText {
       lines.prose([Span("changed since the run: ", .warning), Span(change)], indent: 2, hang: 4)
     }
     lines.blank()
-    lines.prose([Span(rollback.undos.isEmpty ? "Nothing is left to undo" : "Undone, in this order", .strong)])
+    lines.prose([Span(rollback.undos.isEmpty ? "Nothing is left to undo" : "To undo, in this order", .strong)]
+    )
     for (index, undo) in rollback.undos.enumerated() { add(undo, number: index + 1, to: &lines) }
     list("Nothing to undo", rollback.needless, &lines)
     list("Undone with another", rollback.covered, &lines)

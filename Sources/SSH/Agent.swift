@@ -76,7 +76,7 @@ final class Agent: Sendable {
       var reader = AgentReader(answer[...])
       if let length = reader.number() {
         guard (1...(1 << 18)).contains(length) else {
-          return problem("the agent at \(path) answers nonsense")
+          return problem("the agent at \(path) sends an invalid answer")
         }
         if answer.count >= 4 + length { return .success(Array(answer.prefix(4 + length))) }
       }

@@ -45,7 +45,7 @@ extension SSHEndpoint {
   func helpByHand(for kind: TransportFailure.Kind) -> String {
     switch kind {
     case .hostKeyUnknown: "log in once by hand, and compare the fingerprint before you type yes: \(call)"
-    case .hostKeyChanged: "the node was reinstalled, or someone stands between. See: \(call)"
+    case .hostKeyChanged: "the node was reinstalled, or an attacker intercepts the connection. See: \(call)"
     default: "try it by hand: \(call)"
     }
   }

@@ -84,7 +84,7 @@ extension SSHEndpoint {
       .hostKeyChanged,
       "the host key of \(place) has changed: it shows \(shown), but \(first.place) has \(printable(first.type)) "
         + (first.fingerprint ?? "an unreadable key"),
-      help: "the node was reinstalled, or someone stands between. If you know why, "
+      help: "the node was reinstalled, or an attacker intercepts the connection. If you know why, "
         + "`ssh-keygen -R \(shellWord(knownHostsName)) -f \(shellWord(first.file))` and then \(recordKeyHelp)"
     )
   }

@@ -18,7 +18,7 @@ package struct SignatureFolder: Sendable {
   package func files() throws(SystemError) -> [File] {
     guard let kind = fileKind(path, followingLinks: false) else { return [] }
     guard kind == .directory else {
-      throw SystemError("read", path, code: 20, reason: "it is no directory of approvals")
+      throw SystemError("read", path, code: 20, reason: "it is not a directory of approvals")
     }
     let names = try listDirectory(path).filter { $0.hasSuffix(".sig") }
     guard names.count <= Self.countLimit else {

@@ -103,7 +103,7 @@ extension SigningKey {
         error.description, help: "its public part is written by: ssh-keygen -y -f KEY > KEY.pub")
     }
     guard let key = text.split(whereSeparator: \.isNewline).first.flatMap({ PublicKey(String($0)) }) else {
-      throw SSHKeygen.Problem("\(path) is no public key of OpenSSH")
+      throw SSHKeygen.Problem("\(path) is not an OpenSSH public key")
     }
     return key
   }

@@ -25,6 +25,6 @@ func bareTagProblem(_ written: String?, at place: SourceLocation) -> Diagnostic 
     help = "quote the text with it: '! \(inQuotes)'"
   }
   return Diagnostic(
-    .error, "yaml-tag", "the ! before this value is lost: to YAML it is a tag and no part of the text",
+    .error, "yaml-tag", "the ! before this value is lost: YAML reads it as a tag",
     at: place, help: help)
 }

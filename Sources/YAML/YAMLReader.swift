@@ -128,7 +128,7 @@ package struct YAMLReader: ~Copyable {
       return YAMLNode(content: .refused, location: place)
     }
     problems.error(
-      "yaml-tag", "the tag \(quoted(tag)) is refused: a value's type follows from where it stands", at: place,
+      "yaml-tag", "the tag \(quoted(tag)) is refused: the key decides the type of a value", at: place,
       help: "remove the tag; quote a text that must not be read as a number")
     return YAMLNode(content: .refused, location: place)
   }

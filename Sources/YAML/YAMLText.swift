@@ -21,7 +21,7 @@ func checkedYAMLText(_ file: SourceFile, _ problems: Problems) -> String? {
       at: SourceLocation(file: file.path, line: 1, column: 1))
     return nil
   }
-  package var directives = 0
+  var directives = 0
   var startsLine = true
   var position = 0
   while position < bytes.count {

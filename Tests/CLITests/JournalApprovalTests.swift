@@ -17,7 +17,7 @@ import Testing
       "checked      an approval of the plan: by bob@example.org, with key SHA256:",
       "checked      that the plan had the approval of 1 person besides its author, by signers",
       "checked      that the plan in the journal is, to the byte, the one that was shown and signed",
-      "checked      that signers is the list that the signatures were held against before the run",
+      "checked      that signers is the list with which belay checked the signatures before the run",
     ] { #expect(known.out.contains(line), "\(line): \(known)") }
     #expect(!known.out.contains("whose keys signed"), "\(known)")
   }
@@ -41,12 +41,12 @@ import Testing
     let result = try await bench.verify("--allowed-signers", "signers")
     #expect(result.exit == 11, "\(result)")
     for line in [
-      "found        an approval of the plan, by bob@example.org as the journal says, counts for nothing: its key is not in",
+      "found        an approval of the plan, by bob@example.org as the journal says, is not valid: its key is not in",
       "found        the plan needed the approval of 1 person besides its author, and by signers it had 0",
-      "not checked  who might sign when the plan was applied: signers is another list",
+      "not checked  who was allowed to sign when the plan was applied: signers differs from the list",
     ] { #expect(result.out.contains(line), "\(line): \(result)") }
     let missing = try await bench.verify("--allowed-signers", "nowhere")
-    #expect(missing.exit == 4 && missing.err.contains("who may sign plans"), "\(missing)")
+    #expect(missing.exit == 4 && missing.err.contains("cannot read the list of signers"), "\(missing)")
   }
 
   /// An attacker who rewrites a journal with new hashes still cannot forge signatures.
@@ -69,7 +69,7 @@ import Testing
     let evidence = try #require(data?["evidence"]?.stringValue)
     let otherPlan = try await verdict { $0.replacing(evidence, with: sha256("another").hex) }
     #expect(otherPlan.exit == 11, "\(otherPlan)")
-    for text in ["it was made for something else", "is not what the journal holds"] {
+    for text in ["it was made for something else", "differs from what the signers saw"] {
       #expect(otherPlan.out.contains(text), "\(text): \(otherPlan)")
     }
     let digest = try #require(data?["digest"]?.stringValue)

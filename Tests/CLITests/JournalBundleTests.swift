@@ -197,13 +197,13 @@ import Testing
     _ = try scratch.write("runbook: other", to: "mark.yaml")
     try bench.bench.allow([try bench.bench.line("alice")])
     let exported = try await export(bench)
-    #expect(exported.err.contains("left out  ./mark.yaml: it is another one today"), "\(exported)")
+    #expect(exported.err.contains("left out  ./mark.yaml: it has changed"), "\(exported)")
     #expect(
-      exported.err.contains("left out  signers: the list of signers is another one today"), "\(exported)")
+      exported.err.contains("left out  signers: the list of signers has changed"), "\(exported)")
     var unpacked = try await unpack(bench)
     #expect(!(try listDirectory(unpacked.folder)).contains { ["sources", "allowed_signers"].contains($0) })
     let page = String(decoding: try unpacked.bytes("VERIFY.md"), as: UTF8.self)
-    #expect(page.contains("- `./mark.yaml: it is another one today"))
+    #expect(page.contains("- `./mark.yaml: it has changed"))
     #expect(page.contains("There is no seal in this bundle"))
     #expect(try await unpacked.failures().count == 1, "nobody says who may approve")
     try bench.bench.allow(
@@ -226,7 +226,7 @@ import Testing
     let unpacked = try await unpack(bench)
     #expect(try await unpacked.failures() == [])
     let sealed = try await bench.seal()
-    #expect(sealed.exit == 11 && sealed.err.contains("no name of a run"), "\(sealed)")
+    #expect(sealed.exit == 11 && sealed.err.contains("not a valid run id"), "\(sealed)")
   }
 
   @Test func theScriptOfTheDocumentationIsTheOneInTheBundle() throws {

@@ -124,7 +124,7 @@ import Testing
     try removeFile(bench.journal(first))
     let gone = try await bench.verify()
     #expect(
-      gone.exit == 0 && gone.out.contains("not checked  the link to the journal before: that of run"),
+      gone.exit == 0 && gone.out.contains("not checked  the link to the journal before: the journal of run"),
       "\(gone)")
   }
 }

@@ -120,7 +120,7 @@ import Testing
     _ = try bench.bench.scratch.write("", to: "go")
     _ = FixtureProcess.reap(holder)
     let ended = try await bench.bench.belay("journal", "tail", path)
-    #expect(ended.exit == 7 && ended.err.contains("of an incomplete record stand at the end"), "\(ended)")
+    #expect(ended.exit == 7 && ended.err.contains("of an incomplete record are at the end"), "\(ended)")
   }
 
   @Test func damageIsSaidAfterWhatWasSound() async throws {

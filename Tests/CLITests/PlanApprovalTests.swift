@@ -39,7 +39,7 @@ import Testing
     #expect(try await bench.belay("journal", "verify", "last").exit == 0)
   }
 
-  @Test("guarantee 9: what is no good approval of this plan by somebody else counts for nothing")
+  @Test("guarantee 9: what is no good approval of this plan by somebody else is not valid")
   func whatDoesNotCount() async throws {
     let bench = try ApprovalBench()
     try await bench.plan()
@@ -116,7 +116,7 @@ import Testing
     try await refused([carol, bench.line("bob")], "the author's signature does not prove")
     try await refused([], "the author's signature does not prove")
     try removeFile(bench.scratch.path(of: "signers"))
-    try await bench.expectRefusal("who may approve is not known", "signers")
+    try await bench.expectRefusal("belay cannot read the list of approvers", "signers")
     try bench.allow([alice, try bench.line("bob")])
     let shared = try await Subprocess("chmod", ["666", bench.scratch.path(of: "signers")]).run()
     try #require(shared.exit == .status(0))

@@ -236,13 +236,13 @@ import Testing
     (.toml, "a = \"x\nb = 1\n", "x", "1:5: this text does not end"),
     (.toml, "a = 1 b = 2\n", "x", "1:7: the line must end here"),
     (.toml, "a.b = 1\n[a.b]\n", "x", "1:1: a.b is a value and a table at once"),
-    (.toml, "a = 1\n", "a.b", "1:1: a is a value here and no table"),
+    (.toml, "a = 1\n", "a.b", "1:1: a is a value here, not a table"),
     (.toml, "[a]\nb = 1\n", "a", "1:1: a is a table here"),
     (.toml, "[[a]]\nb = 1\n", "a.b", "1:1: a is a list of tables"),
-    (.json, "{\"é\": 1, \"a\" 2}", "x", "1:14: a colon must stand behind the key"),
+    (.json, "{\"é\": 1, \"a\" 2}", "x", "1:14: expected a colon after the key"),
     (.json, "{\"a\": 1,\n \"a\": 2}", "x", "2:2: a is there twice"),
-    (.json, "{\"a\": 1} // why", "x", "1:10: more text stands behind the value"),
-    (.json, "[1]", "x", "1:1: the file holds no object"),
+    (.json, "{\"a\": 1} // why", "x", "1:10: unexpected text after the value"),
+    (.json, "[1]", "x", "1:1: the file is not a JSON object"),
     (.yaml, "a: 1\n b: 2\n", "x", "2:3: a colon followed by a space"),
     (.yaml, "a:\n\tb: 1\n", "x", "2:1: a tab cannot indent"),
     (.yaml, "a: 1\na: 2\n", "x", "2:1: a is there twice"),
@@ -262,7 +262,7 @@ import Testing
     (.env, "A='x\n", "A", "1:3: this text does not end"),
     (.json, "{\"a\u{1}\": 1}", "a", "1:4: a control character"),
     (.toml, "a = 1\rb = 2\n", "a", "1:6: a control character"),
-    (.yaml, "a: x\u{2028}b: 1\n", "a", "1:5: a character stands here that ends a line"),
+    (.yaml, "a: x\u{2028}b: 1\n", "a", "1:5: some versions of YAML read"),
   ])
   func refusals(_ format: SettingsFormat, _ text: String, _ key: String, _ message: String) throws {
     let error = #expect(throws: EditError.self) { try edit(text, format, set: [key: "new"]) }

@@ -68,7 +68,7 @@ extension EndToEndTests.OnOneLab {
       _ = try belay.scratch.write(plan.replacing("--learner", with: "--leaner"), to: "the.plan")
       try await refused(3, naming: "it was changed after it was made", after: "an edit of the plan")
       _ = try belay.scratch.write(String(plan.prefix(plan.count / 2)), to: "the.plan")
-      try await refused(3, naming: "no plan file", after: "a cut of the plan")
+      try await refused(3, naming: "not a plan file", after: "a cut of the plan")
       _ = try belay.scratch.write(plan, to: "the.plan")
 
       #expect(try await lab.memberList() == members)

@@ -130,7 +130,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("abc", 2, "less than 4"), ("1234567", 2, "short number"), ("", 2, "less than 4"),
+    ("abc", 2, "fewer than 4"), ("1234567", 2, "short number"), ("", 2, "fewer than 4"),
     ("token", 4, "cannot be hidden"),
     ("finished", 4, "cannot be hidden"),
   ])

@@ -40,7 +40,8 @@ import Transport
       }
       for run in Set(acts.map(\.run)) {
         _ = try await transport.run(
-          CommandRequest(node: acts[0].node, command: Receipt.forgetCommand(run: run), timeout: .seconds(20)))
+          CommandRequest(node: acts[0].node, command: Receipt.cleanUpCommand(run: run), timeout: .seconds(20))
+        )
       }
       await transport.close()
       lost += acts.count - heard

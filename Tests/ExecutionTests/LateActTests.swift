@@ -31,7 +31,7 @@ import Transport
     #expect(try await bench.start(off(bench)) == .interrupted)
     let left = try bench.replay().machine
     #expect(left.isOnlyWaiting && !left.mayBeHalfDone, "others may work on the cluster meanwhile")
-    #expect(left.debts.map(\.kind) == [.later] && left.debts.first?.node == NodeName("n3"))
+    #expect(left.pendingWork.map(\.kind) == [.later] && left.pendingWork.first?.node == NodeName("n3"))
     let summary = left.summary(exit: .interrupted, run: bench.run)
     #expect(summary.todo?.first?.hasPrefix("quiet on n3: Stop it") == true, "\(summary)")
     #expect(summary.next?.hasPrefix("belay resume run-1") == true)
@@ -117,7 +117,7 @@ import Transport
   func rolledBack() async throws {
     let bench = try Bench(Self.steps)
     #expect(try await bench.start(off(bench)) == .interrupted)
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["one", "undo-one"] && bench.acts(on: "n3") == [])
   }
 
@@ -210,7 +210,7 @@ import Transport
 
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.needless.isEmpty && plan.undos.map(\.obstacle) == [nil], "\(plan.needless) \(plan.undos)")
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["drop", "slot"])
   }
 }

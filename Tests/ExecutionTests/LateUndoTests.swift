@@ -28,7 +28,7 @@ import Testing
       try await machine.unit("db", active: "active", enabled: "enabled")
     }
     #expect(try await machine.unitState("db") == "inactive disabled")
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(try await machine.unitState("db") == "active enabled")
   }
 
@@ -43,7 +43,7 @@ import Testing
     }
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.undos.count == 2 && plan.undos.allSatisfy { $0.obstacle == nil }, "\(plan.undos)")
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(machine.text("x.toml") == before)
     #expect(try await machine.run("stat -c %a x.toml; ls").stdout.text == "640\nview.json\nx.toml\n")
   }
@@ -67,7 +67,7 @@ import Testing
     let (bench, machine) = try await finished(steps, on: "n1") { _ = try await $0.run("true; \(before)") }
     #expect(machine.text("key") == "new")
     if !since.isEmpty { _ = try await machine.run(since) }
-    #expect(try await bench.goBack(bench.transport()) == exit)
+    #expect(try await bench.rollBack(bench.transport()) == exit)
     if !why.contains("link") { #expect(machine.text("key") == content) }
     let owed = try bench.owed()["copy"] ?? ""
     #expect(why.isEmpty ? owed.isEmpty : owed.contains(why), "\(owed)")
@@ -84,10 +84,10 @@ import Testing
     let away = bench.transport { $0.runs("file.0.undo.1") ? .refuse("no route") : .none }
     #expect(try await bench.start(away, plan: try await bench.survey(away)) == .needsPerson)
     _ = try await machine.run("printf theirs > f")
-    #expect(try await bench.goBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
     #expect(machine.text("f") == "theirs")
     _ = try await machine.run("printf old > f")
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack, "as before is as good as put back")
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack, "as before is as good as put back")
     #expect(try await machine.run("ls; cat f").stdout.text == "f\nview.json\nold")
   }
 
@@ -111,7 +111,7 @@ import Testing
       _ = try await machine.run("mkdir data log; echo x > data/.x; echo y > log/y")
     }
     _ = try await machine.run(since)
-    #expect(try await bench.goBack(bench.transport()) == exit)
+    #expect(try await bench.rollBack(bench.transport()) == exit)
     let files = "data/.x log/y data.made-since-run-1/z log.made-during-run-1/w"
     #expect(try await machine.run("cat \(files) 2>/dev/null").stdout.text == left)
     let owed = try bench.owed().values.joined()

@@ -92,7 +92,7 @@ import Transport
     func forget(_ run: String, _ token: Int, on node: String) async throws {
       let fence = Fence(cluster: ClusterName("c"), token: token)
       _ = try await cluster.transport().run(
-        CommandRequest(node: NodeName(node), command: Receipt.forgetCommand(run: RunID(run), fence: fence)))
+        CommandRequest(node: NodeName(node), command: Receipt.cleanUpCommand(run: RunID(run), fence: fence)))
     }
     #expect(try await cluster.act(1, run: "A", on: "n1", "echo a >> acts") == .done(exit: 0))
     // No act has reached this node before.
@@ -120,7 +120,7 @@ import Transport
     let lock = cluster.lock()
     let fence = try await lock.take(.begin(RunID("A")), note: Self.note("A")).fence
     #expect(try await cluster.act(fence.token, run: "A", on: "n1", "echo a >> acts") == .done(exit: 0))
-    let forget = Receipt.forgetCommand(run: RunID("A"), fence: fence)
+    let forget = Receipt.cleanUpCommand(run: RunID("A"), fence: fence)
     _ = try await cluster.transport().run(CommandRequest(node: NodeName("n1"), command: forget))
     await HeldLock(lock, fence: fence, run: RunID("A"), note: Self.note("A")).end()
     let late = try await cluster.act(fence.token, run: "A", on: "n1", "echo late >> acts")

@@ -75,7 +75,7 @@ import Testing
     let act = PlannedService(name: "x", state: .stopped, enabled: nil)
     #expect(try await perform(act, on: machine).isSuccess)
     #expect(try await machine.run("ls .local/state/belay/kept/r1").stdout.text == "act.0\n")
-    #expect(try await machine.run(act.forgetCommand(in: site) ?? "false").isSuccess)
+    #expect(try await machine.run(act.cleanUpCommand(in: site) ?? "false").isSuccess)
     #expect(try await machine.run("ls .local/state/belay/kept").stdout.text == "")
   }
 

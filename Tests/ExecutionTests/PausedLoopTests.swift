@@ -96,7 +96,7 @@ import Testing
   @Test func anOperatorWantsItAllUndone() async throws {
     let bench = try await bench(failingOn: "n3")
     #expect(try await bench.start(bench.transport()) == .interrupted)
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["n1", "n2", "n3", "undo-n3", "undo-n2", "undo-n1"])
   }
 

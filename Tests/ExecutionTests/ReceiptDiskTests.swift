@@ -50,7 +50,7 @@ import Transport
       try await Task.sleep(for: .milliseconds(20))
     }
     let old = try await send(other("old").askCommand, to: machine).state
-    #expect(old == .unknown(reason: "what the node kept of it was deleted after 30 days"))
+    #expect(old == .unknown(reason: "the node deleted its receipt after 30 days"))
     #expect(machine.text("\(receipts)/old/join.0.exit") == nil)
     #expect(try await send(other("young").askCommand, to: machine).state == .done(exit: 0))
     _ = try await machine.run("touch go")

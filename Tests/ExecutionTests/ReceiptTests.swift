@@ -180,7 +180,7 @@ import Transport
     _ = try await run("exit 0", in: machine)
     let other = Receipt(run: RunID("r2"), name: "join.0")
     _ = try await machine.run(other.runCommand("exit 0", timeoutSeconds: 5))
-    #expect(try await send(Receipt.forgetCommand(run: RunID("r1")), to: machine).state == .never)
+    #expect(try await send(Receipt.cleanUpCommand(run: RunID("r1")), to: machine).state == .never)
     #expect(try await ask(machine) == .never)
     #expect(try await send(other.askCommand, to: machine).state == .done(exit: 0))
   }

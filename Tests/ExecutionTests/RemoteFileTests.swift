@@ -99,7 +99,7 @@ import Testing
     #expect(result.stderr.text == "there is no directory missing to write missing/f in\n")
     #expect(try await restore("missing/f", over: "absent", on: machine).isSuccess)
     var ended = site
-    ended.ended = .init(wasDone: false, isForgotten: false)
+    ended.ended = .init(wasDone: false, areBackupsDeleted: false)
     let late = RemoteFile(path: "missing/f", previous: .absent).undo(in: ended) { sha256("A").hex }
     #expect(try await machine.run(late.command).isSuccess)
     #expect(try await machine.run("ls -A").stdout.text == "")
@@ -230,7 +230,7 @@ import Testing
     _ = try await machine.run("printf old > f")
     for name in ["f", "g"] { #expect(try await put([65], at: name, on: machine).isSuccess) }
     for name in ["f", "g"] {
-      _ = try await machine.run(RemoteFile(path: name, previous: .absent).forgetCommand(in: site))
+      _ = try await machine.run(RemoteFile(path: name, previous: .absent).cleanUpCommand(in: site))
     }
     #expect(try await machine.run("ls -A | sort").stdout.text == "f\ng\n")
   }

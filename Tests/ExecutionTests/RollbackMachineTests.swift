@@ -136,14 +136,14 @@ extension RunMachine {
   @Test("guarantee 6: what is owed is due again, and what is undone is not undone twice")
   func owing() throws {
     var run = try RunMachine.owing()
-    #expect(run.debts.map(\.kind) == [.undo, .irreversible, .cluster])
-    #expect(run.debts[0].node == NodeName("n1") && run.debts[0].command == "u")
+    #expect(run.pendingWork.map(\.kind) == [.undo, .irreversible, .cluster])
+    #expect(run.pendingWork[0].node == NodeName("n1") && run.pendingWork[0].command == "u")
     try run.reopen()
     try run.apply(.unwinding(reason: "ann asked for it"))
     try run.undo(("third", .undone))
     try run.apply(.compared(restoration: .restored))
     try run.end(5)
-    #expect(run.owed.isEmpty && !run.isOwing)
+    #expect(run.owed.isEmpty && !run.hasPendingWork)
   }
 
   @Test func owedTwiceItIsStillOwedAndMayBeTriedAgain() throws {

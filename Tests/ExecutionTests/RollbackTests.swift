@@ -11,7 +11,7 @@ import Transport
 
 extension Bench {
   /// Reopens the run and undoes it, as `belay rollback` does.
-  func goBack(
+  func rollBack(
     _ transport: FakeTransport, storage: any JournalStorage = DiskStorage(),
     rulings: [TaskKey: OperatorRuling] = [:], begun: @Sendable (Runner) -> Void = { _ in }
   ) async throws -> ExitCode {
@@ -110,7 +110,7 @@ extension Bench {
     #expect(plan.undos.allSatisfy { $0.obstacle == nil }, "\(plan.undos)")
     let head = try JournalReader.inspect(bench.journalPath).head
 
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"])
     #expect(try await machine.run("cat f; stat -c %a f").stdout.text == "old600\n")
     let replay = try bench.replay()
@@ -135,13 +135,13 @@ extension Bench {
     _ = try await machine.run("printf theirs > f")
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.undos.first?.obstacle?.contains("was changed since the run") == true)
-    #expect(try await bench.goBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
     #expect(machine.text("f") == "theirs")
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"], "the others are undone all the same")
     #expect(try bench.owed()["file"]?.contains("was changed since the run") == true)
 
     _ = try await machine.run("printf new > f")
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(machine.text("f") == "old")
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"])
   }
@@ -153,12 +153,12 @@ extension Bench {
       $0.node == NodeName("n2") && $0.runs("file.0.undo.1") ? .refuse("no route") : .none
     }
     #expect(try await bench.start(away) == .needsPerson)
-    let debts = try bench.replay().machine.debts
-    #expect(debts.map(\.kind) == [.undo] && debts[0].node == NodeName("n2"))
-    #expect(debts[0].command?.hasPrefix("put back ") == true && debts[0].why == "n2: no route")
+    let pendingWork = try bench.replay().machine.pendingWork
+    #expect(pendingWork.map(\.kind) == [.undo] && pendingWork[0].node == NodeName("n2"))
+    #expect(pendingWork[0].command?.hasPrefix("remove ") == true && pendingWork[0].why == "n2: no route")
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.undos.map(\.note) == ["still pending since the last rollback: n2: no route"])
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"], "each once")
     #expect(bench.machines[NodeName("n2")]?.text("f") == nil)
   }
@@ -167,7 +167,7 @@ extension Bench {
   func everywhere() async throws {
     let whole = FaultyStorage()
     let model = try await finished()
-    #expect(try await model.goBack(model.transport(), storage: whole) == .rolledBack)
+    #expect(try await model.rollBack(model.transport(), storage: whole) == .rolledBack)
     let moments = whole.operations.indices.filter { ["append", "sync"].contains(whole.operations[$0]) }
     #expect(moments.count >= 12)
     // Each moment costs a run and a rollback, so each test run takes a quarter of them.
@@ -181,14 +181,14 @@ extension Bench {
           let storage = FaultyStorage(
             .init(at: moment, code: 5, bytesWritten: moment % 3 * 20, isForGood: true))
           await #expect(throws: JournalError.self) {
-            try await bench.goBack(bench.transport(), storage: storage)
+            try await bench.rollBack(bench.transport(), storage: storage)
           }
           if case .ended(exit: 5) = try bench.replayAfterRepair().machine.phase { return }
           // Once the journal has the request to undo the run, both `resume` and `rollback` lead there.
           let isKnown = try bench.replay().machine.reopening != nil
           let exit =
             isKnown && moment.isMultiple(of: 2)
-            ? try await bench.resume(bench.transport()) : try await bench.goBack(bench.transport())
+            ? try await bench.resume(bench.transport()) : try await bench.rollBack(bench.transport())
           #expect(exit == .rolledBack, "died at \(moment)")
           #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"], "died at \(moment)")
           #expect(bench.machines[NodeName("n2")]?.text("f") == "old", "died at \(moment)")
@@ -213,8 +213,8 @@ extension Bench {
   @Test("guarantee 6: a member that is gone, or another one by that name, is not removed by an old run")
   func membersOfOthers() async throws {
     for (now, exit, text) in [
-      ([("n1", "n1"), ("n2", "n2")], ExitCode.needsPerson, "the cluster shows nothing of it"),
-      ([("n1", "n1"), ("n2", "n2"), ("n3", "other")], .needsPerson, "another member now"),
+      ([("n1", "n1"), ("n2", "n2")], ExitCode.needsPerson, "the cluster does not show its effect"),
+      ([("n1", "n1"), ("n2", "n2"), ("n3", "other")], .needsPerson, "has been replaced"),
     ] {
       let bench = try await finished(Self.removal)
       try bench.show(members: now)
@@ -222,7 +222,7 @@ extension Bench {
       #expect(!plan.changes.isEmpty)
       let said = plan.needless.map(\.why) + plan.undos.compactMap(\.obstacle)
       #expect(said.contains { $0.contains(text) }, "\(said)")
-      #expect(try await bench.goBack(bench.transport()) == exit)
+      #expect(try await bench.rollBack(bench.transport()) == exit)
       #expect(bench.acts() == ["add"], "nothing was removed")
     }
   }
@@ -250,20 +250,20 @@ extension Bench {
     var bench = try await finished()
     bench.offline = .zero
     try bench.show(members: [("n1", "n1"), ("n2", "n2")])
-    #expect(try await bench.goBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
     #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
     let minority = bench.transport { $0.isLook && $0.node != NodeName("n1") ? .refuse("no route") : .none }
-    #expect(try await bench.goBack(minority) == .needsPerson)
+    #expect(try await bench.rollBack(minority) == .needsPerson)
     guard case .unknown? = try bench.replay().machine.restoration else {
       Issue.record("a minority answered, yet it is known")
       return
     }
     // If no node answers, belay's own network may be down. This says nothing about the cluster.
     let silent = bench.transport { $0.isLook ? .refuse("no route") : .none }
-    #expect(try await bench.goBack(silent) == .interrupted)
+    #expect(try await bench.rollBack(silent) == .interrupted)
     #expect(try bench.replay().machine.restoration == nil)
     for name in Bench.names { try bench.show(on: name) }
-    #expect(try await bench.goBack(bench.transport()) == .rolledBack)
+    #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
     #expect(try bench.replay().machine.restoration == .restored)
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"], "each once")
   }

@@ -64,7 +64,7 @@ import Testing
     let forward = [turn("n2", "change"), turn("n3", "change"), ["abdicate n1"], turn("n1", "change")].flatMap(
       \.self)
     #expect(bench.acts() == forward)
-    _ = try await bench.goBack(bench.transport())
+    _ = try await bench.rollBack(bench.transport())
     let back = [turn("n1", "restore"), turn("n3", "restore"), ["abdicate n2"], turn("n2", "restore")].flatMap(
       \.self)
     #expect(bench.acts() == forward + back)
@@ -80,7 +80,7 @@ import Testing
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts() == turn("n2", "change") + (obstacle == "stuck" ? ["stop n2"] : []))
     _ = try await node.run("rm \(obstacle)")
-    _ = try await bench.goBack(bench.transport())
+    _ = try await bench.rollBack(bench.transport())
     #expect(bench.acts() == turn("n2", "change") + turn("n2", "restore"))
   }
 
@@ -96,10 +96,10 @@ import Testing
     let bench = try failing(undo: "run: echo undo >> acts, verify: $here.member.healthy, within: 100ms")
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(try "\(bench.events())".contains("the undo ran, but its check failed"))
-    #expect(try await bench.goBack(bench.transport()).rawValue == 6)
+    #expect(try await bench.rollBack(bench.transport()).rawValue == 6)
     #expect(try bench.undone() == [])
     try bench.show(on: NodeName("n2"))
-    _ = try await bench.goBack(bench.transport())
+    _ = try await bench.rollBack(bench.transport())
     #expect(try bench.undone() == ["harm"])
     #expect(bench.acts(on: "n2") == ["undo"])
   }

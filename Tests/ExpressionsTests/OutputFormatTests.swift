@@ -110,8 +110,8 @@ import Testing
     (.table, "A  B\n1  2  3", "line 2: a row has 3 cells where the header has 2"),
     (.prometheus, "x 1\nx{a=b} 1", "line 2: expected a label's value in double quotes"),
     (.prometheus, "x{a=\"b} 1", "line 1: a label's value is never closed"),
-    (.prometheus, "x one", "line 1: expected a number behind `x`"),
-    (.prometheus, "x 1 soon", "line 1: expected a timestamp behind the value"),
+    (.prometheus, "x one", "line 1: expected a number after `x`"),
+    (.prometheus, "x 1 soon", "line 1: expected a timestamp after the value"),
     (.prometheus, "<html>", "line 1: expected the name of a metric"),
     (
       .lines(pattern: "(?<a>(a+)+)$"), String(repeating: "a", count: 5000) + "b",

@@ -98,16 +98,16 @@ import Testing
 
   @Test(arguments: [
     ("echo '${v}'", "a reference inside single quotes stays as it is written", 6, 4),
-    ("echo $'${v}'", "a reference cannot stand inside $'…'", 7, 4),
+    ("echo $'${v}'", "a reference is not allowed inside $'…'", 7, 4),
     ("echo $'a\\'${v}", "shells disagree on where this $'…' ends", 5, 4),
     ("echo # ${v}", "a reference in a comment does nothing", 7, 4),
-    ("echo `x ${v}`", "a reference cannot stand in backticks", 8, 4),
-    ("echo \"`x ${v}`\"", "a reference cannot stand in backticks", 9, 4),
+    ("echo `x ${v}`", "a reference is not allowed in backticks", 8, 4),
+    ("echo \"`x ${v}`\"", "a reference is not allowed in backticks", 9, 4),
     (
       "echo $((1 + ${v}))",
-      "a reference cannot stand in shell arithmetic, where its value would be evaluated", 12, 4
+      "a reference is not allowed in shell arithmetic, where its value would be evaluated", 12, 4
     ),
-    ("echo $${x:-${v}}", "a reference cannot stand inside an expansion of the shell", 11, 4),
+    ("echo $${x:-${v}}", "a reference is not allowed inside an expansion of the shell", 11, 4),
     ("echo $${x:-\"}\"}", "quotes inside an expansion mean different things to different shells", 11, 1),
     (
       "cat <<'EOF'\n${v}\nEOF",
@@ -118,7 +118,7 @@ import Testing
       "a reference in a here-document with a quoted delimiter stays as it is written", 11, 4
     ),
     ("cat <<${v}\nx", "the delimiter of a here-document is read as it is written", 4, 3),
-    ("cat <<EOF\n$(x ${v})\nEOF", "a reference cannot stand in a command inside a here-document", 14, 4),
+    ("cat <<EOF\n$(x ${v})\nEOF", "a reference is not allowed in a command inside a here-document", 14, 4),
     ("cat <<EOF\nx\\\nEOF\nEOF", "shells disagree on whether this line ends the here-document", 13, 1),
     ("cat <<EOF\n${v}", "this here-document is never closed", 4, 5),
     ("cat <<EOF", "this here-document has no text", 4, 5),
@@ -132,8 +132,8 @@ import Testing
     ("eval ${v}", "this text is read by another shell, which would run what the value holds", 5, 4),
     ("echo ${v", "this reference is never closed", 5, 2),
     ("echo ${}", "this reference names nothing", 5, 3),
-    ("echo ${ v }", "a space cannot stand in a reference", 5, 6),
-    ("echo ${v:-x}", "':' cannot stand in a reference", 5, 7),
+    ("echo ${ v }", "a space is not allowed in a reference", 5, 6),
+    ("echo ${v:-x}", "':' is not allowed in a reference", 5, 7),
     ("echo ${a..b}", "a name is missing beside a dot of this reference", 5, 7),
     ("echo \"x", "this quote is never closed", 5, 1), ("echo 'x", "this quote is never closed", 5, 1),
     ("echo $(x", "'$(' is never closed", 5, 2), ("echo `x", "this backtick is never closed", 5, 1),

@@ -148,7 +148,7 @@ import Testing
     #expect(near.map(\.code) == ["no-such-runbook"])
     #expect(near.first?.help == "did you mean \"etcd/add-node\"?")
     #expect(library.loadRunbook("add-node").diagnostics.first?.help == "did you mean \"etcd/add-node\"?")
-    #expect(library.loadRunbook("zebra").diagnostics.first?.help == "`belay runbooks` lists those there are")
+    #expect(library.loadRunbook("zebra").diagnostics.first?.help == "`belay runbooks` lists them")
   }
 
   @Test func aMissingTemplateAndSystemAreSaid() throws {

@@ -83,7 +83,7 @@ import Testing
     Change(
       "number of runs", "would run 3 times instead of 4", step("reach") { $0.tasks.append($0.tasks[0]) }),
     Change("nodes of a step", "would run on other nodes", step("reach") { $0.tasks[0].place = .node(n9) }),
-    Change("undo", "would run otherwise: undo was", step("join") { $0.undo = .nothing }),
+    Change("undo", "has changed: undo was", step("join") { $0.undo = .nothing }),
     Change("expect", "expect was \"true\" and is absent", step("reach") { $0.expect = "true" }),
     Change("time", "timeoutSeconds was 5 and is", step("reach") { $0.timeoutSeconds = 5 }),
     Change("landed", "landed was \"true\"", step("reach") { $0.landed = "true" }),

@@ -62,7 +62,7 @@ import Testing
         "file on the node",
         Self.reviewed.changed {
           $0.environmentFile = .present(content: "x", mode: "644", owner: "root:root")
-        }, "a file of step configure has changed on its node: /etc/default/etcd on n4"
+        }, "a file of step configure has changed on its node: /etc/default/etcd (n4, "
       ),
     ] as [(String, EtcdScenario, String)])
   func whatChangesIt(_ name: String, _ scenario: EtcdScenario, _ difference: String) throws {

@@ -127,7 +127,7 @@ import Testing
     #expect(try reasons { $0.toml = .unknown }.contains { $0.contains("could not be read") })
     #expect(
       try reasons { $0.toml = .present(content: "a = 1\nb =\n", mode: "644", owner: "x:x") }
-        .contains("n3: /etc/x.toml:2:4: a value must stand here"))
+        .contains("n3: /etc/x.toml:2:4: expected a value"))
     #expect(try reasons { $0.status.load = "not-found" }.contains("n1: systemd has no unit etcd"))
     #expect(try reasons { $0.key = .failed(reason: "cannot read /srv/key") }.contains("cannot read /srv/key"))
     #expect(try reasons { $0.oldKey = .link }.contains { $0.contains("symbolic link") })
@@ -177,7 +177,7 @@ import Testing
   func digests() throws {
     let old = try plan()
     let changes: [((inout Seen) -> Void, String)] = [
-      ({ $0.status.active = "inactive" }, "the service etcd of step stop is not in the state that it was in"),
+      ({ $0.status.active = "inactive" }, "the service etcd of step stop has changed its state"),
       (
         { $0.key = .local(FileDigest(sha256: "00", size: 1)) }, "/srv/key, which step key copies, has changed"
       ),

@@ -38,7 +38,7 @@ import Testing
       ("a member", "+ member is new or changed: 55aa n5 voter", "Membership"),
       ("an input", "~ input node was n4 and is n5", "- @n4 systemctl enable --now etcd"),
       ("a file", "a file of step configure has changed on its node", "- now: no file"),
-      ("a limit", "step start would run otherwise", "- timeoutSeconds: 120"),
+      ("a limit", "step start has changed", "- timeoutSeconds: 120"),
       ("an order", "step start would wait for configure", "after: configure"),
       ("a step less", "- step healthy", "Steps"), ("a step more", "+ step more", "Steps"),
       ("a refusal", "refused: because", "Refusals and warnings"),

@@ -98,7 +98,7 @@ import Testing
       return MembershipAct(
         id: StepID("s\(index)"), effect: PlannedEffect(kind: pair.0, node: node),
         undo: pair.1.map { PlannedEffect(kind: $0, node: node) }, isFinal: pair.1 == nil,
-        showsItsEffect: true,
+        hasLandedCheck: true,
         needs: Set((0..<index).filter { _ in Int.random(in: 0..<3, using: &random) == 0 }))
     }
   }

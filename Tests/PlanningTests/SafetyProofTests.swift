@@ -124,7 +124,7 @@ import Testing
       func act(_ kind: Effect.Kind, _ undo: Effect.Kind, needs: Set<Int>) -> MembershipAct {
         MembershipAct(
           id: StepID("\(kind.rawValue)_\(name)"), effect: PlannedEffect(kind: kind, node: NodeName(name)),
-          undo: PlannedEffect(kind: undo, node: NodeName(name)), isFinal: false, showsItsEffect: true,
+          undo: PlannedEffect(kind: undo, node: NodeName(name)), isFinal: false, hasLandedCheck: true,
           needs: needs)
       }
       return [act(.stop, .start, needs: []), act(.start, .stop, needs: [index * 2])]
@@ -148,7 +148,7 @@ import Testing
       MembershipAct(
         id: StepID("restart_\(number)"),
         effect: PlannedEffect(kind: .restart, node: NodeName("m\(number)")), undo: nil, isFinal: true,
-        showsItsEffect: true, needs: number > 2 ? [number - 3] : [])
+        hasLandedCheck: true, needs: number > 2 ? [number - 3] : [])
     }
     var proof = MembershipProof(acts, before: before)
     proof.prove()

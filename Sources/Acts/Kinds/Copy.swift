@@ -56,7 +56,7 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
 
   package var probes: [Probe] { [.local(source), .path(path)] }
 
-  package var leaves: [Probe: ProbeResult] {
+  package var stateAfter: [Probe: ProbeResult] {
     let old = if case .file(_, let mode, let owner)? = previous { (mode, owner) } else { ("0644", "") }
     let unknown = ProbeResult.failed(reason: "an earlier act copies it")
     let copied = content.map { ProbeResult.path(.file($0, mode: mode ?? old.0, owner: owner ?? old.1)) }
@@ -72,8 +72,8 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
   }
 
   package func undo(in site: ActSite) throws -> NodeOrder { try file.undo(in: site, checksum: checksum) }
-  package func forgetCommand(in site: ActSite) -> String? { file.forgetCommand(in: site) }
-  package var lossAfterwards: String? { file.lossAfterwards }
+  package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
+  package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 
   package var display: String { "copy \(source) to \(path)" + (content.map { " (\($0.text))" } ?? "") }
   package var undoDisplay: String { file.undoDisplay }
@@ -81,7 +81,7 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
     previous.map { StateBefore(text: content != nil && $0.digest == content ? "the same content" : $0.text) }
   }
 
-  package func change(to fresh: Self, in step: StepID) -> String? {
+  package func difference(to fresh: Self, in step: StepID) -> String? {
     if content != fresh.content { return "\(fresh.source), which step \(step) copies, has changed" }
     return previous == fresh.previous ? nil : "\(fresh.path) of step \(step) has changed on its node"
   }

@@ -86,7 +86,7 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
 
   package var probes: [Probe] { [.content(path)] }
 
-  package var leaves: [Probe: ProbeResult] {
+  package var stateAfter: [Probe: ProbeResult] {
     guard parts == nil, previous != .unknown else {
       let unknown = ProbeResult.failed(reason: "an earlier act writes it")
       return [.content(path): unknown, .path(path): unknown]
@@ -106,8 +106,8 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
   }
 
   package func undo(in site: ActSite) throws -> NodeOrder { try file.undo(in: site) { try checksum(site) } }
-  package func forgetCommand(in site: ActSite) -> String? { file.forgetCommand(in: site) }
-  package var lossAfterwards: String? { file.lossAfterwards }
+  package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
+  package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 
   /// Why a later undo must leave the file alone: it is neither what the run wrote nor the previous version.
   package func changeSinceTheRun(_ now: ProbeResult) -> String? {
@@ -121,7 +121,7 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
   package var display: String { "write \(path)" }
   package var undoDisplay: String { file.undoDisplay }
 
-  package func change(to fresh: Self, in step: StepID) -> String? {
+  package func difference(to fresh: Self, in step: StepID) -> String? {
     if previous != fresh.previous { return "a file of step \(step) has changed on its node: \(fresh.path)" }
     guard content != fresh.content else { return nil }
     let (old, new) = differingLines(content, fresh.content)

@@ -73,7 +73,7 @@ package struct PlannedMove: PlannedAct, Codable, Hashable {
     previous.map { StateBefore(text: $0.text, isNothingToDo: $0 == .absent && mayBeMissing) }
   }
 
-  package func change(to fresh: Self, in step: StepID) -> String? {
+  package func difference(to fresh: Self, in step: StepID) -> String? {
     previous == fresh.previous ? nil : "\(fresh.path) of step \(step) has changed on its node"
   }
 

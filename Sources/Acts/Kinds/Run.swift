@@ -16,7 +16,7 @@ struct PlannedRun: PlannedAct {
     return try undoCommand.order(site.values, site.secrets)
   }
 
-  func change(to fresh: Self, in step: StepID) -> String? {
+  func difference(to fresh: Self, in step: StepID) -> String? {
     guard display != fresh.display else { return nil }
     let (old, new) = differingLines(display, fresh.display)
     return "step \(step) would run \"\(new)\" instead of \"\(old)\""

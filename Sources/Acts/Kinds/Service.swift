@@ -81,23 +81,25 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
   }
 
   package var probes: [Probe] { [.service(name)] }
-  package var leaves: [Probe: ProbeResult] { after.map { [.service(name): .service($0)] } ?? [:] }
+  package var stateAfter: [Probe: ProbeResult] { after.map { [.service(name): .service($0)] } ?? [:] }
 
   package func order(in site: ActSite) -> NodeOrder {
     NodeOrder(display: display, command: call("act", site))
   }
 
   package func undo(in site: ActSite) throws -> NodeOrder {
-    guard site.ended?.isForgotten == true else {
+    guard site.ended?.areBackupsDeleted == true else {
       return NodeOrder(display: undoDisplay, command: call("undo", site))
     }
-    guard let expected else { throw MissingValue(description: lossAfterwards ?? "") }
+    guard let expected else { throw MissingValue(description: reasonToNeedBackup ?? "") }
     let known = "ActiveState=\(expected.active)\nUnitFileState=\(expected.enabled)"
     return NodeOrder(display: undoDisplay, command: call("undo", site, known: known))
   }
 
-  package func forgetCommand(in site: ActSite) -> String? { call("forget", site) }
-  package var lossAfterwards: String? { expected == nil ? "the earlier state of \(name) is unknown" : nil }
+  package func cleanUpCommand(in site: ActSite) -> String? { call("forget", site) }
+  package var reasonToNeedBackup: String? {
+    expected == nil ? "the earlier state of \(name) is unknown" : nil
+  }
 
   package var display: String {
     let verbs: [ServiceState: String] = [
@@ -107,7 +109,7 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     return "\(words.joined(separator: " and ")) \(name)"
   }
 
-  package var undoDisplay: String { "put \(name) back into the state that it had" }
+  package var undoDisplay: String { "put \(name) back into its earlier state" }
 
   package var before: StateBefore? {
     let isNothingToDo = after == expected && state != .restarted && state != .reloaded
@@ -116,9 +118,9 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     }
   }
 
-  package func change(to fresh: Self, in step: StepID) -> String? {
+  package func difference(to fresh: Self, in step: StepID) -> String? {
     previous == fresh.previous
-      ? nil : "the service \(fresh.name) of step \(step) is not in the state that it was in"
+      ? nil : "the service \(fresh.name) of step \(step) has changed its state"
   }
 
   /// `known`: what the plan knows of the earlier state, for a node that has deleted its record.

@@ -120,7 +120,7 @@ package struct PlannedWipe: PlannedAct, Codable, Hashable {
     return StateBefore(text: texts.joined(separator: "; "), isNothingToDo: previous == .absent)
   }
 
-  package func change(to fresh: Self, in step: StepID) -> String? {
+  package func difference(to fresh: Self, in step: StepID) -> String? {
     self == fresh ? nil : "\(fresh.path) or \(fresh.service) of step \(step) has changed on its node"
   }
 

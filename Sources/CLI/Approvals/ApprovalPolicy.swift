@@ -4,7 +4,7 @@ import Planning
 extension Flag {
   static let requireApproval = Flag(
     name: "require-approval", value: "N",
-    help: "have the plan applied only once N others have approved it (see belay approve)")
+    help: "require the approval of N colleagues (see belay approve)")
   static let allowedSigners = Flag(
     name: "allowed-signers", value: "FILE",
     help: "the OpenSSH allowed_signers file that lists who may approve; the inventory's approvals: wins")
@@ -80,7 +80,7 @@ extension Plan {
     guard let approval else { return }
     throw Stop(
       .refused,
-      "this change needs the approval of \(approval.people) besides the one who plans it; nothing was changed",
+      "this change needs the approval of \(approval.people) besides its author; nothing was changed",
       help: "save it with `belay plan … --out FILE`, have it approved with `belay approve FILE`, then "
         + "`belay apply FILE`")
   }

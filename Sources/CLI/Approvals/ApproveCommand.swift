@@ -6,7 +6,7 @@ import Signing
 
 extension Flag {
   static let digest = Flag(
-    name: "digest", value: "HEX", help: "approve without a question if the plan's digest begins so")
+    name: "digest", value: "HEX", help: "approve without a question if the plan's digest begins with HEX")
   static let check = Flag(name: "check", help: "list given and missing approvals; signs nothing")
 }
 
@@ -71,15 +71,15 @@ extension Command {
       guard digest.count >= 16, file.digest.hasPrefix(digest.lowercased()) else {
         throw Stop(
           .refused,
-          "\(name) is another plan than --digest names: its digest is \(file.digest); nothing was signed",
-          help: "name at least the first 16 digits of what you have reviewed")
+          "\(name) does not match --digest: its digest is \(file.digest); nothing was signed",
+          help: "give at least the first 16 digits of the reviewed plan's digest")
       }
       return
     }
     guard session.canAsk else {
       throw Stop(
         .usage, "there is no terminal to ask on; nothing was signed",
-        help: "name what you have reviewed: --digest \(file.digest.prefix(16))")
+        help: "name the plan that you reviewed: --digest \(file.digest.prefix(16))")
     }
     guard session.ask("Approve this plan as \(visible(person))? Type yes:") else {
       throw Stop(.refused, "not approved, nothing was signed")

@@ -36,7 +36,7 @@ extension PlanFile {
     guard let path = plan.approval?.allowedSigners else {
       throw Stop(
         .usage, "this plan needs no approval",
-        help: "one that does is made with `belay plan … --require-approval N --out FILE`")
+        help: "to require approvals, use `belay plan … --require-approval N --out FILE`")
     }
     return try AllowedSigners.read(path)
   }
@@ -102,7 +102,7 @@ extension PlanFile {
     switch try await verify(text, purpose, allowed) {
     case .success(let signature): return signature
     case .failure(let why):
-      throw Stop(.refused, "a signature with \(key.label) counts for nothing: \(why.message)")
+      throw Stop(.refused, "a signature with \(key.label) is not valid: \(why.message)")
     }
   }
 
@@ -132,7 +132,7 @@ extension AllowedSigners {
       return try AllowedSigners(path: path)
     } catch {
       throw Stop(
-        .refused, "who may approve is not known: \(error.description); nothing was changed",
+        .refused, "belay cannot read the list of approvers: \(error.description); nothing was changed",
         help: "write one line for each person: NAME namespaces=\"\(SSHKeygen.namespace)\" ssh-ed25519 AAAA…")
     }
   }

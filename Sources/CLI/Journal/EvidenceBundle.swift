@@ -94,7 +94,7 @@ struct EvidenceBundle {
         if sha256(content).hex == digest {
           files.append((name, content))
         } else {
-          why = "it is another one today than the plan was made from"
+          why = "it has changed since the plan was made"
         }
       } catch {
         why = error.description
@@ -125,7 +125,7 @@ struct EvidenceBundle {
         files.append(("allowed_signers", list))
         return true
       }
-      leftOut.append("\(path): the list of signers is another one today than the approvals were held against")
+      leftOut.append("\(path): the list of signers has changed since belay checked the approvals")
     } catch {
       leftOut.append(error.description)
     }

@@ -21,17 +21,19 @@ extension JournalCheck {
     }
     guard let allowed else {
       notChecked.append(
-        "whose keys signed the plan: the journal says \(names(signatures)), and `--allowed-signers FILE` names who may"
+        "whose keys signed the plan: the journal says \(names(signatures)), and check this with `--allowed-signers FILE`"
       )
       return
     }
     if let approval = start.plan.approval { count(good, approval, allowed) }
     let isSameList = signatures.allSatisfy { $0.allowedSigners == allowed.digest }
     if isSameList {
-      checked.append("that \(allowed.path) is the list that the signatures were held against before the run")
+      checked.append(
+        "that \(allowed.path) is the list with which belay checked the signatures before the run")
     } else {
       notChecked.append(
-        "who might sign when the plan was applied: \(allowed.path) is another list than belay was given then")
+        "who was allowed to sign when the plan was applied: \(allowed.path) differs from the list that belay used then"
+      )
     }
   }
 
@@ -40,7 +42,7 @@ extension JournalCheck {
     do throws(SystemError) { return try AllowedSigners(path: path) } catch {
       let namespaces = "\(SSHKeygen.namespace),\(SSHKeygen.journalNamespace)"
       throw SSHKeygen.Problem(
-        "who may sign plans and seal journals is not known: \(error.description)",
+        "belay cannot read the list of signers: \(error.description)",
         help: "write one line for each person: NAME namespaces=\"\(namespaces)\" ssh-ed25519 AAAA…")
     }
   }
@@ -58,7 +60,7 @@ extension JournalCheck {
         "how the cluster was when the plan was signed: the journal has it as it was right before the run")
       // Another version of belay may encode the same plan differently.
     } else if start.belay == Version.text {
-      found.append("what was shown with the plan when it was signed is not what the journal holds")
+      found.append("the journal differs from what the signers saw")
     } else {
       notChecked.append(
         "what was shown with the plan when it was signed: belay \(start.belay) wrote it, and this is \(Version.text)"
@@ -80,7 +82,7 @@ extension JournalCheck {
     }
     switch finding {
     case .bad(let why):
-      found.append("\(what), by \(signature.person) as the journal says, counts for nothing: \(why)")
+      found.append("\(what), by \(signature.person) as the journal says, is not valid: \(why)")
       return nil
     case .good(_, let fingerprint) where fingerprint != signature.fingerprint:
       found.append("\(what) was made with key \(fingerprint), and the journal names \(signature.fingerprint)")

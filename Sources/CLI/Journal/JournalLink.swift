@@ -12,11 +12,13 @@ enum JournalLink {
 
   init(of start: RunLog.Start, at path: String) {
     guard let named = start.previousHead else {
-      self = .notChecked("this one names none, as the first in its directory")
+      self = .notChecked("there is none, because this journal is the first in its directory")
       return
     }
     guard let head = JournalHead(named) else {
-      self = .broken("the first record names \"\(named)\" as the head of the journal before, which is none")
+      self = .broken(
+        "the first record names \"\(named)\" as the head of the previous journal, but this is not a valid head"
+      )
       return
     }
     let directory = Path.parent(of: path)
@@ -26,7 +28,7 @@ enum JournalLink {
     }
     let file = Path.join(directory, "\(run).jsonl")
     guard !run.rawValue.contains("/"), fileKind(file) == .file else {
-      self = .notChecked("that of run \(run) is not beside this one")
+      self = .notChecked("the journal of run \(run) is not in this directory")
       return
     }
     switch JournalLink.standing(of: head, in: file) {
@@ -35,7 +37,7 @@ enum JournalLink {
       self = .broken(
         "the journal of run \(run) no longer holds record \(head.sequence) as this one was linked to it: that journal "
           + "was cut or rewritten since, or the first record here was")
-    case .unclear(let why): self = .notChecked("that of run \(run) cannot be relied on: \(why)")
+    case .unclear(let why): self = .notChecked("the journal of run \(run) cannot be relied on: \(why)")
     }
   }
 
@@ -60,7 +62,7 @@ enum JournalLink {
         return .holds("record \(head.sequence) of \(name)")
       }
     }
-    return .notChecked("none beside this one holds its head, \(head)")
+    return .notChecked("no journal in this directory has its head, \(head)")
   }
 
   private static let searchLimit = 1000

@@ -15,7 +15,7 @@ extension JournalTask {
     guard let head = contents.head else { throw JournalError.empty(path: path) }
     guard Seal.canName(start.run) else {
       throw Stop(
-        .journal, "\(path) calls its run \"\(start.run)\", which is no name of a run; nothing was signed")
+        .journal, "\(path) calls its run \"\(start.run)\", which is not a valid run id; nothing was signed")
     }
     var seal = Seal(run: start.run, head: head, time: .now)
     let keygen = SSHKeygen(forJournals: ())
@@ -36,8 +36,8 @@ extension JournalTask {
       session.print(seal.text)
     }
     session.say(
-      "sealed \(head.sequence + 1) records of run \(start.run) with key \(fingerprint); keep the seal where who could "
-        + "change the journal cannot change it, and check with: belay journal verify \(start.run) --head "
+      "sealed \(head.sequence + 1) records of run \(start.run) with key \(fingerprint); keep the seal out of reach of those who can "
+        + "change the journal, and check with: belay journal verify \(start.run) --head "
         + visible(arguments.value(.evidenceOut) ?? "FILE"))
     return .done
   }

@@ -114,7 +114,7 @@ private struct JournalTail: ~Copyable {
       tell("run \(begun.start.run), journal \(follower.path)")
       if begun.start.host != Host.name {
         session.say(
-          "it was begun on \(visible(begun.start.host)): whether its belay still lives cannot be seen from \(Host.name)"
+          "it was begun on \(visible(begun.start.host)): belay cannot see whether it still runs from \(Host.name)"
         )
       }
       return
@@ -147,7 +147,7 @@ private struct JournalTail: ~Copyable {
     let incomplete = try follower.incompleteByteCount()
     let details =
       incomplete > 0
-      ? ["\(byteSize(incomplete)) of an incomplete record stand at the end, as a crash leaves them"] : []
+      ? ["\(byteSize(incomplete)) of an incomplete record are at the end, probably after a crash"] : []
     guard let replay else {
       return Stop(
         .journal, "\(follower.path) does not hold the whole plan: the run never started", details: details)

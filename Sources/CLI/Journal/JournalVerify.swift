@@ -65,7 +65,7 @@ struct JournalCheck {
     } catch is RunLog.Unreadable
       where (try? JournalReader.read(path).records.first?.kind) == LocksLog.startKind
     {
-      checked.append("that it is the record of a cluster's unlockings, and of no run")
+      checked.append("that it is the log of `belay unlock`, not a run")
     } catch JournalError.tooLargeToLoad(_, let limit) {
       notChecked.append("what the records say: more than \(byteSize(limit)) are not read at once")
     } catch {
@@ -92,13 +92,13 @@ struct JournalCheck {
       return try await keygen.verify(seal.signature, of: seal.message, allowed: try Self.list(signers))
     }
     switch finding {
-    case .bad(let why): found.append("the signature of the seal counts for nothing: \(why)")
+    case .bad(let why): found.append("the signature of the seal is not valid: \(why)")
     case .good(let principals, let fingerprint):
       let who = principals.first.map { "by \($0), key \(fingerprint)" } ?? "with key \(fingerprint)"
       sealedBy = who
       checked.append("the seal of the saved head: signed \(who), at \(seal.time) by the signer's clock")
       if signers == nil {
-        notChecked.append("whose key sealed the head: `--allowed-signers FILE` names who may")
+        notChecked.append("whose key sealed the head: check this with `--allowed-signers FILE`")
       }
     }
   }

@@ -103,7 +103,7 @@ struct VerifyPage {
     ## The plan was made and approved by whom it says
 
     \#(hasSigners
-      ? "`allowed_signers` is the list that the signatures were held against then; yours is better."
+      ? "`allowed_signers` is the list with which belay checked the signatures then; prefer your own."
       : "The list of signers is not in the bundle: set `SIGNERS` to yours.")
     A key that has expired since is accepted with `-Overify-time=YYYYMMDD`.
 

@@ -82,7 +82,7 @@ extension ViewReader.View {
         throw wrong(
           "members",
           "member \(index + 1) needs name, voter (true or false) and state (healthy, unhealthy or unknown), "
-            + "and leader, where it stands, is true or false")
+            + "and the optional leader is true or false")
       }
       guarded.append(GuardedMember(name: name, isVoter: isVoter, health: state, isLeader: leads))
     }

@@ -24,8 +24,8 @@ enum InterruptChoice: String, CaseIterable, Sendable {
   /// The message after the first signal.
   var promise: String {
     switch self {
-    case .rollback: "finishing what is in flight, then undoing; press Ctrl-C again to stop at once"
-    case .keep: "finishing what is in flight; completed acts are kept; press Ctrl-C again to stop at once"
+    case .rollback: "finishing the running steps, then undoing; press Ctrl-C again to stop at once"
+    case .keep: "finishing the running steps; completed acts are kept; press Ctrl-C again to stop at once"
     }
   }
 

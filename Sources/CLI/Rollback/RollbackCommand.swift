@@ -54,7 +54,7 @@ extension Command {
         .takeUp(seen.start.run, host: Host.name), acts: seen.machine.plan.changesNodes,
         keeping: seen.machine.mayBeHalfDone, arguments, session
       ) { hold in
-        let code = try await workspace.goBack(path, as: reviewed, rulings, hold, arguments, session)
+        let code = try await workspace.rollBack(path, as: reviewed, rulings, hold, arguments, session)
         // For this command a rolled-back run is a success.
         return code == .rolledBack ? .done : code
       }
@@ -83,7 +83,7 @@ extension Workspace {
   }
 
   /// Plans the rollback again, now with the lock, and applies it only if it is what the operator reviewed.
-  fileprivate func goBack(
+  fileprivate func rollBack(
     _ path: String, as reviewed: RollbackPlan?, _ rulings: Rulings, _ hold: Hold, _ arguments: Arguments,
     _ session: Session
   ) async throws -> ExitCode {
@@ -98,7 +98,7 @@ extension Workspace {
       session.say(plan.shown(replay, nil, paint: session.paint))
     }
     try plan.refuseWhileLeading(session)
-    return try await goBack(replay, rulings, as: hold, journal: journal, arguments, session)
+    return try await rollBack(replay, rulings, as: hold, journal: journal, arguments, session)
   }
 
   /// Shows the rollback and waits for confirmation. The cluster is not locked meanwhile, because this may take long.
@@ -143,7 +143,7 @@ extension Workspace {
     guard differences.isEmpty else {
       throw Stop(
         .changed, "the nodes are not those that the run worked on; nothing was changed", details: differences,
-        help: "correct the inventory or known_hosts, or undo it by hand: belay runs --owed lists the steps"
+        help: "correct the inventory or known_hosts, or undo it by hand: belay runs --pending lists the steps"
       )
     }
   }
@@ -173,7 +173,7 @@ extension RollbackPlan {
     throw Stop(
       .refused, "nothing of run \(run) can be undone; nothing was changed",
       details: irreversible.map { "\($0.task.step): \($0.why)" },
-      help: "make the change back with a run of its own")
+      help: "reverse the change with a new run")
   }
 
   /// If an undo only needs another leader, stop here: the remaining undos would otherwise run without it.

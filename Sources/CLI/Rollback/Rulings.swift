@@ -35,7 +35,7 @@ struct Rulings: Sendable {
           "--settle takes STEP=\(Ruling.allCases.map(\.rawValue).joined(separator: "|")), not \"\(text)\"")
       }
       if ruling == .undone, !isRollback {
-        throw UsageError("--settle STEP=undone goes with belay rollback: nothing else undoes anything")
+        throw UsageError("--settle STEP=undone works only with belay rollback")
       }
       for task in try Self.tasks(parts[0], ruling, replay.machine) {
         words[task] = OperatorRuling(ruling: ruling, by: Host.userName, because: because)

@@ -44,7 +44,7 @@ extension Workspace {
     let left = Set(skipped.turns.map(\.node))
     guard let node = machine.replacedNodes(in: now).first(where: { !left.contains($0) }) else { return }
     throw Stop(
-      .changed, "\(node) is not the member any more that the run was planned for; nothing was changed",
+      .changed, "\(node) has been removed or replaced since the run was planned; nothing was changed",
       help: "leave it out: --skip \(node) --because \"it was replaced\"")
   }
 }

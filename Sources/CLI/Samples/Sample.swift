@@ -161,7 +161,7 @@ private struct SampleVerdict {
   private func unknown(_ member: Member) -> Diagnostic {
     Diagnostic(
       .error, "unknown-member",
-      "with the answers in \(sample.directory), the member \(member.label) is no node of its inventory",
+      "with the answers in \(sample.directory), the member \(member.label) is not a node of its inventory",
       at: system.observe.identify.location,
       help: "correct \"identify\", or add the node to \(sample.inventory)",
       notes: [.init("$member is \(Value.object(member.record).json())")])

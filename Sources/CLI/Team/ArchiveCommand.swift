@@ -29,7 +29,7 @@ extension Command {
       do {
         let isMoved = try store.archive(run, in: directory) { path in
           let row = RunRow(try RunStore().replay(path))
-          return row.isOwing || !row.hasEnded ? nil : row.json
+          return row.hasPendingWork || !row.hasEnded ? nil : row.json
         }
         if isMoved {
           moved += 1

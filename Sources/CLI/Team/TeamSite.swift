@@ -95,13 +95,14 @@ actor TeamSite {
 
   private func tasks(on cluster: String?) async -> [TeamHTML.Task] {
     let filters = [
-      RunFilter(cluster: cluster, isOwing: true), RunFilter(cluster: cluster, state: "waits for an approval"),
+      RunFilter(cluster: cluster, hasPendingWork: true),
+      RunFilter(cluster: cluster, state: "waits for an approval"),
     ]
     var tasks = filters.flatMap { store.latestEntries($0) }.compactMap { entry in
       store.replay(entry).map { replay in
         TeamHTML.Task(
           Self.title(replay.start.plan), entry.row.state,
-          command: OwedListing(replay)?.next ?? RunText(replay, paint: Paint(isOn: false)).summary(
+          command: PendingListing(replay)?.next ?? RunText(replay, paint: Paint(isOn: false)).summary(
             exit: .interrupted
           ).next ?? "",
           link: "?run=\(entry.row.run)")

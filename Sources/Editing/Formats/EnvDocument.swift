@@ -101,7 +101,7 @@ struct EnvDocument: SettingsDocument {
   func setting(_ path: [String], to value: SettingValue) throws(EditFault) -> [UInt8] {
     guard path.count == 1, let key = path.first, key.utf8.allSatisfy(\.isWordCharacter),
       key.utf8.first.map({ !(0x30...0x39).contains($0) }) ?? false
-    else { throw EditFault("\(SettingPath(path)) is no variable's name", at: 0) }
+    else { throw EditFault("\(SettingPath(path)) is not a valid name for a variable", at: 0) }
     let plain = try text(value)
     guard let entry = try find(key) else {
       return bytes.insertingLine("\(key)=\(try written(plain))", at: bytes.count)
@@ -126,7 +126,7 @@ struct EnvDocument: SettingsDocument {
     let same = entries.filter { $0.key == key }
     if same.count > 1 {
       throw EditFault(
-        "\(key) is set twice, and which is meant cannot be said", at: same[1].keyRange.lowerBound)
+        "\(key) is set twice, so belay cannot tell which one to change", at: same[1].keyRange.lowerBound)
     }
     return same.first
   }

@@ -70,7 +70,7 @@ struct INIDocument: SettingsDocument {
     let start = scanner.position
     scanner.skipToLineEnd()
     guard let close = bytes[start..<scanner.position].lastIndex(of: .closeBracket) else {
-      throw EditFault("] is missing behind the section's name", at: start)
+      throw EditFault("] is missing after the section's name", at: start)
     }
     let name = scanner.text(start + 1..<close)
     sections.append(Section(name: name, header: start..<close + 1))
@@ -80,7 +80,7 @@ struct INIDocument: SettingsDocument {
     let start = scanner.position
     while !scanner.isAtLineEnd, scanner.next != .equals, scanner.next != .colon { scanner.position += 1 }
     let keyEnd = trimmed(start..<scanner.position)
-    guard keyEnd > start else { throw EditFault("a key must stand before this", at: start) }
+    guard keyEnd > start else { throw EditFault("expected a key before this", at: start) }
     if !scanner.isAtLineEnd { scanner.position += 1 }
     scanner.skipBlanks()
     let value = scanner.position
@@ -156,11 +156,12 @@ struct INIDocument: SettingsDocument {
     let same = all.filter { $0.key == key }
     if same.count > 1 {
       throw EditFault(
-        "\(key) is there several times, and which is meant cannot be said", at: same[1].keyRange.lowerBound)
+        "\(key) is there several times, so belay cannot tell which one to change",
+        at: same[1].keyRange.lowerBound)
     }
     if same.isEmpty, let near = all.first(where: { $0.key.lowercased() == key.lowercased() }) {
       throw EditFault(
-        "\(near.key) stands here, which many programs take for \(key): write it the same way",
+        "\(near.key) is here, and many programs read it as \(key): write it the same way",
         at: near.keyRange.lowerBound)
     }
     return same.first

@@ -13,7 +13,7 @@ struct JSONDocument: SettingsDocument {
     self.bytes = text
     root = try scanner.document()
     guard case .table = root.content else {
-      throw EditFault("the file holds no object, so that nothing in it has a name", at: root.range.lowerBound)
+      throw EditFault("the file is not a JSON object", at: root.range.lowerBound)
     }
   }
 

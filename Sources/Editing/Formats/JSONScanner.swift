@@ -10,7 +10,7 @@ struct JSONScanner {
   mutating func document() throws(EditFault) -> SettingNode {
     let node = try value(depth: 0)
     scanner.skip(while: \.isSpace)
-    guard scanner.isAtEnd else { throw fault("more text stands behind the value") }
+    guard scanner.isAtEnd else { throw fault("unexpected text after the value") }
     return node
   }
 
@@ -39,15 +39,15 @@ struct JSONScanner {
       repeat {
         scanner.skip(while: \.isSpace)
         let keyStart = scanner.position
-        guard scanner.next == .quote else { throw fault("a key in double quotes must stand here") }
+        guard scanner.next == .quote else { throw fault("expected a key in double quotes") }
         let key = try string()
         let keyRange = keyStart..<scanner.position
         scanner.skip(while: \.isSpace)
-        guard scanner.take(.colon) else { throw fault("a colon must stand behind the key") }
+        guard scanner.take(.colon) else { throw fault("expected a colon after the key") }
         entries.append(SettingEntry(keys: [key], keyRange: keyRange, value: try value(depth: depth + 1)))
         scanner.skip(while: \.isSpace)
       } while scanner.take(.comma)
-      guard scanner.take(.closeBrace) else { throw fault("a comma or } must stand here") }
+      guard scanner.take(.closeBrace) else { throw fault("expected a comma or }") }
     }
     try refuseDuplicates(entries)
     return SettingNode(range: start..<scanner.position, content: .table(entries))
@@ -62,7 +62,7 @@ struct JSONScanner {
         elements.append(try value(depth: depth + 1))
         scanner.skip(while: \.isSpace)
       } while scanner.take(.comma)
-      guard scanner.take(.closeBracket) else { throw fault("a comma or ] must stand here") }
+      guard scanner.take(.closeBracket) else { throw fault("expected a comma or ]") }
     }
     return SettingNode(range: start..<scanner.position, content: .list(elements))
   }
@@ -89,7 +89,7 @@ struct JSONScanner {
   private mutating func word(_ start: Int) throws(EditFault) -> SettingNode {
     scanner.skip { $0.isWordCharacter || $0 == .dash || $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: ".") }
     let range = start..<scanner.position
-    guard !range.isEmpty else { throw fault("a value must stand here") }
+    guard !range.isEmpty else { throw fault("expected a value") }
     let value = try jsonValue(range)
     if case .number(let number) = value {
       let whole = Int(scanner.text(range)).map { SettingValue.integer($0) }

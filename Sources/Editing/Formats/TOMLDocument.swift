@@ -109,7 +109,7 @@ struct TOMLDocument: SettingsDocument {
     let isNamed = path.starts(with: section.names) || section.names.starts(with: path)
     guard isNamed, let header = section.header else { return }
     throw EditFault(
-      "\(SettingPath(section.names)) is a list of tables, and which of them is meant cannot be said",
+      "\(SettingPath(section.names)) is a list of tables, so belay cannot tell which one to change",
       at: header.lowerBound)
   }
 
@@ -127,7 +127,7 @@ struct TOMLDocument: SettingsDocument {
     }
     if !rest.isEmpty {
       throw EditFault(
-        "\(SettingPath(entry.keys)) is a value here and no table", at: entry.keyRange.lowerBound)
+        "\(SettingPath(entry.keys)) is a value here, not a table", at: entry.keyRange.lowerBound)
     }
     if case .table = entry.value.content {
       throw EditFault("\(SettingPath(entry.keys)) is a table here", at: entry.keyRange.lowerBound)

@@ -42,7 +42,7 @@ struct TOMLScanner {
 
   private mutating func entry(depth: Int) throws(EditFault) -> SettingEntry {
     let (names, range) = try key()
-    guard scanner.take(.equals) else { throw fault("= must stand behind the key") }
+    guard scanner.take(.equals) else { throw fault("expected = after the key") }
     scanner.skipBlanks()
     return SettingEntry(keys: names, keyRange: range, value: try value(depth: depth))
   }
@@ -63,7 +63,7 @@ struct TOMLScanner {
         names.append(name)
       } else {
         scanner.skip { $0.isWordCharacter || $0 == .dash }
-        guard scanner.position > wordStart else { throw fault("a key must stand here") }
+        guard scanner.position > wordStart else { throw fault("expected a key") }
         names.append(scanner.text(wordStart..<scanner.position))
       }
       end = scanner.position
@@ -95,7 +95,7 @@ struct TOMLScanner {
       if !scanner.take(.comma) { break }
       skipSpaceAndComments()
     }
-    guard scanner.take(.closeBracket) else { throw fault("a comma or ] must stand here") }
+    guard scanner.take(.closeBracket) else { throw fault("expected a comma or ]") }
     return SettingNode(range: start..<scanner.position, content: .list(elements))
   }
 
@@ -117,7 +117,7 @@ struct TOMLScanner {
         entries.append(try entry(depth: depth + 1))
         scanner.skipBlanks()
       } while scanner.take(.comma)
-      guard scanner.take(.closeBrace) else { throw fault("a comma or } must stand here") }
+      guard scanner.take(.closeBrace) else { throw fault("expected a comma or }") }
     }
     try refuseDuplicates(entries)
     for entry in entries {
@@ -133,7 +133,7 @@ struct TOMLScanner {
     let start = scanner.position
     let quote = scanner.next ?? .quote
     let isLong = scanner.byte(at: start + 1) == quote && scanner.byte(at: start + 2) == quote
-    guard !isLong || !isKey else { throw fault("a key stands on one line") }
+    guard !isLong || !isKey else { throw fault("a key must be on one line") }
     scanner.position += isLong ? 3 : 1
     var text: [UInt8] = []
     while let next = scanner.next {
@@ -204,10 +204,10 @@ struct TOMLScanner {
       skipWord()
     }
     let text = scanner.text(start..<scanner.position)
-    guard !text.isEmpty else { throw fault("a value must stand here") }
+    guard !text.isEmpty else { throw fault("expected a value") }
     let node = SettingNode(range: start..<scanner.position, content: .scalar(tomlScalar(text)))
     guard node.value != nil || isTOMLDate(text) || isTOMLSpecialNumber(text) else {
-      throw EditFault("a text needs quotes, and this is no number, boolean or date", at: start)
+      throw EditFault("a text needs quotes, and this is not a number, boolean or date", at: start)
     }
     return node
   }

@@ -55,7 +55,7 @@ struct YAMLDocument: SettingsDocument {
     }
     guard entry.value.range.isEmpty else {
       throw EditFault(
-        "\(SettingPath(entry.keys)) is a value here and no mapping", at: entry.value.range.lowerBound)
+        "\(SettingPath(entry.keys)) is a value here, not a mapping", at: entry.value.range.lowerBound)
     }
     return bytes.insertingLine(
       lines(rest, value, indent: indent + indentUnit), at: bytes.endOfLine(colonEnd(of: entry) - 1))
@@ -173,7 +173,7 @@ struct YAMLDocument: SettingsDocument {
       bytes[$0] == UInt8(ascii: "&") && $0 > 0 && " \t\n[{,:".utf8.contains(bytes[$0 - 1])
     }
     guard let anchor, bytes.contains(UInt8(ascii: "*")) else { return }
-    throw EditFault("an anchor stands here, and other places may depend on it", at: anchor)
+    throw EditFault("this is an anchor, and other places may depend on it", at: anchor)
   }
 
   /// Refuses to add after a block text that ends the file without a line feed: the new line would join the text.

@@ -78,7 +78,7 @@ package actor HeldLock: RunLock {
       return .takenOver(reason)
     }
     if let other = view.occupied.first {
-      return .unconfirmed("this run was silent for too long, and now \(other)")
+      return .unconfirmed("this run sent no heartbeat for too long, and now \(other)")
     }
     if view.isWon(LockView.Ticket(token: fence.token, over: 0), by: .begin(run), note) {
       confirmedAt = start

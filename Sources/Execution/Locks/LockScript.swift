@@ -46,7 +46,7 @@ package enum LockScript {
     let words = (lines.first ?? "").split(separator: " ", omittingEmptySubsequences: false)
     guard words.count == 4, words[0] == "belay-lock", lines.count > 1, let token = Int(words[1]),
       (0...Fence.limit).contains(token), let lease = Int(words[2])
-    else { return .failure(Unreadable(reason: "its answer about the lock makes no sense")) }
+    else { return .failure(Unreadable(reason: "belay cannot read its answer about the lock")) }
     let run = words[3].isEmpty ? nil : RunID(String(words[3]))
     // More than a whole lease is left only if the node's clock was set back. Such a heartbeat counts as expired.
     let isLeased = run != nil && lease <= ClusterLock.leaseSeconds

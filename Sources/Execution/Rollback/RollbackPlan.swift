@@ -114,7 +114,7 @@ package struct RollbackPlan: Sendable {
       undo.obstacle = undo.obstacle ?? "the undo of \(first.task.step) must succeed first"
     }
     judge(&undo, &work, step, nodes)
-    if work.machine.hasEndedWell { undo.obstacle = undo.obstacle ?? task.act?.lossAfterwards }
+    if work.machine.hasEndedWell { undo.obstacle = undo.obstacle ?? task.act?.reasonToNeedBackup }
     // If several acts wrote one file, only the last one's content can still be there.
     if case .file(let written) = task.work, let file, isFirst(written.path, on: undo.node) {
       undo.obstacle = undo.obstacle ?? written.changeSinceTheRun(file)

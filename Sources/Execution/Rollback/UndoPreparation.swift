@@ -25,11 +25,11 @@ struct UndoPreparation {
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
     // member.
     if machine.hasNotLanded(key, scope.hasLanded(step, step.tasks[key.index])),
-      !machine.mayOwe(whatIsSeenOf: step, toAnotherUndoThan: key, listsDead: membership.listsDead == true)
+      !machine.mayAnotherUndoHide(step, key, listsDead: membership.listsDead == true)
     {
       let findings =
         scope.landing(step, step.tasks[key.index]).map { $0.query.findings(.null, $0.bindings) } ?? ""
-      return .nothing(why: "the cluster shows nothing of it" + (findings.isEmpty ? "" : ": \(findings)"))
+      return .nothing(why: "the cluster does not show its effect" + (findings.isEmpty ? "" : ": \(findings)"))
     }
     guard let effect = step.undo.effect else { return .due }
     // Without `verify:` belay does not know what the undo is for. It may do more than move leadership.
@@ -47,7 +47,7 @@ struct UndoPreparation {
     guard machine.reopening != nil else { return .due }
     if let now, let left = machine.left?.member(of: effect.node), left.id != now.id {
       return .blocked(
-        why: "\(effect.node) is another member now than the one this run left (\(now.id), not \(left.id))")
+        why: "\(effect.node) has been replaced since the run (\(now.id), not \(left.id))")
     }
     return .due
   }
@@ -66,7 +66,7 @@ struct UndoPreparation {
     var site = ActSite(run: run, task: "\(key)", secrets: secrets)
     site.values = scope.inside(step.locals).at(node, loop: task.loop)
     if machine.reopening != nil {
-      site.ended = .init(wasDone: machine.tasks[key] == .done, isForgotten: machine.hasEndedWell)
+      site.ended = .init(wasDone: machine.tasks[key] == .done, areBackupsDeleted: machine.hasEndedWell)
     }
     return try act.undo(in: site).run(as: task.become)
   }
@@ -103,8 +103,8 @@ extension Scope {
 extension RunMachine {
   /// Whether the undo of another act may explain what the cluster shows. Then it does not prove that nothing is left of
   /// this act. Undos run in reverse order, but one that failed before runs after the others.
-  fileprivate func mayOwe(
-    whatIsSeenOf step: PlannedStep, toAnotherUndoThan key: TaskKey, listsDead: Bool
+  fileprivate func mayAnotherUndoHide(
+    _ step: PlannedStep, _ key: TaskKey, listsDead: Bool
   ) -> Bool {
     guard tasks[key] == .done, let node = (step.undo.effect ?? step.effect)?.node else { return false }
     return undone.contains { task in

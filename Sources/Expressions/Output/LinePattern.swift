@@ -9,13 +9,13 @@ struct LinePattern {
     do throws(RegularExpression.Failure) {
       expression = try RegularExpression(pattern)
     } catch {
-      throw OutputError("the pattern of `lines` is no regular expression: \(error.message)")
+      throw OutputError("the pattern of `lines` is not a valid regular expression: \(error.message)")
     }
     var seen: Set<String> = []
     names = expression.groupNames.compactMap { $0 }.filter { seen.insert($0).inserted }
     guard !names.isEmpty else {
       throw OutputError(
-        "the pattern of `lines` names no group: write (?<name>…) around what the record shall hold")
+        "the pattern of `lines` names no group: write (?<name>…) around each part that you need")
     }
   }
 

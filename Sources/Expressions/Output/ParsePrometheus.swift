@@ -54,9 +54,9 @@ private struct SampleReader {
     skipSpace()
     let words = text(bytes[position...]).split { $0 == " " || $0 == "\t" }
     guard (1...2).contains(words.count), let value = number(words[0]) else {
-      throw line.failure("expected a number behind `\(name)`")
+      throw line.failure("expected a number after `\(name)`")
     }
-    if words.count == 2, Int(words[1]) == nil { throw line.failure("expected a timestamp behind the value") }
+    if words.count == 2, Int(words[1]) == nil { throw line.failure("expected a timestamp after the value") }
     return ["name": .string(name), "labels": .object(labels), "value": value]
   }
 
@@ -72,7 +72,7 @@ private struct SampleReader {
       labels[name] = .string(try labelValue())
       skipSpace()
       if !take(UInt8(ascii: ",")), !isNext(UInt8(ascii: "}")) {
-        throw line.failure("expected ',' or '}' behind a label")
+        throw line.failure("expected ',' or '}' after a label")
       }
       skipSpace()
     }

@@ -54,7 +54,7 @@ final class Evaluator {
       throw Interrupt.exceeded("the query nests more than \(limits.depth) evaluations").placed(at: node.span)
     }
     if depth == Self.shallowDepth {
-      let unavailable = Interrupt.exceeded("the system gives no thread for a deep query")
+      let unavailable = Interrupt.exceeded("belay cannot start a thread for a deep query")
       try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(Interrupt) in
         try dispatch(node, item, scope, emit)
       }

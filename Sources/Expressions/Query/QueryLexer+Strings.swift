@@ -100,7 +100,7 @@ extension QueryLexer {
       position += 2
       let second = try fourHexDigits(start)
       guard (0xDC00..<0xE000).contains(second) else {
-        throw QueryError("these two \\u escapes are no surrogate pair", offset: start, length: 12)
+        throw QueryError("these two \\u escapes are not a surrogate pair", offset: start, length: 12)
       }
       scalar = 0x10000 + (scalar - 0xD800) << 10 + (second - 0xDC00)
     }

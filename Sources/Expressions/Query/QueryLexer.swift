@@ -88,7 +88,7 @@ struct QueryLexer {
     let shown = (0x21..<0x7F).contains(byte) ? "'\(Character(Unicode.Scalar(byte)))'" : "this character"
     var help: String?
     switch byte {
-    case UInt8(ascii: "'"): help = "strings stand in double quotes"
+    case UInt8(ascii: "'"): help = "write strings in double quotes"
     case UInt8(ascii: "$"): help = "a variable's name follows the $ directly"
     case UInt8(ascii: "&"): help = "write `and`"
     case UInt8(ascii: "!"): help = "write `!=`, or `| not` after the value"

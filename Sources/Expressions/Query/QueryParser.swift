@@ -107,7 +107,7 @@ struct QueryParser {
       throw QueryError("the query is nested more than \(Self.nestingLimit) levels deep", at: current.span)
     }
     guard nesting == Self.shallowNesting else { return try body(&self) }
-    let unavailable = QueryError("the system gives no thread for a query nested so deeply", at: current.span)
+    let unavailable = QueryError("belay cannot start a thread for a query nested so deeply", at: current.span)
     var result: Result?
     try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(QueryError) in
       result = try body(&self)

@@ -71,7 +71,7 @@ enum DollarForm {
       let shown =
         odd.value > 0x20 && odd.value < 0x7F ? "'\(odd)'" : odd == " " ? "a space" : "this character"
       return TemplateProblem(
-        "\(shown) cannot stand in a reference", at: range,
+        "\(shown) is not allowed in a reference", at: range,
         help: trimmed != text ? "write `${\(trimmed)}`" : shellForm)
     }
     if path.contains("") {

@@ -128,7 +128,7 @@ extension ShellLexer {
           $0.commands(
             until: start,
             references: .refused(
-              message: "a reference cannot stand in a command inside a here-document",
+              message: "a reference is not allowed in a command inside a here-document",
               help: "assign it before: name=${…}; then use \"$name\""))
         }
       case UInt8(ascii: "$"):

@@ -22,7 +22,8 @@ extension ShellLexer {
     let start = position
     copy(2)
     refuseReferences(
-      "a reference cannot stand inside $'…'", help: "close the quote around it: $'…'${…}$'…'", escapes: false,
+      "a reference is not allowed inside $'…'", help: "close the quote around it: $'…'${…}$'…'",
+      escapes: false,
       from: start, what: "this quote"
     ) { $0.byte() == UInt8(ascii: "'") }
     if byte(-1) == UInt8(ascii: "\\") {

@@ -197,7 +197,7 @@ struct ShellLexer {
           continue
         case .reference(_, let range), .broken(_, let range):
           report(
-            "a reference cannot stand inside an expansion of the shell", at: range,
+            "a reference is not allowed inside an expansion of the shell", at: range,
             help: "assign it first: name=${…}; then use \"$name\"")
           position = range.upperBound
           continue
@@ -222,7 +222,7 @@ struct ShellLexer {
       case UInt8(ascii: "$"):
         if case .reference(_, let range) = DollarForm.at(position, in: bytes) {
           report(
-            "a reference cannot stand in shell arithmetic, where its value would be evaluated", at: range,
+            "a reference is not allowed in shell arithmetic, where its value would be evaluated", at: range,
             help: "assign it first: name=${…}; then use $((name + 1))")
           position = range.upperBound
           continue
@@ -242,7 +242,8 @@ struct ShellLexer {
     let start = position
     copy()
     refuseReferences(
-      "a reference cannot stand in backticks", help: "write $(…) instead of `…`", escapes: true, from: start,
+      "a reference is not allowed in backticks", help: "write $(…) instead of `…`", escapes: true,
+      from: start,
       what: "this backtick"
     ) { $0.byte() == UInt8(ascii: "`") }
     copy()

@@ -36,7 +36,7 @@ struct SelectorParser {
       guard let sign = peek(), sign == UInt8(ascii: "-") || sign == UInt8(ascii: "&") else { return selector }
       position += 1
       count += 1
-      guard count < Self.depthLimit else { throw failure("too many nodes are put together here", length: 1) }
+      guard count < Self.depthLimit else { throw failure("this selector has too many parts", length: 1) }
       let other = try term(depth: depth)
       selector = sign == UInt8(ascii: "-") ? .minus(selector, other) : .both(selector, other)
     }

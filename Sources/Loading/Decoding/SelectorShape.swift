@@ -9,7 +9,7 @@ extension Shape where Result == Located<Selector> {
         return single(node, name, expected, problems).map { Located($0, at: node.location) }
       }
       guard !elements.isEmpty else {
-        problems.error("bad-selector", "\(name) is a list of no nodes", at: node.location, help: "name some")
+        problems.error("bad-selector", "\(name) is an empty list", at: node.location, help: "name some")
         return nil
       }
       let parts = elements.map { single($0, "an element of \(name)", expected, problems) }

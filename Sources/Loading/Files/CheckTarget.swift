@@ -63,7 +63,7 @@ extension RunbookLibrary {
       directoryEntries(folder).filter { $0.hasSuffix(".yml") }.map { join(folder, $0) }
     }.map { path in
       Diagnostic(
-        .warning, "ignored-file", "\(path) is no runbook: a runbook's file ends with .yaml",
+        .warning, "ignored-file", "\(path) is not a runbook: a runbook's file ends with .yaml",
         help: "rename it to \(path.dropLast(3))yaml")
     }
     return absent + closed + misnamed + sharedVerbs

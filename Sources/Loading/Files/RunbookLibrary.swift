@@ -140,7 +140,7 @@ package struct RunbookLibrary: Sendable {
       "no-such-runbook", "there is no runbook \(quoted(text)) in \(searched)",
       help: sameName.map { "did you mean \"\($0)\"?" } ?? didYouMean(
         text, among: names + known.map(\.name.last))
-        ?? "`belay runbooks` lists those there are")
+        ?? "`belay runbooks` lists them")
   }
 
   /// Called runbooks, like templates, are searched first in the caller's own directory.

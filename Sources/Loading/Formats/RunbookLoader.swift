@@ -120,7 +120,7 @@ struct RunbookReader {
       checkIdentifier(entry.key, "the input", problems)
       if Scope.reservedNames.contains(entry.key.value) {
         problems.error(
-          "reserved-name", "an input cannot be called \"\(entry.key.value)\": it means something already",
+          "reserved-name", "an input cannot be called \"\(entry.key.value)\": the name is reserved",
           at: entry.key.location)
       }
       return (entry.key.value, InputDeclaration.read(entry, problems))
@@ -160,7 +160,7 @@ extension Shape where Result == String {
   fileprivate static var verb: Shape {
     var schema = Names.schema(pattern: Names.kebabPattern)
     schema["not"] = ["enum": .array(reservedVerbs.sorted().map { .string($0) })]
-    return .scalar("a verb such as add-node that is no command of belay's own", schema: schema) { scalar, _ in
+    return .scalar("a verb such as add-node that is not a built-in command", schema: schema) { scalar, _ in
       Names.isKebab(scalar.text) && !reservedVerbs.contains(scalar.text) ? scalar.text : nil
     }
   }

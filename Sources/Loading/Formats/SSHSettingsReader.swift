@@ -88,7 +88,7 @@ extension Shape where Result == String {
     var schema = Names.scalarSchema(pattern: Names.userPattern)
     schema["not"] = ["enum": [false, "false", "no"]]
     return .scalar(
-      "a user's name, or true for root", help: "leave it out to stay who logs in", schema: schema
+      "a user's name, or true for root", help: "leave it out to work as the SSH user", schema: schema
     ) { scalar, _ in
       switch scalar.text.lowercased() {
       case "true", "yes": "root"

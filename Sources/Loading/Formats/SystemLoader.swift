@@ -142,7 +142,7 @@ extension Shape where Result == String {
   /// `data_programs: [patronictl]`
   fileprivate static var dataProgram: Shape {
     matching(
-      "a program such as patronictl that runs nothing of what it is given",
+      "a program such as patronictl that never runs its arguments as code",
       schema: Names.schema(pattern: "^[A-Za-z0-9_./+-]+$")
     ) { name in
       let isName =

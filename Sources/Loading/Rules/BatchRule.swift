@@ -36,7 +36,7 @@ private func unsafeTolerance(_ step: Step, _ context: RuleContext) -> Diagnostic
   }
   if step.effect != nil {
     return refuse(
-      "\"\(step.id)\" changes the membership, and that must not fail unseen", "remove \"max_failures\"")
+      "\"\(step.id)\" changes the membership, so belay cannot ignore its failure", "remove \"max_failures\"")
   }
   switch step.rollback {
   case .command, .implied, nil: return nil

@@ -11,7 +11,7 @@ func beforeRunRule(_ system: ClusterSystem) -> [Diagnostic] {
     return Diagnostic(
       .error, "reserved-name", "\"before_run\" replaces the program \(name.text)",
       at: before.location(atByte: name.range.lowerBound),
-      help: "give the function another name; if it runs nothing of what it is given, list that name in "
+      help: "give the function another name; if it never runs its arguments as code, list that name in "
         + "\"data_programs\"")
   }
 }

@@ -6,7 +6,8 @@ func findingRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
   let note = Diagnostic.Note("its findings are here", at: first.location)
   var found = acting(runbook.steps).map { step in
     Diagnostic(
-      .error, "wrong-role", "a runbook with findings changes nothing, but \"\(step.id)\" is no diagnosis",
+      .error, "wrong-role",
+      "a runbook with findings changes nothing, but \"\(step.id)\" is not a diagnose step",
       at: step.location, help: "make it a diagnose step, or move it to the runbook that mends the finding",
       notes: [note])
   }
@@ -21,7 +22,7 @@ func findingRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
       Diagnostic(
         .error, "reserved-name", "an input of a diagnosis cannot be called \"\(input.name)\"",
         at: input.location,
-        help: "findings mean something else by it; choose another name"))
+        help: "this name is reserved in findings; choose another name"))
   }
   return found
 }

@@ -14,7 +14,7 @@ func loopVariableRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic
       guard Scope.reservedNames.contains(variable) else { return nil }
       return Diagnostic(
         .error, "reserved-name",
-        "the variable cannot be called \"\(variable)\": it means something already",
+        "the variable cannot be called \"\(variable)\": the name is reserved",
         at: place, help: "choose another name")
     }
 }

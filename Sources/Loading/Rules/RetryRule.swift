@@ -10,7 +10,7 @@ func retryRule(_ runbook: Runbook, _ context: RuleContext) -> [Diagnostic] {
       .error, "unsafe-retry", "belay cannot tell whether the act \"\(step.id)\" may be retried",
       at: context.place(of: "retries", in: step),
       help:
-        "add \"landed:\" with a query that tells whether it happened, or \"idempotent: true\" if twice does no harm"
+        "add \"landed:\" with a query that tells whether it happened, or \"idempotent: true\" if it is safe to run it twice"
     )
   }
 }

@@ -131,7 +131,7 @@ struct Scope {
       code: "secret-in-command",
       message:
         "the secret \(quoted(name)) would be seen here: in the plan, the journal or a list of processes",
-      help: "a secret may stand in the content of a \"file:\" and in \"stdin:\" of a command")
+      help: "a secret is allowed in the content of a \"file:\" and in \"stdin:\" of a command")
   }
 
   private func unknownRoot(_ root: String, _ spelling: Spelling) -> Problem {
@@ -169,7 +169,7 @@ struct Scope {
         help: "take one step for each of them: each: { one: ${\(name)} }")
     }
     return Problem(
-      code: "no-fields", message: "the input \(quoted(name)) is no node, so it has no \(quoted(field))")
+      code: "no-fields", message: "the input \(quoted(name)) is not a node, so it has no \(quoted(field))")
   }
 
   private func stepProblem(_ path: ArraySlice<String>) -> Problem? {

@@ -6,7 +6,7 @@ func shapeProblems(of selector: Located<Selector>) -> [Diagnostic] {
     switch part {
     case .controller:
       Diagnostic(
-        .error, "bad-selector", "controller cannot be put together with nodes", at: selector.location,
+        .error, "bad-selector", "controller cannot be combined with nodes", at: selector.location,
         help: "make it a step of its own with \"at: controller\"")
     case .any:
       Diagnostic(

@@ -43,7 +43,7 @@ private func checkCover(
   }
   guard covering.role == .act else {
     return refuse(
-      "\"\(covering.id)\" changes nothing, so undoing it undoes nothing", "name an act above this one")
+      "\"\(covering.id)\" is not an act, so it has no undo", "name an act above this one")
   }
   guard context.graph.ancestors(of: act.id).contains(covering.id), covering.id != act.id else {
     return refuse(

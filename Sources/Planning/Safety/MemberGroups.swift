@@ -84,7 +84,7 @@ extension MemberGroups {
       return "\(group.label): \(left) healthy of \(copies.members.count), and a quorum needs \(copies.needs)"
     }
     if short.isEmpty { return verdict(.allow, "each group of \(effect.node) has a quorum without it") }
-    return verdict(.refuse, "a group would have no quorum without \(effect.node)", Array(short.prefix(5)))
+    return verdict(.refuse, "a group would lose its quorum without \(effect.node)", Array(short.prefix(5)))
   }
 
   /// `$cluster.groups`. Unknown groups are one unhealthy group, because an empty list would pass every check.

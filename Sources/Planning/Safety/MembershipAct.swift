@@ -9,7 +9,7 @@ struct MembershipAct {
   /// Whether the act is irreversible and changes the members or their health.
   var isFinal: Bool
   /// Whether the cluster shows if the act had an effect. If it had none, belay does not need to undo it.
-  var showsItsEffect: Bool
+  var hasLandedCheck: Bool
   /// The last membership acts that must be done before it.
   var needs: Set<Int>
 }
@@ -32,7 +32,7 @@ extension Plan {
       acts.append(
         MembershipAct(
           id: step.id, effect: step.effect, undo: step.undo.effect, isFinal: isFinal,
-          showsItsEffect: step.landed != nil, needs: needs))
+          hasLandedCheck: step.landed != nil, needs: needs))
     }
     return acts
   }
@@ -61,13 +61,13 @@ extension Membership {
   package var tolerance: Int { healthyVoters.count - quorum(of: voters.count) }
 
   /// Only the parts that guards use. States that differ only in the rest count as the same.
-  var essence: Membership {
-    var essence = self
+  var asGuardsSeeIt: Membership {
+    var asGuardsSeeIt = self
     for index in members.indices {
-      essence.members[index].index = nil
-      essence.members[index].record = [:]
+      asGuardsSeeIt.members[index].index = nil
+      asGuardsSeeIt.members[index].record = [:]
     }
-    return essence
+    return asGuardsSeeIt
   }
 
   /// The membership after `member` failed. If it led, a bystander becomes leader if possible.

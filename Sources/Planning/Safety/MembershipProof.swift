@@ -5,7 +5,7 @@ import Model
 /// reports where a guard would refuse, and where one more failure would stop the cluster.
 ///
 /// Two states count as the same if the same acts are done and guards see the same members. Members that no act touches
-/// ("bystanders") are interchangeable, so only one of them fails. `budget` limits the number of states. If it is used
+/// ("bystanders") are interchangeable, so it is enough to let one of them fail. `budget` limits the work. If it is used
 /// up, the proof reports that it is incomplete.
 struct MembershipProof {
   let acts: [MembershipAct]
@@ -46,7 +46,7 @@ struct MembershipProof {
 
   init(_ acts: [MembershipAct], before: Membership, budget: Int = 100_000) {
     self.acts = acts
-    self.before = before.essence
+    self.before = before.asGuardsSeeIt
     self.budget = budget
     touched = Set(acts.flatMap { [$0.effect?.node, $0.undo?.node].compactMap(\.self) })
   }
@@ -67,7 +67,7 @@ struct MembershipProof {
       next += 1
       guard forward.insert(state).inserted else { continue }
       guard spend(on: state) else { break }
-      lookBack(from: state)
+      checkRollbacks(from: state)
       for index in acts.indices where isReady(index, after: state.done) {
         open += follow(index, from: state)
       }
@@ -108,14 +108,14 @@ struct MembershipProof {
       if state.done != Set(0..<index) { noteOrder(index, after: state.done, verdict) }
       return []
     }
-    if !act.showsItsEffect {
+    if !act.hasLandedCheck {
       let nothing = State(done: done, membership: now)
       rollback(nothing, since: nothing, without: index)
     }
     if effect.kind == .restart {
       let down = State(done: done, membership: now.applying(.stop, to: effect.node))
       note(index, from: now, to: down.membership)
-      lookBack(from: down)
+      checkRollbacks(from: down)
     }
     let after = State(done: done, membership: now.applying(effect.kind, to: effect.node))
     note(index, from: now, to: after.membership)
@@ -125,7 +125,7 @@ struct MembershipProof {
   // MARK: Rollback
 
   /// Rolls back from this state, without and with one more failed member.
-  private mutating func lookBack(from state: State) {
+  private mutating func checkRollbacks(from state: State) {
     rollback(state, since: state, without: nil)
     failOneMore(in: state, since: state)
   }
@@ -147,7 +147,7 @@ struct MembershipProof {
 
   /// Undoes all finished acts, last first, as a run does. If a guard refuses an undo, it is retried after the next undo
   /// that succeeds. `without`: an act that failed before it had any effect.
-  private mutating func rollback(_ from: State, since start: State, without unlanded: Int?) {
+  private mutating func rollback(_ from: State, since start: State, without ineffective: Int?) {
     var state = from
     var path: [State] = []
     var refusals: [(act: Int, state: State, verdict: GuardVerdict)] = []
@@ -187,10 +187,10 @@ struct MembershipProof {
     for refusal in refusals {
       noteRefusedUndo(
         of: refusal.act, in: refusal.state, since: start, refusal.verdict,
-        hadNoEffect: refusal.act == unlanded)
+        hadNoEffect: refusal.act == ineffective)
     }
     // After an irreversible act, the plan does not promise a full rollback.
-    guard let refused = refusals.first(where: { $0.act != unlanded }), from.failed == nil,
+    guard let refused = refusals.first(where: { $0.act != ineffective }), from.failed == nil,
       !end.isRestored || !end.hasQuorum,
       !from.done.contains(where: { acts[$0].isFinal })
     else { return }

@@ -140,7 +140,8 @@ package struct PlanHTML {
         + (undos.isEmpty ? "" : "<ol>\n\(undos.joined())</ol>\n") + more + stays + "</div>\n</details>\n"
     }
     guard !parts.isEmpty else { return "" }
-    return "<section>\n<h2>If a step fails, what is undone, in this order</h2>\n\(parts.joined())</section>\n"
+    return
+      "<section>\n<h2>If a step fails, belay undoes these acts in this order</h2>\n\(parts.joined())</section>\n"
   }
 
   private var lists: String {

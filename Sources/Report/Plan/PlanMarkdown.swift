@@ -109,7 +109,7 @@ package struct PlanMarkdown {
         "at \(failing)\(Markdown.htmlWords(rollback.opening).withSpace)", isOpen: false, body)
     }
     return parts.isEmpty
-      ? "" : "### If a step fails, what is undone, in this order\n\n" + parts.joined()
+      ? "" : "### If a step fails, belay undoes these acts in this order\n\n" + parts.joined()
   }
 
   private var lists: [String] {

@@ -23,8 +23,8 @@ extension PlanPage {
       List(
         title: "Before every command on a node",
         rows: beforeRun.map { Fact(label: "run", text: $0, isCode: true) }),
-      List(title: "What a rollback brings back", rows: rows(review.restores, nil)),
-      List(title: "What no rollback brings back", rows: rows(review.keeps, .error)),
+      List(title: "A rollback restores", rows: rows(review.restores, nil)),
+      List(title: "A rollback cannot restore", rows: rows(review.keeps, .error)),
     ]
   }
 }

@@ -138,7 +138,7 @@ package struct PlanText {
   private func rollback(_ lines: inout TerminalLines) {
     guard page.review.rollbacks.contains(where: { !$0.undos.isEmpty || !$0.stays.isEmpty }) else { return }
     lines.blank()
-    lines.prose([Span("If a step fails, what is undone, in this order", .strong)])
+    lines.prose([Span("If a step fails, belay undoes these acts in this order", .strong)])
     let width = labelWidth(page.review.rollbacks.flatMap { $0.undos.map(\.step.rawValue) })
     var shown: Set<StepID> = []
     for rollback in alike(page.review.rollbacks) {

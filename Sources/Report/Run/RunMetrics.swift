@@ -17,7 +17,7 @@ package struct RunMetrics {
     add("belay_runs", "Runs that this machine has recorded.", states)
     add(
       "belay_runs_unfinished", "Runs with pending acts or undos.",
-      groups.map { ($0.key, Double($0.value.count { $0.isOwing })) })
+      groups.map { ($0.key, Double($0.value.count { $0.hasPendingWork })) })
     add(
       "belay_last_run_timestamp_seconds", "When the last run began.",
       groups.compactMap { labels, runs in

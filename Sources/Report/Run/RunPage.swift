@@ -56,11 +56,13 @@ package struct RunPage: Sendable {
     (undone, todo) = (closing.undone, closing.todo ?? [])
     if case .ended(let exit) = machine.phase {
       let code = ExitCode(rawValue: exit) ?? .internalError
-      next = machine.isOwing ? machine.summary(exit: code, run: start.run).next : nil
+      next = machine.hasPendingWork ? machine.summary(exit: code, run: start.run).next : nil
     } else {
       next = replay.continuation
     }
-    left = machine.isOwing || machine.restoration != nil ? machine.debts.map { ($0.text, $0.command) } : []
+    left =
+      machine.hasPendingWork || machine.restoration != nil
+      ? machine.pendingWork.map { ($0.text, $0.command) } : []
     let attempts = Attempt.all(in: replay.events)
     timeline = Timeline(replay, attempts)
     facts = [

@@ -14,7 +14,7 @@ package struct RunRow: Hashable, Sendable {
   package var operatorName: String
   package var hasEnded: Bool
   /// Whether the run left something to do.
-  package var isOwing: Bool
+  package var hasPendingWork: Bool
   /// How many undos are pending.
   package var undoCount: Int
 
@@ -28,8 +28,8 @@ package struct RunRow: Hashable, Sendable {
     seconds = replay.seconds
     operatorName = replay.start.operatorName
     hasEnded = if case .ended = machine.phase { true } else { false }
-    isOwing = machine.isOwing
-    undoCount = isOwing ? machine.debts.count { $0.kind == .undo || $0.kind == .unknown } : 0
+    hasPendingWork = machine.hasPendingWork
+    undoCount = hasPendingWork ? machine.pendingWork.count { $0.kind == .undo || $0.kind == .unknown } : 0
   }
 
   /// Nil if the text does not come from `json`, or from a belay that writes other rows.
@@ -46,7 +46,7 @@ package struct RunRow: Hashable, Sendable {
     seconds = row["milliseconds"]?.intValue.map { Double($0) / 1000 }
     operatorName = by
     hasEnded = row["ended"] == true
-    isOwing = row["owing"] == true
+    hasPendingWork = row["owing"] == true
     self.undoCount = undoCount
   }
 
@@ -58,7 +58,7 @@ package struct RunRow: Hashable, Sendable {
       "cluster": cluster.map { .string($0.rawValue) } ?? .null, "runbook": .string(runbook.rawValue),
       "started": started.map { .string($0.description) } ?? .null,
       "milliseconds": seconds.map { .number(($0 * 1000).rounded()) } ?? .null, "by": .string(operatorName),
-      "ended": .bool(hasEnded), "owing": .bool(isOwing), "undos": .number(Double(undoCount)),
+      "ended": .bool(hasEnded), "owing": .bool(hasPendingWork), "undos": .number(Double(undoCount)),
     ]
     return value.json()
   }
@@ -69,22 +69,23 @@ package struct RunFilter: Sendable {
   package var cluster: String?
   /// The beginning of the state.
   package var state: String?
-  package var isOwing: Bool
+  package var hasPendingWork: Bool
 
-  package init(cluster: String? = nil, state: String? = nil, isOwing: Bool = false) {
-    (self.cluster, self.state, self.isOwing) = (cluster, state?.lowercased(), isOwing)
+  package init(cluster: String? = nil, state: String? = nil, hasPendingWork: Bool = false) {
+    (self.cluster, self.state, self.hasPendingWork) = (cluster, state?.lowercased(), hasPendingWork)
   }
 
   package func matches(_ row: RunRow) -> Bool {
     (cluster == nil || row.cluster?.rawValue == cluster) && row.state.hasPrefix(state ?? "")
-      && (row.isOwing || !isOwing)
+      && (row.hasPendingWork || !hasPendingWork)
   }
 
   /// The same for a store: texts that are in `json` exactly if the row matches.
   package var marks: [String] {
     [
       cluster.map { "\"cluster\":\(Value.string($0).json())" },
-      state.map { "\"state\":\(Value.string($0).json().dropLast())" }, isOwing ? "\"owing\":true" : nil,
+      state.map { "\"state\":\(Value.string($0).json().dropLast())" },
+      hasPendingWork ? "\"owing\":true" : nil,
     ].compactMap(\.self)
   }
 }

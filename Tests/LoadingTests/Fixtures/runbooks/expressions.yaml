@@ -49,7 +49,7 @@ steps:
       echo '${node.name}' ${} ${node..name} $${fine}
       echo ${node.name
   patterns:
-    diagnose: A pattern that is no regular expression
+    diagnose: A pattern that is not a valid regular expression
     at: leader
     run: uptime
     parse: { lines: '(?<a>[' }

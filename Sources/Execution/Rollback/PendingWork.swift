@@ -3,7 +3,7 @@ package import Model
 import Planning
 
 /// One thing that a run has left to do, for the operator or for `belay rollback`.
-package struct Debt: Hashable, Sendable {
+package struct PendingWork: Hashable, Sendable {
   package enum Kind: String, CaseIterable, Sendable {
     /// An undo that failed.
     case undo
@@ -38,45 +38,45 @@ package struct Debt: Hashable, Sendable {
 
 extension RunMachine {
   /// Everything that is still to do after a rollback, or during one.
-  package var debts: [Debt] {
+  package var pendingWork: [PendingWork] {
     if isOnlyWaiting { return lateDebts }
-    var debts = owed.map { task, reason in
-      Debt(
+    var pendingWork = owed.map { task, reason in
+      PendingWork(
         kind: .undo, task: task, node: undoSentTo[task] ?? sentTo[task], command: undoCommand(of: task),
         why: reason)
     }
-    debts += undecided.map { task in
+    pendingWork += undecided.map { task in
       var why = "its outcome is unknown"
       if case .undecidable(let reason)? = tasks[task] { why += ": \(reason)" }
-      return Debt(kind: .unknown, task: task, node: sentTo[task], why: why)
+      return PendingWork(kind: .unknown, task: task, node: sentTo[task], why: why)
     }
-    if halt != nil { return debts + openTurns.map(debt) }
-    debts += irreversible.map {
-      Debt(kind: .irreversible, task: $0.task, node: sentTo[$0.task], why: $0.because)
+    if halt != nil { return pendingWork + openTurns.map(pending) }
+    pendingWork += irreversible.map {
+      PendingWork(kind: .irreversible, task: $0.task, node: sentTo[$0.task], why: $0.because)
     }
     switch restoration {
-    case .differs(let differences)?: debts += differences.map { Debt(kind: .cluster, why: $0) }
+    case .differs(let differences)?: pendingWork += differences.map { PendingWork(kind: .cluster, why: $0) }
     case .unknown(let reason)?:
-      debts.append(
-        Debt(kind: .cluster, why: "the cluster could not be compared with before: \(reason)"))
+      pendingWork.append(
+        PendingWork(kind: .cluster, why: "the cluster could not be compared with before: \(reason)"))
     default: break
     }
-    return debts
+    return pendingWork
   }
 
-  private func debt(_ turn: PlannedTurn) -> Debt {
+  private func pending(_ turn: PlannedTurn) -> PendingWork {
     let first = plan.steps.first { $0.turn == turn && !$0.isSkipped }
-    return Debt(
+    return PendingWork(
       kind: .later, task: first.map { TaskKey($0.id, 0) }, node: turn.node, why: "its turn is still to come")
   }
 
   /// Deferred acts. `belay resume` does them once their nodes answer.
-  package var lateDebts: [Debt] {
+  package var lateDebts: [PendingWork] {
     waiting.compactMap { task in
       guard let step = plan.step(task.step) else { return nil }
       var why = step.title
       if case .postponed(let reason)? = tasks[task] { why += " (\(reason))" }
-      return Debt(
+      return PendingWork(
         kind: .later, task: task, node: step.tasks[task.index].place.name,
         command: step.tasks[task.index].act?.display ?? "", why: why)
     }
@@ -92,7 +92,7 @@ extension RunMachine {
   }
 
   /// Whether the run has left anything to do.
-  package var isOwing: Bool {
+  package var hasPendingWork: Bool {
     if case .ended(exit: 6) = phase { return true }
     return !owed.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
   }

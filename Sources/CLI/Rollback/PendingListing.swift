@@ -4,18 +4,18 @@ import Planning
 import Report
 
 extension Flag {
-  static let owed = Flag(
-    name: "owed",
+  static let pending = Flag(
+    name: "pending", oldName: "owed",
     help: "only runs that left something to do: each undo or act with its node, command and reason")
 }
 
-/// A run with something left to do, as `belay runs --owed` lists it.
-struct OwedListing {
+/// A run with something left to do, as `belay runs --pending` lists it.
+struct PendingListing {
   let run: RunID
   let machine: RunMachine
 
   init?(_ replay: RunLog.Replay) {
-    guard replay.machine.isOwing else { return nil }
+    guard replay.machine.hasPendingWork else { return nil }
     run = replay.start.run
     machine = replay.machine
   }
@@ -24,13 +24,13 @@ struct OwedListing {
     var lines = [
       "\(run)  \(machine.plan.runbook)  \(machine.plan.cluster?.rawValue ?? "-")  \(RunText.state(of: machine))"
     ]
-    for debt in machine.debts {
-      let place = debt.node.map { " @\($0)" } ?? ""
-      let step = debt.task.map { "\($0.step)" } ?? "cluster"
-      lines.append("  \(debt.kind.label) \(step)\(place): \(visible(debt.why))")
-      if let command = debt.command { lines.append("    \(visible(shellLine(command)))") }
+    for pending in machine.pendingWork {
+      let place = pending.node.map { " @\($0)" } ?? ""
+      let step = pending.task.map { "\($0.step)" } ?? "cluster"
+      lines.append("  \(pending.kind.label) \(step)\(place): \(visible(pending.why))")
+      if let command = pending.command { lines.append("    \(visible(shellLine(command)))") }
     }
-    if let before = machine.plan.beforeRun, machine.debts.contains(where: { $0.command != nil }) {
+    if let before = machine.plan.beforeRun, machine.pendingWork.contains(where: { $0.command != nil }) {
       lines.append("  each of these commands begins with:")
       lines += before.split(separator: "\n").map { "    \(visible(String($0)))" }
     }
@@ -49,13 +49,13 @@ struct OwedListing {
       "cluster": machine.plan.cluster.map { .string($0.rawValue) } ?? .null,
       "state": .string(RunText.state(of: machine)), "next": .string(next),
       "owed": .array(
-        machine.debts.map { debt in
+        machine.pendingWork.map { pending in
           [
-            "kind": .string(debt.kind.rawValue),
-            "step": debt.task.map { .string($0.step.rawValue) } ?? .null,
-            "task": debt.task.map { .number(Double($0.index)) } ?? .null,
-            "node": debt.node.map { .string($0.rawValue) } ?? .null,
-            "command": debt.command.map { .string($0) } ?? .null, "why": .string(debt.why),
+            "kind": .string(pending.kind.rawValue),
+            "step": pending.task.map { .string($0.step.rawValue) } ?? .null,
+            "task": pending.task.map { .number(Double($0.index)) } ?? .null,
+            "node": pending.node.map { .string($0.rawValue) } ?? .null,
+            "command": pending.command.map { .string($0) } ?? .null, "why": .string(pending.why),
           ]
         }),
     ]
@@ -63,7 +63,7 @@ struct OwedListing {
   }
 }
 
-extension Debt.Kind {
+extension PendingWork.Kind {
   fileprivate var label: String {
     switch self {
     case .undo: "undo of"
