@@ -61,7 +61,7 @@ let package = Package(
     room("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
     room("YAML", ["Model", "CYAML"]),
     room(
-      "Loading", ["Model", "Expressions", "YAML", "Acts", "Lint"],
+      "Loading", ["Model", "Expressions", "YAML", "Acts", "Lint", "Platform"],
       texts: ["Pages/errors.md", "Pages/lint.md"]),
     room("Editing", ["Model", "YAML"]),
     room(

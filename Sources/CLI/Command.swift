@@ -1,3 +1,4 @@
+import Report
 import Loading
 package import Model
 import Platform
@@ -26,7 +27,7 @@ struct Command: Sendable {
     if !flags.isEmpty {
       text += "\n"
       for flag in flags {
-        text += "  \(flag.usage)\(String(repeating: " ", count: width - flag.usage.count))  \(flag.help)\n"
+        text += "  \(flag.usage.padding(to: width))  \(flag.help)\n"
       }
     }
     return text
@@ -147,7 +148,7 @@ package enum CommandLineTool {
     for command in Command.all {
       let head = "\(command.name) \(command.usage)"
       text +=
-        "  \(head)\(String(repeating: " ", count: max(0, width + 1 - head.count)))  \(command.summary)\n"
+        "  \(head.padding(to: width + 1))  \(command.summary)\n"
     }
     return text + "\n`belay COMMAND --help` tells more, also of add-node and the other verbs.\n"
   }

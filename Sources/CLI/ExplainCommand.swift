@@ -1,3 +1,4 @@
+import Report
 import Loading
 import Model
 
@@ -11,7 +12,7 @@ extension Command {
       let rows = Explanation.all.flatMap { entry in entry.codes.map { ($0, entry.summary) } }
       let width = rows.map(\.0.count).max() ?? 0
       for (code, summary) in rows {
-        session.print("\(code)\(String(repeating: " ", count: width - code.count))  \(summary)")
+        session.print("\(code.padding(to: width))  \(summary)")
       }
       return .done
     }

@@ -139,9 +139,6 @@ extension LintCommand {
 
   // MARK: ssh
 
-  /// The host that `ssh` connects to.
-  var remoteHost: ShellCommand.Word? { program == "ssh" ? afterOptions(valued: sshValued).first : nil }
-
   /// The command that runs on the remote host; empty for an interactive session.
   var remoteCommand: ArraySlice<ShellCommand.Word> {
     guard program == "ssh" else { return [] }

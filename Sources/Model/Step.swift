@@ -2,8 +2,6 @@
 package struct Step: Sendable {
   package enum Role: String, CaseIterable, Codable, Sendable {
     case diagnose, act, verify, approve
-
-    package var isReadOnly: Bool { self != .act }
   }
 
   package var id: StepID

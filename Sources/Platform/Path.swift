@@ -20,13 +20,6 @@ package enum Path {
     return slash == trimmed.startIndex ? "/" : String(trimmingSlashes(String(trimmed[..<slash])))
   }
 
-  /// Without its last extension: `a/b.yaml` becomes `a/b`; a leading dot is part of the name.
-  package static func withoutExtension(_ path: String) -> String {
-    let name = name(of: path)
-    guard let dot = name.lastIndex(of: "."), dot != name.startIndex else { return path }
-    return String(path.dropLast(name.distance(from: dot, to: name.endIndex)))
-  }
-
   package static func isAbsolute(_ path: String) -> Bool { path.hasPrefix("/") }
 
   /// The absolute path, without `.` and `..`. Does not follow symbolic links.

@@ -34,9 +34,7 @@ package struct StatusText {
     let rows = rows
     let widths = (0..<3).map { column in rows.map { $0.cells[column].count }.max() ?? 0 }
     for row in rows {
-      let cells = zip(row.cells, widths).map { cell, width in
-        cell + String(repeating: " ", count: width - cell.count)
-      }
+      let cells = zip(row.cells, widths).map { $0.padding(to: $1) }
       let health = paint(cells[2], row.isWell ? .good : .error)
       let line = "  \(cells[0])  \(cells[1])  \(health)  \(visibleLines(row.remark, indent: 4))"
       lines.append(String(line.reversed().drop { $0 == " " }.reversed()))

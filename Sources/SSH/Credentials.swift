@@ -1,3 +1,4 @@
+import Platform
 internal import CSSH
 import Glibc
 import Model
@@ -184,36 +185,17 @@ extension KnownHosts {
   /// A missing file counts as empty. An unreadable file is an error.
   init(reading endpoint: SSHEndpoint) throws(TransportFailure) {
     var texts: [(file: String, text: String)] = []
-    for file in endpoint.knownHostsFiles {
-      let path = expandingHome(file)
-      let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-      if descriptor < 0 && (errno == ENOENT || errno == ENOTDIR) { continue }
-      let bytes = descriptor < 0 ? nil : readAll(descriptor)
-      guard let bytes else {
+    for file in endpoint.knownHostsFiles where file != "/dev/null" {
+      do {
+        texts.append(
+          (file, String(decoding: try readFile(expandingHome(file), limit: 64 << 20), as: UTF8.self)))
+      } catch {
+        if error.isNotFound || error.code == ENOTDIR { continue }
         throw endpoint.failure(
-          .configuration, "cannot read the known_hosts file \(file): \(errnoText(errno))",
+          .configuration, "cannot read the known_hosts file \(file): \(error.reason)",
           help: "without it no host key can be trusted; make it a readable file")
       }
-      texts.append((file, String(decoding: bytes, as: UTF8.self)))
     }
     self.init(texts: texts)
-  }
-}
-
-/// Reads a descriptor to its end and closes it. Nil if reading fails, with `errno` set.
-private func readAll(_ descriptor: Int32) -> [UInt8]? {
-  defer { close(descriptor) }
-  var bytes: [UInt8] = []
-  var buffer = [UInt8](repeating: 0, count: 1 << 16)
-  while true {
-    let count = unsafe read(descriptor, &buffer, buffer.count)
-    if count == 0 { return bytes }
-    if count < 0 && errno == EINTR { continue }
-    if count < 0 { return nil }
-    bytes += buffer.prefix(count)
-    if bytes.count > 64 << 20 {
-      errno = EFBIG
-      return nil
-    }
   }
 }

@@ -25,6 +25,27 @@ package struct YAMLReader: ~Copyable {
     }
   }
 
+  /// The text of one top-level key. Reading stops there, and builds no tree.
+  package static func text(of key: String, in file: SourceFile) throws -> String? {
+    guard let text = checkedYAMLText(file, Problems()) else { throw Stop.reported }
+    var events = YAMLEvents(text)
+    for _ in 0..<2 { _ = try events.next() }
+    guard case .mappingStart = try events.next().event else { throw Stop.reported }
+    var (depth, isKey, isWanted) = (1, true, false)
+    while (1...YAMLLimits.depth).contains(depth) {
+      var scalar: String?
+      switch try events.next().event {
+      case .mappingStart, .sequenceStart: depth += 1
+      case .mappingEnd, .sequenceEnd: depth -= 1
+      case .scalar(let text, _, _): scalar = text
+      default: break
+      }
+      if isWanted { return scalar }
+      if depth == 1 { (isWanted, isKey) = (isKey && scalar == key, !isKey) }
+    }
+    return nil
+  }
+
   private init(file: SourceFile, problems: Problems, events: consuming YAMLEvents) {
     self.file = file
     self.problems = problems

@@ -19,7 +19,7 @@ extension EndToEndTests.OnOneLab {
       let run = try RunningBelay(first, ["add-node", "n4", "--yes"])
       try await run.waitToSay("act    start")
       run.signal(SIGSTOP)
-      let name = Path.withoutExtension(Path.name(of: try first.newestJournal()))
+      let name = Path.name(of: try first.newestJournal()).replacing(".jsonl", with: "")
 
       let busy = try await second.run("add-node", "n5", "--yes")
       #expect(busy.exit == 8 && busy.err.contains("is held by run \(name)"), "\(busy)")

@@ -67,7 +67,7 @@ import Testing
   @Test func everyJournalOfTheCorpusIsListed() throws {
     let folder = Path.join(FormatTests.repository, "Tests/JournalTests/Fixtures/v1")
     #expect(
-      Set(try listDirectory(folder).map { "v1/\(Path.withoutExtension($0))" })
+      Set(try listDirectory(folder).map { "v1/\($0.replacing(".jsonl", with: ""))" })
         == Set(Self.samples.map(\.name)))
   }
 }

@@ -122,7 +122,7 @@ struct JournalCheck {
 
   func text(_ path: String) -> String {
     let lines = rows.map { label, text in
-      "  \(label)\(String(repeating: " ", count: 13 - label.count))\(text)"
+      "  \(label.padding(to: 13))\(text)"
     }
     return (["\(path): \(verdict)"] + lines).map(visible).joined(separator: "\n")
   }

@@ -33,15 +33,10 @@ extension RunbookLibrary {
     }
   }
 
-  /// Reads only the top level of the file: every command line needs the verbs of all runbooks. For an unreadable file
-  /// it returns the file's name, so that using the verb shows the error.
+  /// For an unreadable file it is the file's name, so that using the verb shows the error.
   private func verb(_ entry: Entry) -> String? {
-    guard let file = try? readTextFile(entry.path),
-      case .mapping(let keys)? = YAMLReader.read(file, Problems())?.content
-    else { return entry.name.last }
-    guard case .scalar(let verb)? = keys.first(where: { $0.key.value == "verb" })?.value.content else {
-      return nil
+    do { return try YAMLReader.text(of: "verb", in: readTextFile(entry.path)) } catch {
+      return entry.name.last
     }
-    return verb.text
   }
 }

@@ -123,11 +123,6 @@ extension PlanPage {
       "\(acts) \(acts == 1 ? "act" : "acts"), \(running.count - acts) "
       + (running.count - acts == 1 ? "check" : "checks")
   }
-
-  /// Whether the step waits only for the step directly above it, which needs no mention.
-  package func waitsForThoseAbove(_ part: StepPart) -> Bool {
-    part.number > 1 && part.needs == [steps[part.number - 2].id]
-  }
 }
 
 extension PlanPage.Fact {

@@ -118,7 +118,7 @@ package func cut(_ text: String, to width: Int) -> String {
 func columns(of text: String) -> Int { text.reduce(0) { $0 + columns(of: $1) } }
 
 extension String {
-  func padding(to width: Int) -> String {
+  package func padding(to width: Int) -> String {
     self + String(repeating: " ", count: max(0, width - columns(of: self)))
   }
 }
