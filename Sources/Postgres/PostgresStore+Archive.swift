@@ -44,7 +44,7 @@ extension PostgresStore {
       [time.description]
     ).map { $0[0] }.filter { PlanDirectory.isID($0) }
     for plan in plans {
-      try copy(plan: plan, to: Self.folder(directory).plans)
+      try copy(plan: plan, to: Self.folder(directory).plans, mustBeEqual: true)
       _ = try link.answer(
         "DELETE FROM belay_plan_files WHERE plan = $1 AND added < $2 AND \(unused)", [plan, time.description])
     }

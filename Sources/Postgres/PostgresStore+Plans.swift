@@ -20,10 +20,17 @@ extension PostgresStore {
     return files.file(ofPlan: id)
   }
 
-  func copy(plan id: String, to plans: PlanDirectory) throws {
+  func copy(plan id: String, to plans: PlanDirectory, mustBeEqual: Bool = false) throws {
     for row in try link.rows(Schema.planFiles, [id]) where PlanDirectory.isFileName(row[0]) {
       let file = row[0] == Self.planName ? plans.file(of: id) : Path.join(plans.signatures(of: id), row[0])
-      if fileKind(file) != nil { continue }
+      if fileKind(file) != nil {
+        guard mustBeEqual, try readFile(file, limit: Self.planByteLimit) != Array(row[1].utf8) else {
+          continue
+        }
+        throw SystemError(
+          "archive", file, code: 0, reason: "another file is there; move it away. The plan stays in the store"
+        )
+      }
       try makeDirectory(Path.parent(of: file))
       try createFile(file, with: Array(row[1].utf8))
     }

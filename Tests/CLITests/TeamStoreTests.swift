@@ -101,6 +101,16 @@ import Testing
     #expect(undo.err.contains("was moved to the archive") && !bench.marks.contains("undone"), "\(undo)")
   }
 
+  @Test func aDamagedFileInTheArchiveDoesNotCostThePlan() async throws {
+    #expect(try await belay(as: "alice", "plan", "./mark.yaml", "--save").exit == 0)
+    let plans = Subprocess("psql", [database, "-Atc", "SELECT plan FROM belay_plan_files"])
+    let id = try await plans.run().stdout.text
+    _ = try bench.scratch.write("{", to: "old/plans/\(id.dropLast()).plan")
+    let refused = try await belay(as: "bob", "archive", "old", "--older-than", "0s")
+    #expect(refused.exit != 0 && refused.err.contains("move it away"), "\(refused)")
+    #expect(try await plans.run().stdout.text == id)
+  }
+
   @Test func offlineRunsFollowLater() async throws {
     #expect(try await belay(as: "alice", "run", "./mark.yaml", "--yes", "--offline").exit == 0)
     #expect(try await belay(as: "bob", "runs").out.isEmpty)
