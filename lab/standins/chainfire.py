@@ -1,9 +1,9 @@
 #!/usr/bin/python3 -IS
-"""Plays Chainfire on the machines of a lab: see README.md beside this file.
+"""Simulates Chainfire on the machines of a lab: see README.md beside this file.
 
 Each server keeps its own log (an index that grows), term and membership in its data directory, and knows of the others
-only what they tell it over the network: who is cut off, stopped, wiped or has the wrong certificate really is. Raft is
-played with leases, votes and a quorum check, so that leaders are elected and resign as they would.
+only what they send over the network. So partitions, stops, wipes and wrong certificates have real effects. Raft is
+simulated with leases, votes and a quorum check, so leaders are elected and resign as in a real cluster.
 """
 import os, sys, time
 
@@ -32,14 +32,14 @@ sys.path.insert(0, "/usr/local/lib/standin")
 import standin
 sys.exit(standin.main())
 """
-# Of a thousand writes, how many take at most so many seconds.
+# Histogram buckets: upper bound in seconds -> writes out of 1000.
 FAST = {"0.005": 100, "0.05": 700, "0.1": 950, "0.5": 1000, "1": 1000, "+Inf": 1000}
 SLOW = {"0.005": 0, "0.05": 100, "0.1": 300, "0.5": 600, "1": 950, "+Inf": 1000}
 WRITES_PER_SECOND, CATCH_UP_PER_SECOND, PROMOTABLE_LAG = 5, 500, 500
 FIRST_INDEX, FIRST_TERM, BACKUP_INDEX = 12345, 3, 11000
 
 
-# ---- the lab: what this node is, faults, the log of calls ----
+# ---- the lab: this node's settings, faults, the log of calls ----
 
 def read_json(path, default=None):
     try:
@@ -68,7 +68,7 @@ def lab(known=[]):
 
 
 def patience():
-    """Seconds after which a client gives up, 30 in truth."""
+    """The client timeout in seconds. The real client waits 30."""
     return max(4.0, 30 / lab()["speed"])
 
 
@@ -77,7 +77,7 @@ def faults():
 
 
 def fault_here(name):
-    """The words of a fault if it is meant for this node: `NAME NODE …`, or `NAME …` for all."""
+    """A fault's arguments, if it applies to this node: `NAME NODE …`, or `NAME …` for all nodes."""
     words = faults().get(name)
     names = [node["name"] for node in lab()["nodes"]]
     if words is None or (words and words[0] in names and words[0] != lab()["node"]):
@@ -96,7 +96,7 @@ def assumed(name):
 
 
 def understood(program, words):
-    """The operands and flags of a command that the documents show, or that is assumed in this lab; else nothing."""
+    """Parses a documented or assumed command into operands and flags. Other commands do not match."""
     contract = read_json(CONTRACT)
     names = filter(assumed, ["version"] + ["client-certificate"] * lab()["tls"])
     more = [form for name in names for form in contract["assumptions"][name].get("commands", {}).get(program, [])]
@@ -135,11 +135,11 @@ def sh(command, check=True):
 # ---- the server ----
 
 class Refused(Exception):
-    """What the server answers to a request it does not carry out."""
+    """The server's error for a refused request."""
 
 
 def read_config(path):
-    """As a real server would: what is missing or wrong ends it."""
+    """Exits on a missing or wrong setting, as a real server does."""
     import tomllib
     with open(path, "rb") as file:
         config = tomllib.load(file)
@@ -161,10 +161,10 @@ def read_config(path):
 
 
 def contexts(tls):
-    """TLS for the one who listens and the one who calls, or nothing of both."""
+    """The TLS contexts for server and client, if TLS is on."""
     if tls is None:
         return None, None
-    import ssl                              # late, as a client without TLS starts in half the time
+    import ssl                              # imported late: a client without TLS starts in half the time
     if os.stat(tls["key_file"]).st_mode & 0o077:
         raise ValueError(f"tls: private key {tls['key_file']} must not be readable by others (mode 0600)")
     listening = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -178,7 +178,7 @@ def contexts(tls):
 
 
 def distrust(error):
-    """What is wrong with a certificate, if that is the error."""
+    """Describes the error if it is a certificate error."""
     ssl = sys.modules.get("ssl")
     if ssl is None or not isinstance(error, ssl.SSLError):
         return None
@@ -249,11 +249,11 @@ class Server:
         self.lock = threading.RLock()
         self.role, self.leader, self.heard, self.acks = "follower", None, time.monotonic(), {}
         self.warned, self.started = {}, time.time()
-        self.writes = {bound: count * 1000 for bound, count in FAST.items()}      # of all the days before
+        self.writes = {bound: count * 1000 for bound, count in FAST.items()}      # simulates earlier writes
         self.wait_for_votes()
         self.load()
         if self.state["config"] == 1 and self.id == len(self.state["members"]):
-            self.timeout = 0.3              # a new lab's last member leads it, and nobody waits for an election
+            self.timeout = 0.3              # in a new lab, the last member becomes the leader at once
 
     def load(self):
         path = os.path.join(self.directory, self.FILE)
@@ -273,13 +273,13 @@ class Server:
         if not self.corrupt:
             write_whole(os.path.join(self.directory, self.FILE), json.dumps(self.state), 0o600)
 
-    # -- who is there --
+    # -- membership --
 
     def voters(self):
         return {int(id) for id, member in self.state["members"].items() if not member["learner"]}
 
     def reached(self, seconds=2.5):
-        """The voters that this leader heard of lately, itself among them."""
+        """The voters that answered this leader recently, including itself."""
         now = time.monotonic()
         return {id for id in self.voters() if id == self.id or now - self.acks.get(id, {"at": 0})["at"] < seconds}
 
@@ -291,7 +291,7 @@ class Server:
         self.heard, self.timeout = time.monotonic(), random.uniform(1.5, 2.5)
 
     def warn(self, key, level, part, text):
-        """Once a second at most for the same thing."""
+        """Logs at most once a second for each key."""
         if time.monotonic() - self.warned.get(key, 0) > 1:
             self.warned[key] = time.monotonic()
             say(level, part, text)
@@ -309,7 +309,7 @@ class Server:
             self.warn(url, "ERROR", "network", f"Failed to connect to peer, addr={url}: {what}")
         return {}
 
-    # -- what peers ask --
+    # -- peer requests --
 
     def answer_peer(self, connection):
         message = json.loads(connection.makefile("rb").readline(1 << 20))
@@ -412,7 +412,7 @@ class Server:
         return float((fault_here("hangs") or ["0"])[0]) > self.started
 
     def resign(self):
-        """Gives leadership up once, and lets the others go first."""
+        """Resigns once, and lets the other members start an election first."""
         heal("resign")
         self.role, self.leader = "follower", None
         self.wait_for_votes()
@@ -446,7 +446,7 @@ class Server:
                 say("INFO", "raft", f"Leader elected, term={term}")
 
     def replicate(self):
-        """One thread for each peer, as long as this one leads and the peer is a member."""
+        """One thread for each peer, while this node is the leader and the peer is a member."""
         busy = set()
 
         def send(id, url):
@@ -472,7 +472,7 @@ class Server:
                     busy.add(id)
                     threading.Thread(target=send, args=(id, url), daemon=True).start()
 
-    # -- what clients ask --
+    # -- client requests --
 
     def answer_client(self, connection):
         stream = connection.makefile("rb")
@@ -732,10 +732,10 @@ def client_answer(words):
     return (0, text) if code == "200" else (1, "Error: server answered 500" if code == "500" else f"Error: {text}")
 
 
-# ---- other commands of the documents that no lab has ----
+# ---- documented commands that are not installed in a lab ----
 
 def firewall_cmd(words):
-    """Lets a port through the node's rules, as far as those came from a fault."""
+    """Opens a port that a fault has closed."""
     log_call("firewall-cmd " + " ".join(words), "success")
     state = read_json("/etc/standin-firewall.json", {"ports": []})
     for word in words:
@@ -760,7 +760,7 @@ def firewall_cmd(words):
 
 
 def apply_firewall(ports):
-    """A machine of the lab may not make rules of its own: the server hears a closed port from its own machine only."""
+    """Lab machines cannot set firewall rules. Instead, the server accepts only local connections on a closed port."""
     closed = read_json("/etc/standin-closed.json", {})
     write_whole(CLOSED, json.dumps([port for port in closed if f"{port}/tcp" not in ports]))
 
@@ -803,7 +803,7 @@ def iostat(words):
     return 0
 
 
-# ---- the lab's own questions ----
+# ---- commands for the lab ----
 
 def describe(words):
     question = json.load(sys.stdin)
@@ -864,7 +864,7 @@ def make_certificates(here):
 
 
 def install_programs():
-    for name in ["standin", *COMMANDS]:     # as a module, that is compiled once and not at each call
+    for name in ["standin", *COMMANDS]:     # a module is compiled once, not at each call
         write_whole(f"/usr/local/bin/{name}", LAUNCHER, 0o755)
     sh("id chainfire >/dev/null 2>&1 || useradd --system --no-create-home --shell /usr/sbin/nologin chainfire")
     write_whole("/etc/systemd/system/chainfire.service", UNIT)
@@ -888,7 +888,7 @@ def install(words):
 
 
 def lay_out(value):
-    """Settings, data, backups and certificates, as they are at the beginning."""
+    """Writes the initial settings, data, backups and certificates."""
     here = value["self"]
     sh("rm -rf /etc/centra-cloud /var/lib/chainfire* /var/backups/chainfire* /var/backups/belay-* /etc/standin-*.json")
     for path in os.path.dirname(CONFIG), DATA, BACKUPS:
@@ -935,7 +935,7 @@ def reset(words):
 
 
 def snapshot(words):
-    """This node, and the members that it knows; nothing that changes by itself."""
+    """This node and the members that it lists, without values that change over time."""
     state = read_json(f"{DATA}/{Server.FILE}", {})
     print(json.dumps({
         "node": lab()["node"], "members": state.get("members", {}),
@@ -948,10 +948,10 @@ def snapshot(words):
 
 
 def fault(words):
-    """`close-port PORT`, `corrupt minor|major` and `own-cluster` are of the node they are called on; the
-    others are told to all servers, with the name of the node they are meant for as the next word."""
+    """`close-port PORT`, `corrupt minor|major` and `own-cluster` apply to the node they are called on.
+    Other faults go to all servers; their first argument names the target node."""
     name, *rest = words
-    if name == "hangs":                     # until they are started after this
+    if name == "hangs":                     # until the server's next start
         rest = [*rest, str(time.time())]
     if name == "close-port":
         closed = read_json("/etc/standin-closed.json", {})

@@ -8,28 +8,28 @@ inputs:
     type: choice
     choices: [learner-first, voter, learner-only]
     default: learner-first
-    help: learner-first costs no vote until it has caught up; voter counts at once; learner-only never votes
+    help: learner-first votes after it has caught up; voter votes at once; learner-only never votes
   patience: { type: duration, default: 5m, help: how long it may take to catch up }
-  stalled: { type: duration, default: 30s, help: how long it may catch up by nothing before that is a failure }
+  stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
   listening: { type: duration, default: 20s, help: how long it may take to listen on its ports }
-  max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
-  max_rtt: { type: int, default: 10, min: 1, help: how many milliseconds to a member and back are near enough }
-  loss: { type: percent, default: 1%, max: 100%, help: how many packets to a member may get lost }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
+  max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
+  max_rtt: { type: int, default: 10, min: 1, help: the limit for the round trip to a member (in milliseconds) }
+  loss: { type: percent, default: 1%, max: 100%, help: the highest packet loss allowed to a member }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a local .tar.gz or .deb with the programs, if the node does not have them" }
 
 steps:
   reach:
-    diagnose: The new node reaches the ports of every member that serves
+    diagnose: The new node reaches the ports of every healthy member
     at: ${node}
     each: { peer: members }
     run: |
-      # belay: allow tcp-probe-of-udp because Chainfire gossips over TCP: its documents probe and open that port so
+      # belay: allow tcp-probe-of-udp because Chainfire gossips over TCP: its documents probe and open that port as TCP
       [ ${peer.member.health} = healthy ] || exit 0
       nc -z -w 3 ${peer.address} ${peer.client_port} && nc -z -w 3 ${peer.address} ${peer.raft_port} &&
         nc -z${peer.gossip} -w 3 ${peer.address} ${peer.gossip_port}
 
   near:
-    diagnose: The members are near, a hundred packets long
+    diagnose: Latency and packet loss to the members are low (100 pings)
     needs: []
     at: ${node}
     each: { peer: members }
@@ -54,10 +54,10 @@ steps:
         { echo "a program, the user or the unit of chainfire is missing: --set archive=FILE" >&2; exit 1; }
       ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is running already" >&2; exit 1; }
       [ "$(stat -c %U -- ${node.data_dir})" = chainfire ] ||
-        { echo "it needs an empty directory" ${node.data_dir} "of chainfire's own" >&2; exit 1; }
-      [ -z "$(ls -A -I lost+found -- ${node.data_dir})" ] || { echo "there is data of another membership in" ${node.data_dir} >&2; exit 1; }
+        { echo "it needs an empty directory" ${node.data_dir} "owned by chainfire" >&2; exit 1; }
+      [ -z "$(ls -A -I lost+found -- ${node.data_dir})" ] || { echo "there is data from an earlier membership in" ${node.data_dir} >&2; exit 1; }
       ! ss -Hltn | grep -Eq ":("${node.client_port}"|"${node.raft_port}"|"${node.gossip_port}") " ||
-        { echo "another server has a port that chainfire needs; FlareDB and its PD use 2379 too" >&2; exit 1; }
+        { echo "another server uses a port that chainfire needs; FlareDB and its PD use 2379 too" >&2; exit 1; }
       chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
     out: { version: . }
 
@@ -68,7 +68,7 @@ steps:
     expect: . == $steps.vacant.version
 
   unique:
-    diagnose: Its number is not taken
+    diagnose: The node_id is valid and not in use
     needs: []
     out: { role: 'if $inputs.way == "learner-only" then "learner" else "voter" end' }
     expect: >-
@@ -76,7 +76,7 @@ steps:
       and ($before.members | all(.id != ($inputs.node.node_id | tostring)))
 
   certificates:
-    diagnose: Where the cluster speaks TLS, the node's certificate is there, its own and valid for a day at least
+    diagnose: The node has its own TLS certificate, valid for at least one day
     needs: []
     when: $inputs.node.scheme == "https"
     at: ${node}
@@ -87,8 +87,8 @@ steps:
       [ "$(stat -c %a chainfire-node-${node.node_id}.key)" = 600 ] ||
         { echo "install certificates first: belay run chainfire/install-certs" >&2; exit 1; }
 
-  trusted:                                  # certificates of an authority of its own would make member-add hang
-    diagnose: The members that serve take its certificate, and it takes theirs
+  trusted:                                  # a certificate from another CA makes member-add hang
+    diagnose: The node and the healthy members accept each other's certificates
     needs: [vacant, certificates]
     when: $inputs.node.scheme == "https"
     at: ${node}
@@ -101,8 +101,8 @@ steps:
     at: ${node}
     file: { path: "${node.config}", template: chainfire.toml, mode: "0644" }
 
-  secure:                                   # merged into the file: a second [network] would not be TOML
-    act: Have it speak TLS as the others do
+  secure:                                   # merged into the file: a second [network] table is invalid TOML
+    act: Enable TLS, as on the other members
     when: $inputs.node.scheme == "https"
     at: ${node}
     file:

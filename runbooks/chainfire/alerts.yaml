@@ -1,10 +1,10 @@
 runbook: chainfire/alerts
-summary: Put the alerts on Chainfire into a Prometheus, checked by promtool before it reads them.
+summary: Install Chainfire's alert rules in Prometheus. promtool checks them before they are loaded.
 verb: install-alerts
 covers: [MON2]
 inputs:
   node: { type: node, help: the node that Prometheus runs on }
-  path: { type: string, default: /etc/prometheus/rules/chainfire.yml, pattern: '/[A-Za-z0-9/_.-]+\.ya?ml', help: a file that its rule_files name }
+  path: { type: string, default: /etc/prometheus/rules/chainfire.yml, pattern: '/[A-Za-z0-9/_.-]+\.ya?ml', help: a file listed in rule_files of Prometheus }
 
 steps:
   there:
@@ -16,8 +16,8 @@ steps:
       systemctl is-active --quiet prometheus || { echo "prometheus does not run: systemctl start prometheus" >&2; exit 1; }
       test -d "$(dirname -- ${path})" || { echo "there is no directory for" ${path} >&2; exit 1; }
 
-  again:                                    # its undo is the last one: Prometheus then reads what was put back
-    act: Have Prometheus read the rules that it has, which shows that it can
+  again:                                    # undone last: Prometheus then reloads the restored rules
+    act: Reload Prometheus with its current rules, to test that a reload works
     at: ${node}
     run: systemctl reload prometheus
     idempotent: true
@@ -34,6 +34,6 @@ steps:
     run: promtool check rules ${path}
 
   reload:
-    act: Have Prometheus read them
+    act: Reload Prometheus with the new rules
     at: ${node}
     service: { name: prometheus, state: reloaded }

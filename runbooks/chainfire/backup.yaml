@@ -1,5 +1,5 @@
 runbook: chainfire/backup
-summary: Back up the data of a member, stopped for that, and prove that the backup can be restored.
+summary: Stop a member, back up its data, start it again, and check that the backup can be restored.
 verb: backup
 covers: [CF12]
 inputs:
@@ -14,14 +14,14 @@ steps:
     when: $before.leader == $inputs.node.name
     with: { node: "${node}" }
 
-  stop:                                     # files of a running store do not belong together
+  stop:                                     # a copy of a running store is inconsistent
     act: Stop Chainfire on ${node}
     needs: [room, lead]
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: "${node.unit}", state: stopped }
 
-  save:                                     # laid out as `restore` reads it: one directory around the data
+  save:                                     # `restore` expects one top-level directory in the archive
     act: Write the backup
     at: ${node}
     timeout: 1h
@@ -49,7 +49,7 @@ steps:
         rocksdb_ldb --db="$try" checkconsistency && ls -lh -- ${node.backups}/${run.id}.tar.gz
 
   serves:
-    verify: The cluster is whole
+    verify: The member is healthy again, and the cluster has a leader
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
     within: ${patience}
     every: 500ms

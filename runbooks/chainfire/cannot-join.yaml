@@ -1,11 +1,11 @@
 runbook: chainfire/cannot-join
-summary: Look why a node that was set up does not join, or why member-add hangs.
+summary: Find out why a configured node does not join, or why member-add hangs.
 covers: [CF6]
 
-# Every spare node that has settings of Chainfire is looked at; one that has none is none of this runbook's business.
+# Checks every spare node that has a Chainfire configuration.
 steps:
   settings:
-    diagnose: What the node was told
+    diagnose: Read the node's configuration
     needs: []
     at: spares
     run: |
@@ -19,7 +19,7 @@ steps:
       name: $here.name
 
   leader_tls:
-    diagnose: Whether the members speak TLS
+    diagnose: Check whether the members use TLS
     needs: []
     at: members
     run: grep -c '^\[network.tls\]' ${here.config} || true
@@ -46,14 +46,14 @@ steps:
     out: { answer: ., to: $each.name }
 
   rules:
-    diagnose: Rules of its firewall that name the port
+    diagnose: List the firewall rules that block the raft port
     needs: []
     at: spares
     run: iptables -S | grep -e "--dport "${here.raft_port} | grep -E 'DROP|REJECT' || true
     out: { rules: '[split("\n")[] | select(. != "")]' }
 
   certificate:
-    diagnose: Its certificate is of the authority that it trusts
+    diagnose: Its certificate is signed by the CA that it trusts
     needs: []
     at: spares
     run: |
@@ -63,14 +63,14 @@ steps:
     out: { says: . }
 
   authority:
-    diagnose: Which authority each node trusts
+    diagnose: Read which CA each node trusts
     needs: []
     at: [members, spares]
     run: openssl x509 -in ${here.certs}/ca.crt -noout -fingerprint -sha256 2>/dev/null || true
     out: { print: . }
 
   log:
-    diagnose: What the leader says about additions
+    diagnose: Search the members' logs for attempts to add a node
     needs: []
     at: members
     run: journalctl -u ${here.unit} -n 50 --no-pager -o cat | grep -i 'add.*node' || true
@@ -83,45 +83,45 @@ findings:
       [$steps.listening.nodes[] | select(.ok and .open) | .node] as $open
       | [$steps.reached.nodes[] | select(.ok and (.to | IN($open[])) and (.answer | test("succeeded|open") | not))]
       | group_by(.to) | map(.[0] + {from: (map(.node) | join(", "))})
-    means: ${it.from} do not get through to the raft port of ${it.to}, on which it listens
+    means: ${it.from} cannot reach the raft port of ${it.to}, although ${it.to} listens on it
     evidence:
       - $it.answer
       - $it.to as $name | [$steps.rules.nodes[] | select(.node == $name and .ok) | .rules[]]
       - '[$steps.log.nodes[] | select(.ok) | .lines[]] | .[-3:]'
     mend: belay open-ports ${it.to}
-  waits:                                    # also one that was removed
+  waits:                                    # also matches a removed member
     severity: info
     when: |
       [$steps.settings.nodes[] | select(.ok and .set_up and (.bootstrap | not)) | .node] as $set
       | [$steps.listening.nodes[] | select(.ok and .unit == "inactive" and (.node | IN($set[])))]
-    means: ${it.node} has settings and does not run Chainfire, so that it can join
+    means: ${it.node} is ready to join; Chainfire is configured there and stopped
     mend: belay run chainfire/join --set node=${it.node}
   not_listening:
     severity: warning
     when: |
       [$steps.settings.nodes[] | select(.ok and .set_up) | .node] as $set
       | [$steps.listening.nodes[] | select(.ok and .unit != "inactive" and (.open | not) and (.node | IN($set[])))]
-    means: ${it.node} has settings, and nobody listens on its raft port
+    means: ${it.node} is configured, but does not listen on its raft port
     evidence: '"the unit is \($it.unit)"'
     mend: ssh ${it.node} journalctl -u chainfire -n 100 --no-pager
   bootstrap:
     severity: warning
     when: '[$steps.settings.nodes[] | select(.ok and .set_up and .bootstrap)]'
-    means: ${it.node} is told to bootstrap, so that it leads a cluster of its own instead of joining
+    means: ${it.node} has bootstrap = true, so it starts its own cluster instead of joining
     evidence: '[$steps.log.nodes[] | select(.ok) | .lines[]] | .[-3:]'
     mend: belay unbootstrap ${it.node}
   tls_mismatch:
     severity: warning
     when: |
       $steps.leader_tls as $members | [$steps.settings.nodes[] | select($members.ok and $members.tls and .ok and .set_up and (.tls | not))]
-    means: the members speak TLS, and ${it.node} does not
+    means: the members use TLS, but ${it.node} does not
     evidence: '"[network.tls] on \($it.node): \($it.tls)"'
     mend: belay install-certs ${it.node} --set certs=DIRECTORY
   tls_alone:
     severity: warning
     when: |
       $steps.leader_tls as $members | [$steps.settings.nodes[] | select($members.ok and ($members.tls | not) and .ok and .set_up and .tls)]
-    means: ${it.node} speaks TLS, and the members do not
+    means: ${it.node} uses TLS, but the members do not
     mend: belay unbootstrap ${it.node}
   other_authority:
     severity: warning
@@ -136,6 +136,6 @@ findings:
   certificate:
     severity: warning
     when: '[$steps.certificate.nodes[] | select(.ok and .says != "none" and (.says | test(": OK") | not))]'
-    means: the certificate of ${it.node} is not valid for the authority that it trusts
+    means: the certificate of ${it.node} fails verification against the CA that the node trusts
     evidence: $it.says
     mend: belay install-certs ${it.node} --set certs=DIRECTORY

@@ -1,10 +1,10 @@
 runbook: chainfire/diagnose
-summary: Look at services, ports, leadership, logs and machines of a Chainfire cluster, all nodes at once.
+summary: Check the services, ports, leadership, logs and machines of a Chainfire cluster.
 covers: [CF0, CF7, CF9, CF10]
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the data disk may be }
   load_limit: { type: percent, default: 200%, max: 10000%, help: how busy the cores may be }
-  max_lag: { type: int, default: 1000, min: 0, help: how many log entries behind the leader is too many }
+  max_lag: { type: int, default: 1000, min: 0, help: the largest lag allowed behind the leader (in log entries) }
 
 steps:
   unit:
@@ -15,10 +15,10 @@ steps:
     out: { state: ., number: $here.node_id | tostring }   # the whole word: a count of "active" finds "inactive" too
 
   status:
-    diagnose: Each member tells leader, term and index, twice with a second between
+    diagnose: Read each member's leader, term and index twice, one second apart
     needs: []
     at: members
-    # belay: allow fixed-sleep because one index says nothing about whether it moves
+    # belay: allow fixed-sleep because it takes two readings to see whether the index advances
     run: status ${here.client_url} && sleep 1 && status ${here.client_url}
     parse: { lines: '^\s*(?<key>leader|raft_term|raft_index): (?<value>none|[0-9]+)\b' }
     expect: length == 6
@@ -46,7 +46,7 @@ steps:
     each: { peer: members }
     run: |
       need nc                               # without it every port would seem to be closed
-      # belay: allow tcp-probe-of-udp because Chainfire gossips over TCP: its documents probe and open that port so
+      # belay: allow tcp-probe-of-udp because Chainfire gossips over TCP: its documents probe and open that port as TCP
       nc -z -w 2 ${peer.address} ${peer.client_port} || echo client
       nc -z -w 2 ${peer.address} ${peer.raft_port} || echo raft
       nc -z${peer.gossip} -w 2 ${peer.address} ${peer.gossip_port} || echo gossip
@@ -63,7 +63,7 @@ steps:
     timeout: 10s
 
   load:
-    diagnose: The cores keep up
+    diagnose: Measure the CPU load
     needs: []
     at: members
     run: top -bn1 | head -n 5 && echo "cores $(nproc)"
@@ -80,7 +80,7 @@ steps:
     timeout: 10s
 
   log:
-    diagnose: The last hundred lines of the log
+    diagnose: Read the last 100 lines of the log
     needs: []
     at: members
     run: journalctl -u ${here.unit} -n 100 --no-pager -o cat
@@ -98,7 +98,7 @@ findings:
         else ([$steps.status.nodes[] | select(.ok)] | max_by(.index)) as $ahead
         | {keep: $ahead.node, losers: ([$steps.status.nodes[].node] - [$ahead.node] | join(","))}
         end
-    means: more than one member leads, so that writes go to clusters that know nothing of one another
+    means: there is more than one leader, so writes go to separate clusters (split brain)
     evidence:
       - '[$steps.status.nodes[] | select(.ok) | "\(.node): leader \(.leader), term \(.term), raft_index \(.index)"]'
       - '[$steps.list.nodes[] | select(.ok) | "\(.node) knows \(.ids)"]'
@@ -111,7 +111,7 @@ findings:
       | [$voters[] | select(.state != "active")] as $down
       | if ($down | length) > 0 and ($down | length) * 2 >= ($voters | length)
         then {nodes: ([$down[] | select(.ok) | .node] | if . == [] then "NODE" else join(",") end)} else null end
-    means: too few members run for a majority, so that nobody can lead and nothing can be written
+    means: too few members run for a majority, so the cluster cannot elect a leader or accept writes
     evidence: '[$steps.unit.nodes[] | "\(.node) is \(.state // .problem)"]'
     mend: belay start-members ${it.nodes}
   cut_off:
@@ -126,7 +126,7 @@ findings:
     severity: critical
     when: |
       [$steps.status.nodes[] | select(.ok)] | if length > 0 and all(.leader == "none") then {nodes: ([$steps.unit.nodes[] | select(.ok) | .node] | join(","))} else null end
-    means: no member leads the cluster, so that nothing can be written
+    means: the cluster has no leader, so it cannot accept writes
     evidence:
       - '[$steps.status.nodes[] | "\(.node): \(if .ok then "leader none, term \(.term)" else .problem end)"]'
       - '[$steps.log.nodes[] | select(.ok) | "\(.node): \(.elections) election timeouts in the last 100 lines"]'
@@ -136,7 +136,7 @@ findings:
     when: |
       ([$steps.status.nodes[] | select(.ok and .leader != "none")] | length) as $led
       | if $led == 0 then [] else [$steps.status.nodes[] | select(.ok and .leader == "none")] end
-    means: ${it.node} hears no leader while others do
+    means: ${it.node} reports no leader, but other members have one
     evidence: '"leader none, term \($it.term)"'
     mend: belay restart-node ${it.node}
   member_down:
@@ -153,7 +153,7 @@ findings:
       ([$steps.status.nodes[] | select(.ok) | .index] | max) as $head
       | [$cluster.learners[] | . as $learner | $steps.status.nodes[]
          | select(.ok and .node == $learner.name and .moved <= 0 and $head - .index > $inputs.max_lag) | . + {lag: ($head - .index)}]
-    means: the learner ${it.node} is behind and does not get nearer
+    means: the learner ${it.node} is behind and is not catching up
     evidence:
       - '"\($it.lag) entries behind, \($it.moved) in the last second"'
       - $it.node as $name | [$steps.log.nodes[] | select(.node == $name and .ok) | .errors[]] | .[-3:]
@@ -173,13 +173,13 @@ findings:
       ([$steps.status.nodes[] | select(.ok) | .index] | max) as $head
       | [$cluster.voters[] | . as $voter | $steps.status.nodes[]
          | select(.ok and .node == $voter.name and $head - .index > $inputs.max_lag) | . + {lag: ($head - .index)}]
-    means: ${it.node} has a vote and is behind, so that writes wait for the others
+    means: the voter ${it.node} is behind, so writes depend on the other voters
     evidence: '"\($it.lag) entries behind, \($it.moved) in the last second"'
     mend: belay diagnose chainfire/inconsistent
   even_voters:
     severity: warning
     when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0
-    means: an even number of voters tolerates no more failures than one voter less
+    means: the number of voters is even; one voter fewer would tolerate the same number of failures
     evidence: '"\($cluster.voters | length) voters: \([$cluster.voters[].name] | join(", "))"'
     mend: belay add-node SPARE
   disk_full:
@@ -190,7 +190,7 @@ findings:
   busy:
     severity: info
     when: '[$steps.load.nodes[] | select(.ok and .load * 100 > .cores * $inputs.load_limit)]'
-    means: ${it.node} has more to do than its cores can
+    means: the CPU of ${it.node} is overloaded
     evidence: '"load \($it.load) on \($it.cores) cores"'
     mend: belay diagnose chainfire/latency
   mixed_versions:

@@ -1,5 +1,5 @@
 runbook: chainfire/fix-certs
-summary: Put right who may read the certificates and the key of a node, and start it if it would not start.
+summary: Fix the owner and permissions of a node's certificates and key, and start the node if it is stopped.
 verb: fix-certs
 covers: [TLS1]
 inputs:
@@ -8,13 +8,13 @@ inputs:
 
 steps:
   there:
-    diagnose: Authority, certificate and key are there
+    diagnose: The CA, the certificate and the key exist
     needs: []
     at: ${node}
     run: cd ${node.certs} && ls ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
 
   mend:
-    act: Give them to chainfire, and the key to nobody else
+    act: Make chainfire the owner of the files, and make the key private
     at: ${node}
     run: |
       cd ${node.certs} || exit
@@ -35,7 +35,7 @@ steps:
     service: { name: "${node.unit}", state: started }
 
   serves:
-    verify: It follows or leads
+    verify: The node reports a leader
     at: ${node}
     run: status ${node.client_url}
     expect: 'test("(?m)^\\s*leader: [0-9]")'
@@ -43,9 +43,9 @@ steps:
     every: 500ms
 
   forget:
-    act: Forget what they were
+    act: Delete the record of the old owners and permissions
     at: ${node}
     run: rm -f -- ${node.certs}/.belay-${run.id}
     idempotent: true
     rollback: none
-    because: the node serves with the files as they are now
+    because: the node works with the new permissions

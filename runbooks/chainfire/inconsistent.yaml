@@ -1,13 +1,13 @@
 runbook: chainfire/inconsistent
-summary: Look for members whose data is damaged, whose index is stuck, or that answer out of date.
+summary: Find members with damaged data or a stuck index, and list the backups.
 covers: [CF12]
 inputs:
-  max_lag: { type: int, default: 10, min: 0, help: how many log entries behind a member that stands still is stuck }
+  max_lag: { type: int, default: 10, min: 0, help: a member is stuck if its index does not advance and it lags by more log entries than this }
   backup_age: { type: int, default: 24, min: 1, help: how many hours old the newest backup may be }
 
 steps:
   log:
-    diagnose: Whether damaged entries were logged since the last start
+    diagnose: Search the log since the last start for corruption
     needs: []
     at: members
     run: |
@@ -17,10 +17,10 @@ steps:
     timeout: 1m
 
   index:
-    diagnose: Whether the index moves, over two seconds
+    diagnose: Check whether the index advances within two seconds
     needs: []
     at: members
-    # belay: allow fixed-sleep because one index says nothing about whether it moves
+    # belay: allow fixed-sleep because it takes two readings to see whether the index advances
     run: status ${here.client_url} && sleep 2 && status ${here.client_url}
     parse: { lines: '^\s*raft_index: (?<index>\d+)\b' }
     expect: length == 2
@@ -28,7 +28,7 @@ steps:
     timeout: 25s
 
   backups:
-    diagnose: Which backups there are, the newest first
+    diagnose: List the backups, newest first
     needs: []
     at: members
     run: |
@@ -53,7 +53,7 @@ findings:
       ([$steps.index.nodes[] | select(.ok) | .index] | max) as $head
       | ([$steps.index.nodes[] | select(.ok) | .moved] | max // 0) as $most
       | [$steps.index.nodes[] | select(.ok and .moved <= 0 and $most > 0 and $head - .index > $inputs.max_lag) | . + {lag: ($head - .index)}]
-    means: the index of ${it.node} does not move, while others' do
+    means: the index of ${it.node} is stuck, while other members advance
     evidence: '"\($it.lag) entries behind"'
     mend: belay repair ${it.node}
   backups:
@@ -64,5 +64,5 @@ findings:
   no_backup:
     severity: info
     when: '[$steps.backups.nodes[] | select(.ok)] | if length > 0 and all(.[]; .hours > $inputs.backup_age) then . else [] end'
-    means: ${it.node} has no backup of the last ${backup_age} hours
+    means: ${it.node} has no backup from the last ${backup_age} hours
     mend: belay backup ${it.node}

@@ -1,10 +1,10 @@
 runbook: chainfire/install-certs
-summary: Put certificate, key and authority on a node that does not serve yet, and have it speak TLS.
+summary: Install the certificate, key and CA on a node that does not serve yet, and enable TLS.
 verb: install-certs
 covers: [CF2]
 inputs:
   node: { type: node, help: the node that needs them }
-  certs: { type: string, pattern: '/[^\n]+', help: "the directory on this machine that `belay run chainfire/make-certs` filled" }
+  certs: { type: string, pattern: '/[^\n]+', help: "the local directory with the output of `belay run chainfire/make-certs`" }
 
 steps:
   sound:
@@ -12,14 +12,14 @@ steps:
     with: { certs: "${certs}", name: "chainfire-node-${node.node_id}", address: "${node.address}", seconds: "2592000" }
 
   handed:
-    diagnose: What its certificate and its authority are
+    diagnose: Read the new certificate and its CA
     when: $inputs.node.scheme == "https"
     at: controller
     run: cat -- ${certs}/chainfire-node-${node.node_id}.crt ${certs}/ca.crt
     out: { both: . }
 
-  trusted:                                  # members that do not serve get theirs from this runbook too, one after the other
-    diagnose: The members that serve trust this authority, and it vouches for their certificates
+  trusted:                                  # unhealthy members are skipped: run this runbook for each of them too
+    diagnose: The healthy members trust this CA, and it signed their certificates
     when: $inputs.node.scheme == "https" and $before.agreed
     at: healthy - ${node}
     empty: ok
@@ -27,10 +27,10 @@ steps:
       printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile ${here.certs}/ca.crt &&
         printf -- '%s\n' ${steps.handed.both} |
           openssl verify -no_check_time -CAfile /dev/stdin ${here.certs}/chainfire-node-${here.node_id}.crt ||
-        { echo "it would refuse" ${node.name} "or be refused: make the certificate with the authority of the members" >&2; exit 1; }
+        { echo "this member and" ${node.name} "would not trust each other: make the certificate with the authority of the members" >&2; exit 1; }
 
-  idle:                                     # one that serves is restarted by rotate-certs, its vote judged
-    diagnose: The node serves nobody; whether it has settings, and is to run
+  idle:                                     # for a serving member use rotate-certs, which checks the quorum before a restart
+    diagnose: The node is not serving clients
     at: ${node}
     run: |
       if systemctl is-active --quiet ${node.unit}; then
@@ -46,7 +46,7 @@ steps:
     parse: keys
     out: { settings: .settings, runs: .runs }
 
-  # belay: allow stop-without-effect because it hears no leader and is part of no quorum
+  # belay: allow stop-without-effect because the node has no leader and is not part of a quorum
   stop:
     act: Stop it
     needs: [sound, trusted, idle]
@@ -63,7 +63,7 @@ steps:
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.certs}" }
 
   authority:
-    act: Put the authority there
+    act: Install the CA certificate
     at: ${node}
     copy: { from: "${certs}/ca.crt", path: "${node.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
 
@@ -76,14 +76,14 @@ steps:
       key: ${node.certs}/chainfire-node-${node.node_id}.key
       user: chainfire
 
-  speak:                                    # without it the files lie there, and the node speaks no TLS
-    act: Have Chainfire use them
+  speak:                                    # the files alone do not enable TLS
+    act: Enable TLS in the configuration
     when: $steps.idle.settings == "yes"
     at: ${node}
     file:
       path: ${node.config}
       format: toml
-      create: true                          # never does: a plan looks at the file before it knows `when`
+      create: true                          # needed only for planning, which reads the file before `when` is known
       set:
         network.tls.cert_file: ${node.certs}/chainfire-node-${node.node_id}.crt
         network.tls.key_file: ${node.certs}/chainfire-node-${node.node_id}.key
@@ -91,7 +91,7 @@ steps:
         network.tls.require_client_cert: true
 
   start:
-    act: Start it with them
+    act: Start Chainfire with the new certificates
     when: $steps.idle.runs == "yes"
     at: ${node}
     service: { name: "${node.unit}", state: started }

@@ -1,13 +1,13 @@
 runbook: chainfire/install
-summary: Install what a node lacks of Chainfire, from an archive of its programs - programs, user, unit and directories.
+summary: Install Chainfire's programs (from an archive), user, unit and directories, if the node does not have them.
 covers: [CF3]
 inputs:
-  node: { type: node, state: spare, help: the node that gets it }
+  node: { type: node, state: spare, help: the node to install on }
   archive: { type: string, pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb on this machine that holds chainfire-server and chainfire-client" }
 
 steps:
   lacks:
-    diagnose: Whether the unit is there
+    diagnose: Check whether the unit exists
     at: ${node}
     run: systemctl cat ${node.unit} >/dev/null 2>&1 && echo yes || echo no
     out: { unit: . }
@@ -23,7 +23,7 @@ steps:
     file: { path: "/etc/systemd/system/${node.unit}.service", template: chainfire.service, mode: "0644" }
 
   directories:
-    act: Make the directories of data, settings and backups
+    act: Create the directories for data, configuration and backups
     at: ${node}
     run: |
       systemctl daemon-reload

@@ -1,24 +1,24 @@
 runbook: chainfire/latency
-summary: Look why writes are slow or leaders change, on disks, network, cores and in the logs.
+summary: Find out why writes are slow or the leader changes often. Checks disks, network, CPU and logs.
 covers: [CF8, CF11, MON1]
 inputs:
   util: { type: percent, default: 80%, max: 100%, help: how busy a disk may be }
   await: { type: int, default: 20, min: 1, help: how many milliseconds a disk may take to answer }
-  rtt: { type: int, default: 10, min: 1, help: how many milliseconds to another member and back are near enough }
-  loss: { type: percent, default: 1%, max: 100%, help: how many packets to another member may get lost }
-  p99: { type: int, default: 500, min: 1, help: how many milliseconds 99 of 100 writes may take at most }
-  max_lag: { type: int, default: 1000, min: 0, help: how many log entries behind the leader is too many }
-  cpu: { type: percent, default: 80%, max: 100%, help: how much of the cores Chainfire may take }
-  memory: { type: percent, default: 90%, max: 100%, help: how much of the memory may be taken }
-  elections: { type: int, default: 5, min: 0, help: how many elections in the last 500 lines of the logs are nothing to mention }
+  rtt: { type: int, default: 10, min: 1, help: the limit for the round trip between members (in milliseconds) }
+  loss: { type: percent, default: 1%, max: 100%, help: the highest packet loss allowed between members }
+  p99: { type: int, default: 500, min: 1, help: the limit for the p99 write latency (in milliseconds) }
+  max_lag: { type: int, default: 1000, min: 0, help: the largest lag allowed behind the leader (in log entries) }
+  cpu: { type: percent, default: 80%, max: 100%, help: how much of the total CPU Chainfire may use }
+  memory: { type: percent, default: 90%, max: 100%, help: how much of the memory may be in use }
+  elections: { type: int, default: 5, min: 0, help: how many elections are normal in the last 500 lines of the logs }
   over: { type: duration, default: 10s, max: 5m, help: how long writes are measured }
 
 steps:
   metrics:
-    diagnose: Each member's metrics twice; a single histogram covers all the time since its start
+    diagnose: Read each member's metrics twice, to measure the current write latency
     needs: []
     at: members
-    # belay: allow fixed-sleep because a rate is what changes in a known time
+    # belay: allow fixed-sleep because a rate needs two readings a known time apart
     run: |
       curl --silent --show-error --fail --max-time 5 ${here.metrics_url} || exit
       sleep ${over}
@@ -27,7 +27,7 @@ steps:
     out:
       has_leader: '[.[] | select(.name == "chainfire_has_leader") | .value][-1]'
       index: '[.[] | select(.name == "chainfire_raft_index") | .value][-1]'
-      times: |                              # how long 50, 95 and 99 of 100 writes took; null where nothing was written
+      times: |                              # p50, p95 and p99 of the write latency; null if there were no writes
         [.[] | select(.name == "chainfire_write_duration_seconds_bucket")] | group_by(.labels) | map(select(length == 2))
         | map({le: (.[0].labels.le | if . == "+Inf" then 1e9 else tonumber end), n: (.[1].value - .[0].value)})
         | group_by(.le) | map({le: .[0].le, n: (map(.n) | add)}) as $new | ($new[-1].n // 0) as $all
@@ -36,7 +36,7 @@ steps:
     timeout: 6m
 
   disk:
-    diagnose: How busy the disks are, over a bounded time
+    diagnose: Measure the disk load
     needs: []
     at: members
     run: LC_ALL=C iostat -dxy 1 2
@@ -47,7 +47,7 @@ steps:
     timeout: 15s
 
   network:
-    diagnose: How far the members are from one another
+    diagnose: Measure latency and packet loss between the members
     needs: []
     at: members
     each: { peer: members }
@@ -57,10 +57,10 @@ steps:
     timeout: 10s
 
   traffic:
-    diagnose: How much each member sends and receives
+    diagnose: Measure each member's network traffic
     needs: []
     at: members
-    # belay: allow fixed-sleep because a rate is what changes in a known time
+    # belay: allow fixed-sleep because a rate needs two readings a known time apart
     run: |
       total() { cat /sys/class/net/*/statistics/[rt]x_bytes | awk '{ sum += $1 } END { printf "%.0f\n", sum }'; }
       total; sleep 1; total
@@ -69,7 +69,7 @@ steps:
     timeout: 10s
 
   memory:
-    diagnose: How much memory is taken, and whether the data is on an SSD
+    diagnose: Read the memory use, and check whether the data is on an SSD
     needs: []
     at: members
     run: |
@@ -81,7 +81,7 @@ steps:
     timeout: 10s
 
   mtu:
-    diagnose: The size of packets
+    diagnose: Read the MTU
     needs: []
     at: members
     run: ip -o link show up | grep -v ' lo:' | grep -o 'mtu [0-9]*' | sort -u
@@ -89,19 +89,19 @@ steps:
     timeout: 10s
 
   cpu:
-    diagnose: How much of the cores Chainfire takes
+    diagnose: Measure Chainfire's CPU use
     needs: []
     at: members
     run: |
       pid=$(systemctl show --property=MainPID --value ${here.unit})
       [ "$pid" -gt 0 ] || { echo "Chainfire does not run" >&2; exit 1; }
-      echo "cores $(nproc)" && top -b -n 2 -d 0.5 -p "$pid"         # the second report is of now
+      echo "cores $(nproc)" && top -b -n 2 -d 0.5 -p "$pid"         # the second report shows the current use
     parse: { lines: '^cores (?<cores>\d+)$|^\s*\d+\s+(\S+\s+){7}(?<cpu>[\d.]+)\s' }
     out: { share: '(last | .cpu | tonumber) / (.[0].cores | tonumber) | round' }
     timeout: 10s
 
   log:
-    diagnose: Stalls and changes of the leader
+    diagnose: Count stalls and leader changes in the log
     needs: []
     at: members
     run: journalctl -u ${here.unit} -n 500 --no-pager -o cat
@@ -119,7 +119,7 @@ findings:
        | {node: $name, util, await, times: [$steps.metrics.nodes[] | select(.node == $name and .ok) | .times][0],
           share: [$steps.cpu.nodes[] | select(.node == $name) | .share][0],
           rate: [$steps.traffic.nodes[] | select(.node == $name) | .rate][0], memory: [$steps.memory.nodes[] | select(.node == $name) | .used][0]}]
-    means: what was measured on ${it.node}
+    means: belay measured this on ${it.node}
     evidence:
       - 'if $it.times == null then "nothing was written" else "50, 95 and 99 of 100 writes took up to \($it.times | map("\(. * 1000) ms") | join(", ")) (limit: \($inputs.p99) ms)" end'
       - '"disk \($it.util) % busy (limit: \($inputs.util) %), \($it.await) ms for an answer (limit: \($inputs.await) ms), Chainfire takes \($it.share) % of the cores (limit: \($inputs.cpu) %)"'
@@ -133,7 +133,7 @@ findings:
     severity: info
     when: |
       [$steps.metrics.nodes[] | select(.ok | not) | .node as $name | . + {put: [$steps.log.nodes[] | select(.node == $name and .ok) | .put][0]}]
-    means: ${it.node} tells no metrics, so that its latency is known from its log alone
+    means: ${it.node} shows no metrics, so belay takes the latency from its log
     evidence: [$it.problem, '"99 of 100 logged writes took up to \($it.put // "an unknown number of") ms"']
   behind:
     severity: warning
@@ -151,11 +151,11 @@ findings:
   spinning:
     severity: warning
     when: '[$steps.memory.nodes[] | select(.ok and .spinning == "1")]'
-    means: the data of ${it.node} is on a spinning disk; Chainfire wants an SSD
+    means: the data of ${it.node} is on a spinning disk; Chainfire needs an SSD
   no_leader:
     severity: critical
     when: '[$steps.metrics.nodes[] | select(.ok and .has_leader == 0)]'
-    means: ${it.node} knows of no leader
+    means: ${it.node} reports no leader
     evidence: '"index \($it.index)"'
     mend: belay diagnose chainfire/diagnose
   disk:
@@ -167,23 +167,23 @@ findings:
   disk_unknown:
     severity: info
     when: '[$steps.disk.nodes[] | select((.ok | not) or .util == null)]'
-    means: how busy the disk of ${it.node} is could not be read
+    means: the disk load of ${it.node} could not be read
     evidence: $it.problem // "iostat printed no %util"
   far:
     severity: warning
     when: '[$steps.network.nodes[] | select(.ok and (.average > $inputs.rtt or .lost > $inputs.loss))]'
-    means: ${it.node} and ${it.to} are far from one another; across sites learners are better than voters
+    means: latency or packet loss between ${it.node} and ${it.to} is high; at remote sites, use learners instead of voters
     evidence: '"\($it.average) ms, \($it.lost) % lost"'
   mtu:
     severity: warning
     when: '[$steps.mtu.nodes[] | select(.ok) | .mtu] | unique | length > 1'
-    means: the members do not send packets of the same size
+    means: the members have different MTUs
     evidence: '[$steps.mtu.nodes[] | select(.ok) | "\(.node): \(.mtu)"]'
     mend: ip link set dev DEVICE mtu 1500
   cores:
     severity: info
     when: '[$steps.cpu.nodes[] | select(.ok and .share > $inputs.cpu)]'
-    means: ${it.node} has more to do than its cores can; give it more, read from learners, or tick more slowly
+    means: the CPU of ${it.node} is overloaded; add cores, read from learners, or raise the tick interval
     evidence: '"Chainfire takes \($it.share) % of them"'
     mend: belay tune --set profile=cpu
   stalls:
@@ -195,6 +195,6 @@ findings:
   unstable:
     severity: warning
     when: '([$steps.log.nodes[] | select(.ok) | .elected] | add // 0) as $count | $count > $inputs.elections'
-    means: leaders change often; a node that was added lately is better a learner until it is stable
+    means: the leader changes often; keep a new node as a learner until it is stable
     evidence: '[$steps.log.nodes[] | select(.ok) | "\(.node) was elected \(.elected) times in the last 500 lines"]'
     mend: belay add-node NODE --set way=learner-only

@@ -1,19 +1,19 @@
 runbook: chainfire/logs
-summary: Count what the logs of the members say, healthy and not.
+summary: Count normal events, warnings and errors in the members' logs.
 covers: [MON3, MON4]
 
 inputs:
-  latency: { type: int, default: 100, min: 1, help: from how many milliseconds on a write is slow }
-  elections: { type: int, default: 10, min: 0, help: how many election timeouts in an hour are nothing to mention }
-  connections: { type: int, default: 100, min: 0, help: how many failed connections in an hour are nothing to mention }
+  latency: { type: int, default: 100, min: 1, help: a write is slow if it takes at least this many milliseconds }
+  elections: { type: int, default: 10, min: 0, help: how many election timeouts per hour are normal }
+  connections: { type: int, default: 100, min: 0, help: how many failed connections per hour are normal }
 
 steps:
   hour:
-    diagnose: What the log of the last hour says, counted on the node
+    diagnose: Count the events in the log of the last hour
     needs: []
     at: members
     run: |
-      journalctl -u ${here.unit} -n 1 >/dev/null || exit        # below, the pipe would hide that it fails
+      journalctl -u ${here.unit} -n 1 >/dev/null || exit        # the pipe below would hide a failure of journalctl
       journalctl -u ${here.unit} --since "-1h" --no-pager -o cat | awk -v slow=${latency} '
         BEGIN { split("elected committed handled elections stalls peers slow refused lag errors", names); for (i in names) count[names[i]] = 0 }
         /chainfire_raft: Leader elected, term=/ { count["elected"]++ }
@@ -33,7 +33,7 @@ steps:
     timeout: 1m
 
   day:
-    diagnose: The kinds of errors of the last day, the most frequent first
+    diagnose: List the most frequent errors of the last day
     needs: []
     at: members
     run: |
@@ -43,7 +43,7 @@ steps:
     timeout: 3m
 
   leaders:
-    diagnose: When it was elected, the last time first
+    diagnose: List when the member was elected, newest first
     needs: []
     at: members
     run: journalctl -u ${here.unit} --reverse --no-pager -o short-iso | grep -m 20 'Leader elected' || true
@@ -54,7 +54,7 @@ findings:
   unread:
     severity: warning
     when: '[$steps.hour.nodes[] | select(.ok | not)]'
-    means: the log of ${it.node} could not be read, so that what it says is unknown
+    means: the log of ${it.node} could not be read
     evidence: $it.problem
   healthy:
     severity: info
@@ -69,7 +69,7 @@ findings:
   elections:
     severity: warning
     when: '[$steps.hour.nodes[] | select(.ok and .count.elections > $inputs.elections)]'
-    means: ${it.node} often hears no leader
+    means: ${it.node} often loses contact with the leader
     evidence: '"\($it.count.elections) election timeouts in the last hour"'
     mend: belay diagnose chainfire/diagnose
   stalls:
@@ -87,7 +87,7 @@ findings:
   slow:
     severity: warning
     when: '[$steps.hour.nodes[] | select(.ok and .count.slow > 0)]'
-    means: writes on ${it.node} took ${latency} ms and longer
+    means: writes on ${it.node} took ${latency} ms or longer
     evidence: '"\($it.count.slow) in the last hour"'
     mend: belay diagnose chainfire/latency
   lag:

@@ -1,17 +1,17 @@
 runbook: chainfire/make-certs
-summary: Make a certificate and a key for each of some nodes, in a directory of this machine.
+summary: Create a certificate and a key for each given node, in a local directory.
 covers: [CF2]
 inputs:
-  nodes: { type: nodes, help: the nodes that need one }
-  out: { type: string, pattern: '/[^\n]+', help: a directory of this machine that does not exist yet }
-  ca: { type: string, default: "", pattern: '(/[^\n]+)?', help: "the certificate of the authority that signs; a new authority is made unless it is said" }
-  ca_key: { type: string, default: "", pattern: '(/[^\n]+)?', help: the private key of that authority }
-  trusted: { type: string, default: "", help: "the certificate of the authority that the nodes trust now, if it is another one" }
-  days: { type: int, default: 365, min: 1, max: 3650, help: how many days they are valid }
+  nodes: { type: nodes, help: the nodes that need a certificate }
+  out: { type: string, pattern: '/[^\n]+', help: a local directory that does not exist yet }
+  ca: { type: string, default: "", pattern: '(/[^\n]+)?', help: "the certificate of the signing CA; by default belay creates a new CA" }
+  ca_key: { type: string, default: "", pattern: '(/[^\n]+)?', help: the private key of that CA }
+  trusted: { type: string, default: "", help: "the certificate of the CA that the nodes trust now, if you change the CA" }
+  days: { type: int, default: 365, min: 1, max: 3650, help: how many days the certificates are valid }
 
 steps:
   fits:
-    diagnose: The authority's key fits its certificate, which stays valid for as long
+    diagnose: The CA's key matches its certificate, and the directory does not exist yet
     needs: []
     at: controller
     run: |
@@ -20,7 +20,7 @@ steps:
       [ ! -e ${out} ] || { echo ${out} "is there already" >&2; exit 1; }
 
   directory:
-    act: Make the directory, with the authority in it
+    act: Create the directory and put the CA in it
     at: controller
     run: |
       mkdir -m 0700 -- ${out} || exit
@@ -30,11 +30,11 @@ steps:
           -days 3650 -subj "/CN=chainfire-ca-"${run.id} || exit
       fi
       [ -z ${trusted} ] || cat -- ${trusted} ${out}/ca.crt > ${out}/ca-bundle.crt
-    rollback:                               # what is in it was made by this run
+    rollback:                               # this run created everything in the directory
       run: mv -- ${out} ${out}.undone-${run.id}
 
   make:
-    act: Make a key and have its certificate signed, for the name and the address of the node
+    act: Create a key and a signed certificate for the node's name and address
     at: controller
     each: { peer: "${nodes}" }
     run: |
@@ -47,7 +47,7 @@ steps:
     rollback: { covered-by: directory }
 
   sound:
-    verify: Each is of that authority
+    verify: Each certificate is signed by that CA
     at: controller
     each: { peer: "${nodes}" }
     run: openssl verify -CAfile ${out}/ca.crt ${out}/chainfire-node-${peer.node_id}.crt

@@ -3,17 +3,17 @@ summary: Open the ports of Chainfire in the firewall of a node, now and at every
 verb: open-ports
 covers: [CF6]
 inputs:
-  node: { type: node, help: the node whose firewall is in the way }
-  patience: { type: duration, default: 10s, help: how long it may take until the leader gets through }
+  node: { type: node, help: the node whose firewall blocks the ports }
+  patience: { type: duration, default: 10s, help: how long to wait until the leader reaches the ports }
 
 steps:
   closed:
-    diagnose: firewalld rules there
+    diagnose: firewalld is installed
     needs: []
     at: ${node}
     run: |
       command -v firewall-cmd >/dev/null ||
-        { echo "there is no firewalld: open the ports where the rule is, see iptables -L -n" >&2; exit 1; }
+        { echo "there is no firewalld: open the ports by hand, see iptables -L -n" >&2; exit 1; }
 
   open:                                     # gossip over TCP, as the documents say, or over UDP
     act: Open client, raft and gossip port
@@ -26,14 +26,14 @@ steps:
       done
       firewall-cmd --reload
     idempotent: true
-    rollback:                               # only what was closed before is closed again
+    rollback:                               # closes only the ports that this run opened
       run: |
         [ -e /var/lib/belay/opened-${run.id} ] || exit 0
         while read -r port; do firewall-cmd --permanent --remove-port="$port" || exit; done </var/lib/belay/opened-${run.id}
         firewall-cmd --reload && rm -f /var/lib/belay/opened-${run.id}
 
   reached:
-    verify: The leader gets through, or is refused by nobody listening there yet
+    verify: The ports are not blocked for the leader (a refused connection is fine)
     at: leader
     run: |
       for port in ${node.client_port} ${node.raft_port}; do

@@ -1,12 +1,12 @@
 runbook: chainfire/promote
-summary: Give a learner a vote, once it has caught up with the leader.
+summary: Promote a learner to a voter after it has caught up with the leader.
 verb: promote
 covers: [CF4, CF7]
 inputs:
   node: { type: node, help: the learner }
   patience: { type: duration, default: 5m, help: how long it may take to catch up }
-  stalled: { type: duration, default: 30s, help: how long it may catch up by nothing before that is a failure }
-  max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
+  stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
+  max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
 
 steps:
   caught_up:
@@ -25,23 +25,23 @@ steps:
     act: Promote it to a voter
     at: leader
     effect: { promote: "${node}" }
-    # belay: allow add-without-effect, even-voters because what it adds is the learner's vote, and the guards judge `promote`
+    # belay: allow add-without-effect, even-voters because this only promotes a learner, and the guards check `promote`
     run: |
       case ${leader.promote} in
         re-add) client ${leader.client_url} member-add --node-id ${node.node_id} --peer-url ${node.peer_url} --voter ;;
         *) client ${leader.client_url} member-promote --node-id ${node.node_id} ;;
       esac
     landed: $cluster.agreed and ($cluster.voters | any(.name == $node.name))
-    retries: 1                              # the leader may have moved: it is looked up and judged again
+    retries: 1                              # the leader may have changed: a retry finds it and checks the guards again
     every: 3s
     rollback:                               # Chainfire cannot remove only the vote: the member leaves and joins again as a learner
-      # belay: allow add-without-effect, remove-without-effect because the voters are those of before the promotion again
+      # belay: allow add-without-effect, remove-without-effect because this restores the voters from before the promotion
       run: |
         client ${leader.client_url} member-remove --node-id ${node.node_id} &&
           client ${leader.client_url} member-add --node-id ${node.node_id} --peer-url ${node.peer_url} --learner
 
   votes:
-    verify: It votes and serves
+    verify: The node is a healthy voter
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
     within: 1m
     every: 500ms

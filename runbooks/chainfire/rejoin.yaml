@@ -1,17 +1,17 @@
 runbook: chainfire/rejoin
-summary: Take a member whose data is lost out of the cluster and in again, empty, first as a learner.
+summary: Remove a member that has lost its data, and add it again with no data, first as a learner.
 verb: rejoin
 covers: [CF12]
 inputs:
   node: { type: node, state: member, help: the member whose data is damaged }
   patience: { type: duration, default: 10m, help: how long it may take to catch up }
-  stalled: { type: duration, default: 30s, help: how long it may catch up by nothing before that is a failure }
-  max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
-  settle: { type: int, default: 120, min: 0, max: 1800, help: how many seconds after another removal this one waits }
+  stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
+  max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
+  settle: { type: int, default: 120, min: 0, max: 1800, help: how many seconds to wait after the previous removal }
 
 steps:
   there:
-    diagnose: The node can be reached, and has settings
+    diagnose: The node is reachable and has a configuration
     needs: []
     at: ${node}
     run: test -s ${node.config}
@@ -19,7 +19,7 @@ steps:
   leave: { use: chainfire/remove-node, with: { node: "${node}", settle: "${settle}" } }
 
   setting:                                  # with bootstrap it would start a cluster of its own
-    act: Have it join, not bootstrap
+    act: Set bootstrap to false
     at: ${node}
     file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
 

@@ -1,20 +1,20 @@
 runbook: chainfire/remove-node
-summary: Take a member out of a Chainfire cluster, dead or alive, leadership moved away first.
+summary: Remove a member, running or not, from a Chainfire cluster. If it is the leader, move leadership first.
 verb: remove-node
 covers: [CF5]
 inputs:
   node: { type: node, state: member, help: the member that leaves }
-  settle: { type: int, default: 120, min: 0, max: 1800, help: how many seconds after another removal this one waits }
+  settle: { type: int, default: 120, min: 0, max: 1800, help: how many seconds to wait after the previous removal }
 
 steps:
   quorum:
-    diagnose: The others agree, and a healthy voter among them can lead
+    diagnose: Another voter is healthy
     needs: []
     out: { answers: '$before.members | any(.name == $inputs.node.name and .health != "unknown")' }
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
 
-  settled:                                  # each removal leaves its time on the leader
-    verify: No other member was removed in the time that a cluster needs to settle
+  settled:                                  # each removal leaves a timestamp on the leader
+    verify: Enough time has passed since the previous removal
     at: "healthy - ${node}"                 # another one may be dead too
     run: |
       last=$(stat -c %Y /run/belay-chainfire-removal 2>/dev/null || echo 0)
@@ -37,24 +37,24 @@ steps:
       client ${leader.client_url} member-remove --node-id ${node.member.id} &&
         touch /run/belay-chainfire-removal
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    retries: 1                              # the leader may have moved: it is looked up and judged again
+    retries: 1                              # the leader may have changed: a retry finds it and checks the guards again
     every: 3s
     rollback: none
-    because: a removed member has to catch up anew; `belay add-node` takes it in again
+    because: a removed member has to catch up anew; `belay add-node` adds it again
 
   quiet:
-    act: Stop Chainfire on it, now and at every boot
+    act: Stop and disable Chainfire on the node
     at: ${node}
     unreachable: later
     run: systemctl disable --now ${node.unit}
     rollback: none
     because: a removed member does not start again
 
-  aside:                                    # not `rm -rf`: what proves to be needed is there still
+  aside:                                    # not `rm -rf`: you may still need the data
     act: Set its data aside
     at: ${node}
     unreachable: later
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   empty:

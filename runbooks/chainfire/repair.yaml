@@ -5,11 +5,11 @@ covers: [CF12]
 inputs:
   node: { type: node, state: member, help: the member whose data is damaged }
   patience: { type: duration, default: 10m, help: how long it may take to catch up }
-  stalled: { type: duration, default: 30s, help: how long it may catch up by nothing before that is a failure }
-  max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
+  stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
+  max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
 
-# `repair` throws away what it cannot read: it comes after a check that found something and a copy that was made, and
-# the member is stopped only when the others keep their quorum.
+# `repair` discards data that it cannot read. So it runs only on a copy, and only if the check fails. belay stops the member
+# only if the others keep their quorum.
 steps:
   tool:
     diagnose: rocksdb_ldb is installed
@@ -33,18 +33,18 @@ steps:
   aside:
     act: Set the data aside
     at: ${node}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}" }
 
-  copy:                                     # -T: the mount point of such a disk is still there
-    act: Work on a copy of it
+  copy:                                     # -T: if the data has its own disk, the mount point still exists
+    act: Copy the data for the repair
     at: ${node}
     timeout: 1h
     run: cp -aT -- ${node.data_dir}.set-aside-${run.id} ${node.data_dir}
     rollback: { covered-by: aside }
 
   repair:
-    act: Repair the copy, if the check finds something
+    act: Repair the copy if the consistency check fails
     at: ${node}
     timeout: 1h
     run: |
@@ -54,7 +54,7 @@ steps:
     rollback: { covered-by: aside }
 
   consistent:
-    verify: The check finds nothing any more
+    verify: The consistency check passes
     at: ${node}
     run: rocksdb_ldb --db=${node.data_dir} checkconsistency
     timeout: 10m

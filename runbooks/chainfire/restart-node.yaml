@@ -1,5 +1,5 @@
 runbook: chainfire/restart-node
-summary: Restart one member, leadership moved away first, and see that it serves.
+summary: Restart one member and wait until it is healthy. If it is the leader, move leadership first.
 verb: restart-node
 covers: [CF9, CF12]
 inputs:
@@ -21,7 +21,7 @@ steps:
     rollback: { run: "systemctl start ${node.unit}", effect: { start: "${node}" } }
 
   serves:
-    verify: It serves
+    verify: The node is healthy
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
     within: ${patience}
     every: 500ms

@@ -1,18 +1,18 @@
 runbook: chainfire/restore
-summary: Give a member whose data is damaged the data of its newest backup, and let it catch up from there.
+summary: Restore a damaged member from a backup (by default its newest), and wait until it has caught up.
 verb: restore
 covers: [CF12]
 inputs:
   node: { type: node, state: member, help: the member whose data is damaged }
-  backup: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "the backup, as a path on the node; the newest one unless it is said" }
+  backup: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "the path of the backup on the node; by default the newest backup" }
   patience: { type: duration, default: 10m, help: how long it may take to catch up }
-  stalled: { type: duration, default: 30s, help: how long it may catch up by nothing before that is a failure }
-  max_lag: { type: int, default: 100, min: 0, help: how many log entries behind the leader is caught up }
+  stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
+  max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
 
-# The backup is found, read whole and weighed before anything is stopped or moved: the documents move first.
+# belay finds the backup, reads it and checks its size before it stops or moves anything. The documents move the data first.
 steps:
   backup:
-    diagnose: There is a backup, it can be read to its end, and there is room for it
+    diagnose: The backup exists, is fully readable, and fits on the disk
     needs: []
     at: ${node}
     run: |
@@ -44,7 +44,7 @@ steps:
   aside:
     act: Set the damaged data aside
     at: ${node}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   unpack:

@@ -1,19 +1,19 @@
 runbook: chainfire/retire-authority
-summary: Have every member trust the new authority alone, one member after the other.
+summary: Make every member trust only the new CA, one member at a time.
 verb: retire-authority
 covers: [TLS1]
 inputs:
-  certs: { type: string, pattern: '/[^\n]+', help: "the directory on this machine that `belay run chainfire/make-certs` filled" }
+  certs: { type: string, pattern: '/[^\n]+', help: "the local directory with the output of `belay run chainfire/make-certs`" }
   patience: { type: duration, default: 2m, help: how long each member may take to serve again }
 
 steps:
   whole:
-    diagnose: Every member serves, so that one can be spared
+    diagnose: Every member is healthy
     needs: []
     expect: $before.healthy
 
   handed:
-    diagnose: What the new authority is
+    diagnose: Read the new CA
     needs: []
     at: controller
     run: openssl x509 -in ${certs}/ca.crt -noout -subject -nameopt RFC2253
@@ -21,7 +21,7 @@ steps:
     out: { subject: 'ltrimstr("subject=")' }
 
   signed:
-    diagnose: Every member has a certificate of the new authority already
+    diagnose: Every member already has a certificate from the new CA
     needs: [whole, handed]
     at: members
     run: openssl x509 -in ${here.certs}/chainfire-node-${here.node_id}.crt -noout -issuer -nameopt RFC2253
@@ -32,7 +32,7 @@ steps:
     steps:
       lead: { use: chainfire/step-down, with: { node: "${member}" } }
       trust:
-        act: Trust the new authority alone
+        act: Trust only the new CA
         at: ${member}
         copy: { from: "${certs}/ca.crt", path: "${member.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
       restart: { use: chainfire/restart-node, with: { node: "${member}", patience: "${patience}" } }

@@ -1,5 +1,5 @@
 runbook: chainfire/split-brain
-summary: End a split brain. One member keeps its data and leads alone; the others' data is archived and set aside.
+summary: End a split brain. One member keeps its data and becomes the leader. The others' data is archived and set aside.
 verb: split-brain
 covers: [CF10]
 danger: discard what only ${losers} have written and keep ${keep}
@@ -7,12 +7,11 @@ inputs:
   keep: { type: node, help: the member with the highest raft_index }
   losers: { type: nodes, help: "all the other members, as in n2,n3" }
 
-# Which member is ahead is read before anything is stopped, and no node is named here. If the one that is kept knows of no
-# other member, it leads alone, and the others join it with belay add-node. If it does know them, they start empty, vote for it
-# and copy its data.
+# belay compares the indexes before it stops any member. If the kept member lists no other members, it runs alone: add the
+# others with belay add-node. If it lists them, they start empty, vote for it and copy its data.
 steps:
   split:
-    diagnose: The members do not agree, so that there is something to end
+    diagnose: The members disagree about the cluster
     needs: []
     expect: $before.agreed | not
 
@@ -27,7 +26,7 @@ steps:
     expect: length == 2 and (.[1].index | tonumber) >= (.[0].index | tonumber)
 
   everybody:
-    diagnose: Every node of the cluster that has data is named
+    diagnose: You named every member that the kept member lists
     needs: []
     at: ${keep}
     run: client ${keep.client_url} member-list
@@ -48,7 +47,7 @@ steps:
 
   # belay: allow all-at-once, stop-without-effect because no quorum can be counted while two leaders write
   stop:
-    act: Stop all of them; without agreement no quorum can be counted, and every second of two leaders loses more
+    act: Stop all members at once, without a quorum check, to end the conflicting writes
     needs: [split, ahead, everybody, able]
     at: ["${keep}", "${losers}"]
     service: { name: "${here.unit}", state: stopped }
@@ -65,7 +64,7 @@ steps:
   aside:
     act: Set the data of the others aside
     at: ${losers}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${here.data_dir}" }
 
   empty:
@@ -76,7 +75,7 @@ steps:
     rollback: { covered-by: aside }
 
   setting:                                  # with bootstrap each would start a cluster of its own
-    act: Have them join, not bootstrap
+    act: Set bootstrap to false on the others
     at: ${losers}
     file: { path: "${here.config}", format: toml, set: { cluster.bootstrap: false } }
 
@@ -85,17 +84,17 @@ steps:
     at: ${keep}
     service: { name: "${here.unit}", state: started }
 
-  votes:                                    # those that it does not know join it with belay add-node
-    act: Start the others that ${keep} knows, so that they vote for it
+  votes:                                    # add the unlisted nodes later with belay add-node
+    act: Start the other members that ${keep} lists, so that they vote for it
     at: ${losers}
     run: |
       if echo ${steps.everybody.known} | grep -qxF ${here.peer_url}; then systemctl start ${here.unit}; else systemctl disable ${here.unit}; fi
     idempotent: true
-    # belay: allow stop-without-effect because they have no data, and `stop` starts them when they have it back
+    # belay: allow stop-without-effect because they have no data; the undo of `stop` starts them after their data is restored
     rollback: { run: "systemctl enable ${here.unit}; systemctl stop ${here.unit}" }
 
   one:
-    verify: It leads
+    verify: The kept member is the leader
     at: ${keep}
     run: status ${keep.client_url}
     parse: { lines: '^\s*leader: (?<leader>[0-9]+)\b' }

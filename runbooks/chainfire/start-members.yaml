@@ -1,5 +1,5 @@
 runbook: chainfire/start-members
-summary: Start members that are stopped, and restart those that hear no leader, one after the other, until one is elected.
+summary: Start stopped members. Then restart members that report no leader, one at a time, until a leader is elected.
 verb: start-members
 covers: [CF9]
 inputs:
@@ -7,11 +7,11 @@ inputs:
   election: { type: int, default: 10, min: 1, max: 600, help: how many seconds an election may take before a member is restarted }
   patience: { type: duration, default: 1m, help: how long it may take until all of them follow a leader }
 
-# Without a leader, belay cannot judge a quorum. This runbook leaves a member alone that hears a leader. A member without a
-# leader serves no requests, so a restart costs nothing. First, belay looks for faults that a restart does not mend.
+# Without a leader, belay cannot check the quorum. So it restarts only members that report no leader: they serve no requests
+# anyway. First, belay looks for faults that a restart does not fix.
 steps:
   data:
-    diagnose: Each has data that it can read, so that it comes back as the member that it was
+    diagnose: Each member has data, has logged no corruption, and has free disk space
     needs: []
     at: ${nodes}
     run: |
@@ -22,7 +22,7 @@ steps:
       [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 
   paths:
-    diagnose: They reach one another; a port where nobody listens yet is refused, and a blocked one times out
+    diagnose: The raft ports between the members are not blocked (a refused connection is fine)
     needs: []
     at: ${nodes}
     each: { peer: "${nodes}" }
@@ -40,17 +40,17 @@ steps:
         { echo "belay install-certs" ${here.name} "--set certs=DIRECTORY" >&2; exit 1; }
 
   start:
-    act: Start those that are stopped
+    act: Start the stopped members
     needs: [data, paths, certificates]
     at: ${nodes}
     service: { name: "${here.unit}", state: started }
 
   restart:
-    act: Restart each that still hears no leader
+    act: Restart each member that still reports no leader
     at: ${nodes}
     serial: 1
     timeout: 15m
-    # belay: allow stop-without-effect because only a member that hears no leader is restarted
+    # belay: allow stop-without-effect because only a member that reports no leader is restarted
     run: |
       tries=0
       until says=$(status ${here.client_url}) && echo "$says" | grep -Eqw 'leader: [0-9]+'; do
@@ -65,8 +65,8 @@ steps:
     idempotent: true
     rollback: { covered-by: start }
 
-  elected:                                  # asked until it is so, not after a fixed wait
-    verify: Each follows a leader, or leads
+  elected:                                  # polls instead of waiting for a fixed time
+    verify: Each member reports a leader
     at: ${nodes}
     run: status ${here.client_url}
     parse: { lines: '^\s*leader: (?<leader>[0-9]+)\b' }

@@ -1,13 +1,13 @@
 runbook: chainfire/step-down
-summary: Have a member give leadership up, by a restart that lasts until another one leads.
+summary: Move leadership away from a member. belay stops it until another member is elected, then starts it again.
 verb: step-down
 covers: []
 inputs:
-  node: { type: node, state: member, help: the member that should not lead }
+  node: { type: node, state: member, help: the member to move leadership away from }
 
 steps:
   heir:
-    diagnose: A healthy voter that can lead instead
+    diagnose: Another healthy voter can become the leader
     needs: []
     out:
       url: >-
@@ -15,11 +15,11 @@ steps:
         | sub(":[0-9]+$"; "") | "\($inputs.node.scheme)://\(.):\($inputs.node.client_port)"
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
 
-  transfer:                                 # who leads by then is looked up on the node, and one that does not is left alone
-    act: Have ${node} give leadership up, should it lead
+  transfer:                                 # the command asks the node first, and does nothing if it is not the leader
+    act: Move leadership away from ${node} if it is the leader
     at: ${node}
     effect: { transfer-leadership: "${node}" }
-    # belay: allow stop-without-effect because the guard `spare` of the system judges it as a transfer
+    # belay: allow stop-without-effect because the guard `spare` checks this stop as a leadership transfer
     run: |
       status ${node.client_url} | grep -qw ${node.leading} || exit 0
       systemctl stop ${node.unit}
@@ -31,7 +31,7 @@ steps:
       done
       systemctl start ${node.unit} && [ $tries -lt 100 ] || { echo "no other member was elected" >&2; exit 1; }
     idempotent: true
-    rollback:                               # after the undos of later steps: a member whose files came back restarts with them
+    rollback:                               # runs after later steps are undone: restarts the member if its files were restored
       effect: { transfer-leadership: "${node}" }
       run: |
         systemctl is-enabled --quiet ${node.unit} || exit 0     # it was removed meanwhile
@@ -41,14 +41,14 @@ steps:
         systemctl start ${node.unit}
         tries=0
         until status ${node.client_url} | grep -Eqw 'leader: [0-9]+'; do
-          systemctl is-active --quiet ${node.unit} || exit 0    # it cannot run before earlier files are back
+          systemctl is-active --quiet ${node.unit} || exit 0    # it cannot run until the remaining undos restore its files
           tries=$((tries + 1))
-          [ $tries -lt 100 ] || { echo "it hears no leader" >&2; exit 1; }
+          [ $tries -lt 100 ] || { echo "the node reports no leader" >&2; exit 1; }
           sleep 0.2
         done
 
   moved:
-    verify: Another member leads, and ${node} serves
+    verify: Another member is the leader, and ${node} is healthy
     expect: >-
       $cluster.agreed and $cluster.leader != null and $cluster.leader != $inputs.node.name
       and ($cluster.members | any(.name == $inputs.node.name and .healthy))

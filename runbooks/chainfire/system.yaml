@@ -1,16 +1,16 @@
 system: chainfire
 summary: Chainfire, a replicated key-value store, with chainfire-client on every node and systemd to start it.
 
-node:                       # what every node has, unless the inventory says otherwise
-  scheme: http              # https in the dialect `mtls`: every address below follows
+node:                       # defaults for every node; the inventory can override them
+  scheme: http              # https in the dialect `mtls`; client_url uses it
   client_port: 2379
   raft_port: 2380
   gossip_port: 2381
   metrics_port: 9091
   client_url: ${scheme}://${address}:${client_port}
   peer_url: ${address}:${raft_port}
-  leading: "leader: ${node_id}"   # what status says where this node leads
-  node_id: 0                      # the number of each node is for the inventory to say
+  leading: "leader: ${node_id}"   # the line that status prints when this node is the leader
+  node_id: 0                      # set this for each node in the inventory
   metrics_url: http://${address}:${metrics_port}/metrics
   unit: chainfire
   config: /etc/centra-cloud/chainfire.toml
@@ -19,8 +19,8 @@ node:                       # what every node has, unless the inventory says oth
   certs: /etc/centra-cloud/certs
   cluster_id: 1
   promote: member-promote
-  client_tls: ""                  # further words for chainfire-client, where servers ask it for a certificate
-  gossip: ""                      # "u" where gossip speaks UDP: a flag of nc
+  client_tls: ""                  # extra arguments for chainfire-client, if servers require a client certificate
+  gossip: ""                      # a flag of nc: "u" if gossip uses UDP
 
 before_run: |
   tls=${here.client_tls}
@@ -29,23 +29,23 @@ before_run: |
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
 
 wipe:
-  allow: [/var/lib/chainfire]   # nothing else may be emptied by an act
+  allow: [/var/lib/chainfire]   # acts may wipe only this path
 
 data_programs: [chainfire-client, client, status]
 observe:
   timeout: 12s
-  ask:                      # put to every member, in parallel
+  ask:                      # run on every member, in parallel
     status:
       run: status ${here.client_url}
       parse: { lines: '^(?<line>.*\S.*)$' }
     list:
       run: client ${here.client_url} member-list
       parse: { lines: '^(?<line>.*\S.*)$' }
-    settings:               # which cluster: the client does not tell, and a node that was set up anew may be in another
+    settings:               # for the cluster ID: the client does not print it, and a reinstalled node may have another one
       run: cat -- ${here.config}
       parse:                # [node] and id = 4, or node = { id = 4, … }
         lines: '^\s*((?<key>id|\[[a-z.]+\])\s*(=\s*(?<value>[0-9]{1,15}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,15})\b.*\})\s*(#.*)?$'
-  view: |                   # lines and fields that the documents do not show are left alone; half a line is no answer
+  view: |                   # ignores undocumented lines and fields; an incomplete line is an error
     def said($question; $lines): "\($question) says \(if $lines == [] then "nothing" else $lines | join("\n") | .[0:60] end | tojson)";
     def told($lines; $key): [$lines[] | capture("^\\s*" + $key + ":\\s*(?<value>none|[0-9]{1,15})\\b").value][0]
       // error("\(said("status"; $lines)) and not \($key)");
@@ -80,7 +80,7 @@ observe:
 
 dialects:
   documented: {}
-  mtls:                     # where [network.tls] is set: the client shows the certificate of its node
+  mtls:                     # for clusters with [network.tls]: the client sends its node's certificate
     node:
       scheme: https
       client_tls: >-
@@ -88,17 +88,17 @@ dialects:
   re_add:                   # versions in which a learner becomes a voter by being added once more
     node: { promote: re-add }
 
-guards:                     # beside the quorum, which belay counts for every one of these
+guards:                     # in addition to belay's own quorum check
   odd:
     on: [add-voter, promote]
     require: ($after.voters | length) % 2 == 1
-    because: an even number of voters tolerates no more failures than one less; add another one soon
+    because: with an even number of voters, the last one adds no fault tolerance; add another voter soon
     evidence: $after.voters | length
     severity: warning
   seven:
     on: [add-voter, promote]
     require: ($after.voters | length) <= 7
-    because: beyond seven voters every write waits for too many; add learners instead
+    because: more than seven voters slow down every write; add learners instead
     evidence: $after.voters | length
   spare:                    # chainfire has no transfer of leadership: the leader is stopped until another one leads
     on: transfer-leadership

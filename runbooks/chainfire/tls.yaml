@@ -1,12 +1,12 @@
 runbook: chainfire/tls
-summary: Look at certificates, keys and handshakes of the members, where they speak TLS.
+summary: Check the certificates, keys and handshakes of members that use TLS.
 covers: [TLS1]
 inputs:
   days: { type: int, default: 30, min: 0, help: how many days a certificate should still be valid }
 
 steps:
   files:
-    diagnose: Authority, certificate and key are there, and the key is nobody else's
+    diagnose: The CA, the certificate and the key exist, and the key is private
     needs: []
     at: members
     run: |
@@ -22,7 +22,7 @@ steps:
     timeout: 10s
 
   dates:
-    diagnose: How long the certificate is valid, of which authority and for which address
+    diagnose: Read the certificate's expiry date, CA and address
     needs: []
     at: members
     run: |
@@ -41,7 +41,7 @@ steps:
     timeout: 10s
 
   handshake:
-    diagnose: Each member shakes hands with each
+    diagnose: Test the TLS handshake between all members
     needs: []
     at: members
     each: { peer: members }
@@ -75,7 +75,7 @@ findings:
   authority:
     severity: critical
     when: '[$steps.dates.nodes[] | select(.ok and .said.authority == "no")]'
-    means: the certificate of ${it.node} is not of the authority that it trusts
+    means: the certificate of ${it.node} is not signed by the CA that the node trusts
     evidence: [$it.said.issuer, $it.said.trusted]
     mend: belay install-certs ${it.node} --set certs=DIRECTORY
   address:
@@ -87,11 +87,11 @@ findings:
   permissions:
     severity: warning
     when: '[$steps.files.nodes[] | select(.ok and (.open | length) > 0)]'
-    means: files on ${it.node} are not chainfire's, or its key may be read by others
+    means: TLS files on ${it.node} are not owned by chainfire, or the key's mode is not 600
     evidence: $it.open
     mend: belay fix-certs ${it.node}
   handshake:
     severity: warning
     when: '[$steps.handshake.nodes[] | select(.ok and .said != "plain" and ((.said | test("Verification: OK") | not) or (.said | test("(?i)alert"))))]'
-    means: ${it.node} and ${it.to} do not shake hands
+    means: the TLS handshake from ${it.node} to ${it.to} fails
     evidence: $it.said | split("\n") | .[-3:]

@@ -1,23 +1,23 @@
 runbook: chainfire/tune
-summary: Set a performance profile on every member, restarted one after the other, and compare the latency of writes.
+summary: Set a performance profile and restart the members one at a time. Compare the write latency before and after.
 verb: tune
 covers: [PT1, PT2, PT3, CF11]
 inputs:
   profile:
     type: choice
     choices: [write, read, latency, disk, cpu]
-    help: write, read or latency for what the cluster is for; disk or cpu for what it lacks
+    help: write, read or latency to suit the workload; disk or cpu to relieve a bottleneck
   patience: { type: duration, default: 2m, help: how long each member may take to serve again }
-  worse: { type: percent, default: 150%, max: 1000%, help: how slow writes may be afterwards against before }
+  worse: { type: percent, default: 150%, max: 1000%, help: the highest write latency allowed afterwards (as a percentage of the latency before) }
   over: { type: duration, default: 10s, max: 5m, help: how long writes are measured before and after }
   memory_share: { type: percent, default: 50%, max: 95%, help: how much of a machine's memory the profile may take }
   dedicated: { type: bool, default: false, help: "whether the data has a disk of its own, for direct I/O in the profile `disk`" }
 
-# Keys are merged into the tables that are there: a second [storage] or [raft] would not be TOML. Of the two ticks that
-# the documents name, `latency` sets 50 ms and `cpu` 200 ms: the plan shows which one gives way to which.
+# Keys are merged into the existing tables: a second [storage] or [raft] is invalid TOML. The documents name two tick
+# intervals: `latency` sets 50 ms and `cpu` sets 200 ms. The plan shows the old and the new value.
 steps:
   whole:
-    diagnose: Every member serves, so that one can be spared
+    diagnose: Every member is healthy
     needs: []
     expect: $before.healthy
 
@@ -44,7 +44,7 @@ steps:
       lead: { use: chainfire/step-down, with: { node: "${member}" } }
 
       write:
-        act: Set what helps for many writes
+        act: Tune for many writes
         when: $inputs.profile == "write"
         at: ${member}
         file:
@@ -53,7 +53,7 @@ steps:
           set: { storage.write_buffer_size: 134217728, storage.max_write_buffer_number: 4, storage.block_cache_size: 1073741824, storage.level0_file_num_compaction_trigger: 8 }
 
       read:
-        act: Set what helps for many reads
+        act: Tune for many reads
         when: $inputs.profile == "read"
         at: ${member}
         file:
@@ -62,7 +62,7 @@ steps:
           set: { storage.block_cache_size: 2147483648, storage.bloom_filter_bits_per_key: 10, storage.max_open_files: 10000 }
 
       latency:
-        act: Set what helps for low latency
+        act: Tune for low latency
         when: $inputs.profile == "latency"
         at: ${member}
         file:
@@ -71,7 +71,7 @@ steps:
           set: { raft.tick_interval_ms: 50, storage.use_direct_io_for_flush_and_compaction: true }
 
       disk:
-        act: Set what helps for a disk that cannot keep up
+        act: Tune for a slow disk
         when: $inputs.profile == "disk"
         at: ${member}
         file:
@@ -80,7 +80,7 @@ steps:
           set: { storage.write_buffer_size: 134217728, storage.block_cache_size: 536870912 }
 
       cpu:
-        act: Set what helps for cores that cannot keep up
+        act: Tune for an overloaded CPU
         when: $inputs.profile == "cpu"
         at: ${member}
         file:
@@ -88,8 +88,8 @@ steps:
           format: toml
           set: { raft.tick_interval_ms: 200 }
 
-      direct:                               # the documents do so where the disk is the data's own
-        act: Write past the cache of the system
+      direct:                               # the documents advise this for a dedicated data disk
+        act: Enable direct I/O
         when: $inputs.profile == "disk" and $inputs.dedicated
         at: ${member}
         file: { path: "${member.config}", format: toml, set: { storage.use_direct_io_for_flush_and_compaction: true } }

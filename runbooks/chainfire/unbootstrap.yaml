@@ -1,5 +1,5 @@
 runbook: chainfire/unbootstrap
-summary: Have a node join that leads a cluster of its own, or speaks TLS to members that do not.
+summary: Prepare a node to join after it started its own cluster, or if it uses TLS and the members do not.
 verb: unbootstrap
 covers: [CF6]
 inputs:
@@ -17,7 +17,7 @@ steps:
     file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
 
   plain:
-    act: Have it speak no TLS, as the members do not
+    act: Disable TLS, because the members do not use it
     when: $inputs.node.scheme == "http"
     at: ${node}
     file: { path: "${node.config}", format: toml, remove: [network.tls] }
@@ -25,7 +25,7 @@ steps:
   aside:                                    # with that data it would still be a cluster of its own
     act: Set the data of its own cluster aside
     at: ${node}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   empty:

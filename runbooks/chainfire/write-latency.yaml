@@ -6,16 +6,16 @@ inputs:
 
 steps:
   sample:
-    diagnose: The leader's histogram twice; a single one covers all the time since its start
+    diagnose: Read the leader's metrics twice, to measure the current write latency
     needs: []
     at: leader
-    # belay: allow fixed-sleep because a rate is what changes in a known time
+    # belay: allow fixed-sleep because a rate needs two readings a known time apart
     run: |
       curl --silent --show-error --fail --max-time 5 ${leader.metrics_url} || exit 0
       sleep ${over}
       curl --silent --show-error --fail --max-time 5 ${leader.metrics_url} || exit 0
     parse: prometheus
-    out:                                    # no metrics, or no writes meanwhile, mean unknown and not zero
+    out:                                    # without metrics or without writes, the latency is unknown, not zero
       p99: >-
         [.[] | select(.name == "chainfire_write_duration_seconds_bucket")] | group_by(.labels) | map(select(length == 2))
         | map({le: (.[0].labels.le | if . == "+Inf" then 1e9 else tonumber end), n: (.[1].value - .[0].value)})

@@ -6,7 +6,7 @@ extension Contrary {
       moves: [
         .restart("systemctl restart chainfire"), .run("add-node n4", exit: 4, says: "reach"),
         .set("gossip: u, metrics_port: 9191"),
-        .diagnose("chainfire/latency --set over=1s", says: "writes took up to", not: "tells no metrics"),
+        .diagnose("chainfire/latency --set over=1s", says: "writes took up to", not: "shows no metrics"),
         .run("add-node n4"),
       ])
   ]

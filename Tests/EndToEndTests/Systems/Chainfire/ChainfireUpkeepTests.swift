@@ -56,7 +56,7 @@ extension EndToEndTests.ChainfireTests {
       let cut = try await belay.run("diagnose", "chainfire/diagnose", "--set", "load_limit=0%")
       try await lab.fault("n1", "accept-all")
       #expect(cut.exit == 4 && cut.says("n1 does not reach n2, which runs"), "\(cut)")
-      #expect(cut.says("n3 has more to do than its cores can"), "a limit of 0 %: \(cut)")
+      #expect(cut.says("the CPU of n3 is overloaded"), "a limit of 0 %: \(cut)")
       _ = try await lab.output("n1", "mv /usr/bin/nc /root/")
       let blind = try await belay.run("diagnose", "chainfire/diagnose")
       _ = try await lab.output("n1", "mv /root/nc /usr/bin/")
@@ -104,7 +104,7 @@ extension EndToEndTests.ChainfireTests {
       #expect(slow.says("belay tune --set profile=disk") && slow.says("97.2 % busy"), "\(slow)")
       #expect(slow.says("50, 95 and 99 of 100 writes took up to ") && slow.says("bytes a second"), "\(slow)")
       #expect(slow.says("the memory of n1 is nearly all taken"), "\(slow)")
-      #expect(slow.says("n3 tells no metrics, so that its latency is known from its log alone"), "\(slow)")
+      #expect(slow.says("n3 shows no metrics, so belay takes the latency from its log"), "\(slow)")
     }
   }
 }
