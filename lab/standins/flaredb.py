@@ -72,13 +72,13 @@ def assumed(name):
 
 
 def fits(pattern, words):
-    """Words in capital letters stand for any value."""
+    """Words in capital letters match any value."""
     pattern = pattern.split()
     return len(pattern) == len(words) and all(p.isupper() or p == word for p, word in zip(pattern, words))
 
 
 def understood(program, words):
-    """The options and the other words, or the end with a usage error."""
+    """Returns the options and operands, or exits with a usage error."""
     forms = contract()["commands"][program]
     known = dict(flag.partition(" ")[::2] for form in forms for flag in form["flags"])
     options, rest, left = {}, [], list(words)
@@ -129,7 +129,7 @@ def write(name, value):
 
 @contextlib.contextmanager
 def truth():
-    """The cluster, to read and to change."""
+    """The shared cluster state, for reading and writing."""
     with locked():
         there = read("truth.json", None)
         before = json.dumps(there)
@@ -139,7 +139,7 @@ def truth():
 
 
 def fault(name):
-    """The words behind an injected fault, or None."""
+    """The arguments of an injected fault, or None."""
     return read("faults.json", {}).get(name)
 
 
@@ -159,7 +159,7 @@ def is_noisy():
 
 
 def say(line):
-    """Most programs put the time before what they log."""
+    """Logs a line. The fault `noisy` adds a timestamp, as most programs do."""
     print((time.strftime("%Y-%m-%dT%H:%M:%S.123456Z  ", time.gmtime()) if is_noisy() else "") + line, flush=True)
 
 
@@ -170,7 +170,7 @@ class Server(http.server.ThreadingHTTPServer):
 
     def handle_error(self, request, client_address):
         error = sys.exc_info()[1]
-        if isinstance(error, ssl.SSLError) and not isinstance(error, ssl.SSLEOFError):    # a mere probe of the port
+        if isinstance(error, ssl.SSLError) and not isinstance(error, ssl.SSLEOFError):    # EOF is only a port probe
             say(f"ERROR tls: bad certificate, peer={client_address[0]}: {error}")
 
 
@@ -182,7 +182,7 @@ class Answers(http.server.BaseHTTPRequestHandler):
         pass
 
     def setup(self):
-        if context := getattr(self.server, "tls", None):    # in this connection's own thread: a bad peer blocks nobody
+        if context := getattr(self.server, "tls", None):    # in the connection's thread: a bad peer blocks only itself
             self.request.settimeout(5)
             self.request = context.wrap_socket(self.request, server_side=True)
         super().setup()
@@ -208,7 +208,7 @@ class Answers(http.server.BaseHTTPRequestHandler):
 
 
 def with_noise(value):
-    """The same with fields that no document shows, in another order."""
+    """Adds undocumented fields and changes the order."""
     if isinstance(value, dict):
         return {"x-trace": "7f3a", **{key: with_noise(value[key]) for key in reversed(value)}, "note": None}
     return [with_noise(element) for element in value] if isinstance(value, list) else value
@@ -258,7 +258,7 @@ def size(count):
 
 
 def state_of(store):
-    """Disconnected after 20 s without a heartbeat, Down after 30 min; sooner here, but never for a machine's short breath."""
+    """Disconnected after 20 s without a heartbeat, Down after 30 min. A lab is faster, but tolerates short pauses."""
     silent, speed = time.time() - store["heartbeat"], settings()["speed"]
     if store["state"] != "Up":
         return store["state"]
@@ -295,13 +295,13 @@ def move_regions(there, budget):
             if store["node"] == extra[0]:
                 store["pending"] = int(extra[1])
     if fault("stuck") is not None or not limits.get("max-snapshot-count") or not limits.get("max-pending-peer-count"):
-        for key in up(there):                              # peers that were begun and come no further
+        for key in up(there):                              # pending peers that are stuck
             stores[key]["pending"] = max(stores[key]["pending"], there.get("begun", 0))
         return
     for _ in range(int(budget)):
         takers = sorted(up(there), key=lambda key: (stores[key]["region_count"], int(key)))
         givers = [key for key, store in stores.items() if state_of(store) in ("Offline", "Down") and store["region_count"]]
-        # Each region has replicas on as many different stores: fewer stores take nothing from those that leave.
+        # Each replica needs its own store. With too few stores, no region moves off a leaving store.
         if givers and len(takers) < there["replicas"]:
             givers = []
         if not givers and {"balance-region-scheduler", "spread"} & set(there["schedulers"]) and len(takers) > 1:
@@ -361,7 +361,7 @@ class PlacementDriver(Answers):
         elif how == "500":
             self.answer(500, "internal error: etcdserver: no leader")
         else:
-            self.close_connection = True                    # nothing at all: the connection just ends
+            self.close_connection = True                    # close the connection without an answer
 
     def respond(self, method, path, query, sent):
         if not is_route(method, API + path):
@@ -412,7 +412,7 @@ class PlacementDriver(Answers):
             return 404, f"store {key} not found"
         if store["state"] == "Tombstone":
             return 410, f"store {key} is a tombstone"
-        # As TiKV's PD: it only counts what would remain up, and takes a last copy for no reason to refuse.
+        # Like TiKV's PD: counts only the stores that stay up, and does not protect a last copy.
         if settings()["profile"] == "actual" and len([k for k in up(there) if k != key]) < there["replicas"]:
             return 400, "can not remove store: too few stores would remain up"
         store["state"] = "Offline"
@@ -438,7 +438,7 @@ def heartbeat(sent):
     with truth() as there:
         key, known = str(sent["id"]), there["stores"].get(str(sent["id"]))
         if known and known["state"] == "Tombstone":
-            # The documents know of no tombstones: only the data that was emptied is not taken back.
+            # The documents have no tombstones: PD refuses only a store that returns with its old data.
             if settings()["profile"] == "actual" or known["instance"] == sent["instance"]:
                 return 409, f"store {key} is a tombstone"
             known = None
@@ -500,7 +500,7 @@ def validated(given):
 
 
 class Store:
-    """What one process knows: its settings, what PD told it last, and the keys it has a replica of."""
+    """The state of one store: its settings, PD's last answer, and its keys."""
 
     def __init__(self, path):
         self.given = validated(load(path))
@@ -828,7 +828,7 @@ def systemctl(*words):
 
 
 def reset():
-    """Each node has its turn once in a round; who comes a second time begins the next one."""
+    """Each node resets once per round. A node's second reset starts the next round."""
     node = me()
     systemctl("stop", "flaredb")
     with locked():
@@ -839,7 +839,7 @@ def reset():
             write("faults.json", {})
             (SHARED / "calls.jsonl").write_text("")
         write("round.json", done + [node["name"]])
-        if node["role"] != "member":                       # its store may have spoken up since the round began
+        if node["role"] != "member":                       # its store may have contacted PD since the round began
             there = read("truth.json", None)
             there["stores"].pop(str(node["number"]), None)
             write("truth.json", there)
@@ -866,12 +866,12 @@ def ready():
 
 
 def snapshot():
-    """The cluster as PD has it, and this node's settings, data and units."""
+    """PD's state of the cluster, and this node's settings, data and units."""
     with locked():
         there = read("truth.json", {})
     for key, store in sorted(there["stores"].items()):
         if store["state"] != "Tombstone":
-            state = state_of(store).replace("Disconnected", "Down")     # time alone makes the one into the other
+            state = state_of(store).replace("Disconnected", "Down")     # they differ only in elapsed time
             print(f"store {key} {store['address']} {state} {store['region_count']} regions")
     print(json.dumps([there["schedule"], there["schedulers"]], sort_keys=True))
     for path in sorted(ETC.rglob("*")):
@@ -884,7 +884,7 @@ def snapshot():
     for name in ("flaredb", "placement-driver"):
         for word in ("is-active", "is-enabled"):
             said = subprocess.run(["systemctl", word, name], capture_output=True, text=True).stdout.strip()
-            print(name, word, "inactive" if said == "failed" else said)    # that one failed once is systemd's memory alone
+            print(name, word, "inactive" if said == "failed" else said)    # a failed unit is stopped too
 
 
 def hash_of(path):

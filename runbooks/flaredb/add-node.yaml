@@ -1,12 +1,12 @@
 runbook: flaredb/add-node
-summary: Add a store to a FlareDB cluster, and see that another store has what is written to it.
+summary: Add a store to a FlareDB cluster, and check that a write to it reaches another store.
 verb: add-node
 covers: [CF2, FD1]
 inputs:
   node: { type: node, state: spare, help: the spare node that becomes a store }
-  consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default of its namespaces }
+  consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default consistency of the store's namespaces }
   archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz or .deb on this machine with flaredb-server and flaredb-client, if the node lacks them' }
-  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a directory that `belay run flaredb/make-certs` filled, if the node needs a certificate' }
+  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'the output directory of `belay run flaredb/make-certs`, if the node needs a certificate' }
   patience: { type: duration, default: 5m, help: how long PD may take to register it }
 
 steps:
@@ -17,7 +17,7 @@ steps:
     run: nc -z -w 3 ${node.pd_address} ${node.pd_port}
 
   reach:
-    diagnose: It reaches every store that serves
+    diagnose: The new node reaches every healthy store
     needs: []
     at: ${node}
     each: { peer: members }
@@ -32,10 +32,10 @@ steps:
       [ -z "$(ls -A -I lost+found -- ${node.data_dir} 2>/dev/null)" ] ||
         { echo "there is data of another store in" ${node.data_dir} >&2; exit 1; }
       [ -z "$(ss -Hltn "sport = :${node.store_port}")" ] ||
-        { echo "another service listens on port" ${node.store_port} "(PD and Chainfire want 2379 too)" >&2; exit 1; }
+        { echo "another service listens on port" ${node.store_port} "(PD and Chainfire use 2379 too)" >&2; exit 1; }
 
-  unique:                                   # a second store with a used number is refused by PD alone
-    diagnose: No store has or had its number (store_id ${node.store_id} in the inventory)
+  unique:                                   # otherwise only PD would notice a duplicate ID
+    diagnose: The store ID is unused (store_id ${node.store_id} in the inventory)
     needs: []
     at: any(members)
     run: request --fail ${here.every_store}
@@ -44,8 +44,8 @@ steps:
       $inputs.node.store_id > 0
       and ([.stores[] | (.store // .).id] | (all(type == "number") and (index($inputs.node.store_id) | not)))
 
-  client:                                   # without it, the store joins and belay writes nothing through it
-    diagnose: Whether flaredb-client gets an answer from PD
+  client:                                   # if the client fails, the store still joins, but belay skips the test write
+    diagnose: Check whether flaredb-client gets an answer from PD
     needs: []
     at: any(members)
     run: if flaredb-client --endpoint ${here.pd_endpoint} cluster-status >&2; then echo works; else echo fails; fi
@@ -61,7 +61,7 @@ steps:
     at: ${node}
     run: install -d -o ${node.user} -- ${node.data_dir}
     idempotent: true
-    rollback:                               # what a store has begun would keep the next one from starting
+    rollback:                               # leftover data would stop the next store from starting
       run: |                                # only the content moves: the directory may be a mount point
         [ -e ${node.data_dir} ] || exit 0
         mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&
@@ -74,7 +74,7 @@ steps:
     file: { path: "${node.settings}", template: flaredb.toml, mode: "0644" }
 
   secure:                                   # either PD and all stores have certificates, or none
-    act: Name its certificates in them
+    act: Enable TLS in the settings
     when: $inputs.node.scheme == "https"
     at: ${node}
     file:
@@ -99,15 +99,15 @@ steps:
     rollback: { run: systemctl disable flaredb }
 
   probe:                                    # the documents show no way to delete a key: all runs write the same one
-    act: Write a key through it
+    act: Write a test key through the new store
     when: $steps.client.works
     at: any(members)
     run: flaredb-client --endpoint ${node.store_url} put belay-probe ${run.id}
     idempotent: true
     rollback: { covered-by: prepare }
 
-  replicated:                               # a get from the store that was written to proves no replication
-    verify: Another store has it
+  replicated:                               # reading from the same store would not test replication
+    verify: Another store has the test key
     when: $steps.client.works
     at: any(members)
     run: flaredb-client --endpoint ${here.store_url} get belay-probe

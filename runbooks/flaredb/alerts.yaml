@@ -1,5 +1,5 @@
 runbook: flaredb/alerts
-summary: Install FlareDB's alert rules where Prometheus runs, after they were checked and made to fire there.
+summary: Install FlareDB's alert rules in Prometheus. promtool checks and tests them before they are loaded.
 covers: [MON1, MON2]
 inputs:
   node: { type: node, help: the node of the inventory that Prometheus runs on }
@@ -11,8 +11,8 @@ steps:
     at: ${node}
     run: command -v promtool
 
-  again:                                    # its undo is the last one: Prometheus then reads what was put back
-    act: Have Prometheus, if it runs, read the rules that it has, which shows that it can
+  again:                                    # undone last: Prometheus then reloads the restored rules
+    act: If Prometheus is running, reload its current rules to test that a reload works
     at: ${node}
     run: '! systemctl is-active --quiet prometheus || systemctl reload prometheus'
     idempotent: true
@@ -33,7 +33,7 @@ steps:
     file: { path: "${directory}/flaredb.yml", template: alerts.yml, mode: "0644" }
 
   cases:
-    act: Write what makes them fire
+    act: Write the test cases for the rules
     at: ${node}
     file: { path: "${directory}/flaredb-test.yaml-cases", template: alerts-test.yml, mode: "0644" }
 
@@ -43,12 +43,12 @@ steps:
     run: promtool check rules ${directory}/flaredb.yml
 
   fired:
-    verify: Each fires when it should, and not before
+    verify: Each alert fires when it should, and not before
     at: ${node}
     run: promtool test rules ${directory}/flaredb-test.yaml-cases
 
   reload:                                   # a Prometheus that does not run reads them when it starts
-    act: Let Prometheus read them, if it runs
+    act: If Prometheus is running, reload it with the new rules
     at: ${node}
     run: '! systemctl is-active --quiet prometheus || systemctl reload prometheus'
     idempotent: true

@@ -6,7 +6,7 @@ inputs:
 
 steps:
   modes:
-    act: Certificates for everybody, the key for its owner alone
+    act: Set the owner, make the certificates readable by all, and make the key private
     at: members
     run: |
       stat -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
@@ -22,7 +22,7 @@ steps:
         done <${here.certs}/.modes-before-${run.id}
         rm -f -- ${here.certs}/.modes-before-${run.id}
 
-  failed:                                   # wrong modes keep a store from starting, and no other store may stop then
+  failed:                                   # first: while a store is down, the guards let no other store stop
     for: { store: members - healthy }
     empty: ok
     steps:
@@ -34,7 +34,7 @@ steps:
         service: { name: flaredb, state: restarted }
 
   whole:
-    verify: Every store serves, with no replica incomplete
+    verify: Every store is healthy, and all replicas are complete
     expect: $cluster.healthy and ($cluster.members | all(.pending == 0))
     within: ${patience}
 

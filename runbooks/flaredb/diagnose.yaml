@@ -1,5 +1,5 @@
 runbook: flaredb/diagnose
-summary: Look for what is wrong with a FlareDB cluster, or soon will be.
+summary: Find current and upcoming problems in a FlareDB cluster.
 covers: [MON1]
 inputs:
   disk_limit: { type: percent, default: 90%, max: 100%, help: how full a store may be }
@@ -26,7 +26,7 @@ steps:
     timeout: 10s
 
   load:
-    diagnose: The processors keep up
+    diagnose: Measure the CPU load
     needs: []
     at: members
     run: |
@@ -37,7 +37,7 @@ steps:
     timeout: 10s
 
   metrics:
-    diagnose: Every store tells how it is
+    diagnose: Read each store's metrics
     needs: []
     at: members
     run: request --fail ${here.metrics_url}
@@ -48,7 +48,7 @@ steps:
     timeout: 10s
 
   later:
-    diagnose: Whether incomplete replicas get fewer
+    diagnose: Check whether the number of incomplete replicas drops
     needs: [metrics]
     at: members
     run: |
@@ -60,7 +60,7 @@ steps:
     timeout: 15s
 
   queries:
-    diagnose: How many queries each store handles in a second, over the last minute
+    diagnose: Measure each store's queries per second over the last minute
     needs: []
     at: members
     run: journalctl -u flaredb --since -1min --no-pager -o cat | grep -c 'Handled query' || true
@@ -68,7 +68,7 @@ steps:
     timeout: 10s
 
   status:
-    diagnose: The client sees the cluster as PD lists it
+    diagnose: Read the list of stores with flaredb-client
     needs: []
     at: any(members)
     run: >-
@@ -81,12 +81,12 @@ findings:
   measured:
     severity: info
     when: '[$steps.queries.nodes[] | select(.ok) | .node as $name | . + ([$cluster.members[] | select(.name == $name) | {regions, pending}][0] // {})]'
-    means: what ${it.node} does
+    means: belay measured this on ${it.node}
     evidence: '"\($it.rate) queries a second, \($it.regions // "?") regions, \($it.pending // "?") pending peers"'
   no_view:
     severity: critical
     when: $cluster.agreed | not
-    means: PD gives no list of stores that can be read, so that nothing may be changed
+    means: PD returns no readable list of stores, so belay cannot safely change the cluster
     evidence: $cluster.problems
     mend: belay diagnose flaredb/registration
   client_differs:
@@ -94,12 +94,12 @@ findings:
     when: |
       $cluster.agreed and $steps.status.ok
       and ([$steps.status.stores[] | .id] | sort) != ([$cluster.members[].id] | sort)
-    means: flaredb-client lists other stores than PD's API
+    means: flaredb-client and PD's API list different stores
     evidence: ['[$steps.status.stores[] | "store_id=\(.id) \(.state)"]', '[$cluster.members[] | "\(.id) \(.state)"]']
   client_fails:
     severity: warning
     when: $cluster.agreed and ($steps.status.ok | not)
-    means: flaredb-client cannot tell the state of the cluster
+    means: flaredb-client cannot read the state of the cluster
     evidence: $steps.status.problem
   stopped:
     severity: critical
@@ -120,14 +120,14 @@ findings:
   leaving:
     severity: warning
     when: '[$cluster.members[] | select(.state == "Offline")]'
-    means: PD is emptying ${it.name}, so that no other store may go
+    means: PD is emptying ${it.name}; no other store may stop or leave until it is done
     evidence: '"\($it.regions) regions left"'
     mend: belay remove-node ${it.name}
   too_few:
     severity: critical
     when: |
       $cluster.agreed and ([$cluster.members[] | select(.healthy)] | length) < ($nodes | map(.replicas) | max)
-    means: fewer stores serve than each region has replicas
+    means: there are fewer healthy stores than replicas per region
     evidence: '"\([$cluster.members[] | select(.healthy)] | length) serve, \($nodes | map(.replicas) | max) replicas"'
     mend: belay add-node SPARE
   unknown_to_pd:
@@ -155,7 +155,7 @@ findings:
   busy:
     severity: info
     when: '[$steps.load.nodes[] | select(.ok and .share >= $inputs.load_limit)]'
-    means: the processors of ${it.node} have more to do than they can
+    means: the CPU of ${it.node} is overloaded
     evidence: '"load of \($it.share) %"'
     mend: belay diagnose flaredb/timeouts
   pending:
@@ -175,6 +175,6 @@ findings:
   not_told:
     severity: warning
     when: '[$steps.metrics.nodes[] | select((.ok | not) or .state == null or .pending == null)]'
-    means: it is unknown how ${it.node} is, and its guards take that for a no
+    means: the metrics of ${it.node} are missing or incomplete, so guards may refuse changes
     evidence: $it.problem // "flaredb_store_state or flaredb_pending_peers_total is not in its metrics"
     mend: ssh ${it.node} systemctl status flaredb

@@ -1,10 +1,10 @@
 runbook: flaredb/install
-summary: Install what a FlareDB store needs on a node and is missing there.
+summary: Install the programs, user, unit and certificates of a FlareDB store, if the node does not have them.
 covers: [CF2, FD1]
 inputs:
   node: { type: node, help: the node that becomes a store }
   archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a .tar.gz or .deb on this machine with flaredb-server and flaredb-client, if the node lacks them' }
-  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a directory that `belay run flaredb/make-certs` filled, if the node needs a certificate' }
+  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'the output directory of `belay run flaredb/make-certs`, if the node needs a certificate' }
 
 steps:
   missing:
@@ -57,7 +57,7 @@ steps:
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.certs}" }
 
   ca:
-    act: Give it the CA
+    act: Install the CA certificate
     when: $inputs.certs != ""
     at: ${node}
     copy: { from: "${certs}/ca.crt", path: "${node.ca_file}", mode: "0644" }
@@ -68,7 +68,7 @@ steps:
     with: { node: "${node}", from: "${certs}/flaredb-node-${node.store_id}", certificate: "${node.cert_file}", key: "${node.key_file}", user: "${node.user}" }
 
   sound:
-    verify: Its certificate is of its CA, fits its key and is valid for a day at least, and PD takes it
+    verify: The certificate matches its CA and key, is valid for at least one day, and PD accepts it
     when: $inputs.node.scheme == "https"
     at: ${node}
     run: |
@@ -76,4 +76,4 @@ steps:
       openssl x509 -checkend 86400 -noout -in ${node.cert_file} >&2 &&
       [ "$(openssl x509 -noout -pubkey -in ${node.cert_file})" = "$(openssl pkey -pubout -in ${node.key_file})" ] &&
       [ "$(stat -c '%a %U' ${node.key_file})" = "600 "${node.user} ] || { echo "see: belay diagnose flaredb/tls" >&2; exit 1; }
-      request --fail ${node.every_store} >/dev/null      # one of another CA is refused
+      request --fail ${node.every_store} >/dev/null      # PD refuses a certificate from another CA

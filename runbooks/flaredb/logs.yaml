@@ -1,24 +1,24 @@
 runbook: flaredb/logs
-summary: Count what FlareDB's stores have logged, and point at the signs of trouble.
+summary: Count normal events, warnings and errors in the logs of FlareDB's stores.
 covers: [MON3, MON4]
 inputs:
-  slow: { type: int, default: 100, min: 1, help: from how many milliseconds on a query is slow }
-  some: { type: int, default: 10, min: 0, help: how many slow queries or lost connections are nothing to mention }
+  slow: { type: int, default: 100, min: 1, help: a query is slow if it takes at least this many milliseconds }
+  some: { type: int, default: 10, min: 0, help: how many slow queries or lost connections are normal }
 
 steps:
   hour:
-    diagnose: Errors of the last hour
+    diagnose: Count the errors of the last hour
     needs: []
     at: members
     run: |
-      journalctl -u flaredb -n 1 >/dev/null || exit     # below, the pipe would hide that it fails
+      journalctl -u flaredb -n 1 >/dev/null || exit     # the pipe below would hide a failure of journalctl
       journalctl -u flaredb --since -1h --no-pager -o cat | grep -w ERROR | awk 'END { print NR " " $0 }'
     parse: { lines: '^(?<count>\d+) (?:.*\bERROR\b\s*(?<text>.*))?$' }
     out: { count: '.[0].count | tonumber', last: '.[0].text' }
     timeout: 1m
 
   day:
-    diagnose: What sorts of errors the last day had
+    diagnose: List the most frequent errors of the last day
     needs: []
     at: members
     run: |
@@ -29,7 +29,7 @@ steps:
     timeout: 3m
 
   patterns:
-    diagnose: Signs of a store that is well, and of one that is not
+    diagnose: Count normal events and warnings in the log
     needs: []
     at: members
     run: journalctl -u flaredb -n 5000 --no-pager -o cat
@@ -46,8 +46,8 @@ steps:
       behind: '[.[].text | select(test("\\blag|behind|catch.*up"; "i"))]'
     timeout: 20s
 
-  leaders:                                  # stores elect leaders of regions, and PD one of its own
-    diagnose: When who was elected
+  leaders:                                  # stores elect region leaders, and PD elects its own leader
+    diagnose: List the recent elections
     needs: []
     at: [members, pd]
     run: journalctl -u flaredb -u placement-driver -n 5000 --no-pager -o short-iso
@@ -65,12 +65,12 @@ findings:
   well:
     severity: info
     when: '[$steps.patterns.nodes[] | select(.ok)]'
-    means: what ${it.node} logs when it is well
+    means: normal events in the log of ${it.node}
     evidence: '"\($it.registered) times registered with PD, \($it.applied) snapshots applied, \($it.handled) queries handled"'
   heartbeats:
     severity: warning
     when: '[$steps.patterns.nodes[] | select(.ok and .heartbeats > 0)]'
-    means: ${it.node} did not reach PD at times
+    means: ${it.node} sometimes could not reach PD
     evidence: '"\($it.heartbeats) failed heartbeats"'
     mend: belay diagnose flaredb/registration
   compactions:

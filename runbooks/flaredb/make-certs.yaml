@@ -1,14 +1,14 @@
 runbook: flaredb/make-certs
-summary: Make certificates and keys for FlareDB's stores and PD, in a directory of this machine.
+summary: Create certificates and keys for FlareDB's stores and PD, in a local directory.
 covers: [CF2, TLS1]
 inputs:
-  stores: { type: nodes, help: 'the stores that need one: n1,n2,n3' }
+  stores: { type: nodes, help: 'the stores that need a certificate: n1,n2,n3' }
   certs: { type: string, pattern: '/[^\n]+', help: 'the directory; put ca.crt and ca.key of your CA there, or a new CA is made' }
-  days: { type: int, default: 365, min: 1, max: 3650, help: how many days they are valid }
+  days: { type: int, default: 365, min: 1, max: 3650, help: how many days the certificates are valid }
 
 steps:
   authority:
-    act: Make the directory, and a CA unless there is one
+    act: Create the directory, and a CA if it has none
     at: controller
     run: |
       umask 077 && mkdir -p -- ${certs} && cd -- ${certs} || exit
@@ -17,7 +17,7 @@ steps:
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "/CN=FlareDB CA" \
           -keyout ca.key -out ca.crt
       }
-    rollback:                               # what was there before is kept
+    rollback:                               # keeps the files that existed before
       run: |
         [ ! -e ${certs}/.ca-made-${run.id} ] || rm -f -- ${certs}/ca.key ${certs}/ca.crt ${certs}/.ca-made-${run.id}
         [ ! -d ${certs} ] || rmdir --ignore-fail-on-non-empty -- ${certs}
@@ -26,7 +26,7 @@ steps:
     for: { store: "${stores}" }
     steps:
       sign:
-        act: Make key and certificate of ${store}, and of PD, unless they are there
+        act: Create the missing keys and certificates for ${store} and PD
         at: controller
         run: |
           umask 077 && cd -- ${certs} || exit
@@ -47,6 +47,6 @@ steps:
             rm -f -- .made-${run.id}-${store.name}
 
       sound:
-        verify: The CA vouches for it
+        verify: The certificate is signed by the CA and names the store's address
         at: controller
         run: openssl verify -CAfile ${certs}/ca.crt -verify_ip ${store.address} ${certs}/flaredb-node-${store.store_id}.crt

@@ -1,5 +1,5 @@
 runbook: flaredb/mend-registration
-summary: Mend what keeps a FlareDB store from registering with PD, and see that it registers.
+summary: Fix a FlareDB store that cannot register with PD, and wait until it registers.
 covers: [FD2]
 inputs:
   node: { type: node, help: the store that does not register }
@@ -10,12 +10,12 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to register afterwards }
 
 steps:
-  newcomer:                                 # of two stores with one number, the one that PD lists is not the new one
-    diagnose: PD does not list this node's store as one that serves
+  newcomer:                                 # if two stores share an ID, PD lists the older one
+    diagnose: PD does not list this node as a healthy store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or (.healthy | not)))
 
   unique:
-    diagnose: No store has or had the number that the inventory gives it
+    diagnose: The store_id in the inventory is unused
     when: $inputs.cause == "duplicate-id"
     needs: []
     at: ${node}
@@ -26,15 +26,15 @@ steps:
       and ([.stores[] | (.store // .).id] | (all(type == "number") and (index($inputs.node.store_id) | not)))
 
   firewall:                                 # Debian comes without firewalld
-    diagnose: firewalld rules on PD's machine
+    diagnose: firewalld is installed on PD's machine
     when: $inputs.cause == "network"
     needs: []
     at: pd
     run: |
       command -v firewall-cmd >/dev/null ||
-        { echo "there is no firewalld: open port" ${here.pd_port} "where the rule is, see iptables -L -n" >&2; exit 1; }
+        { echo "there is no firewalld: open port" ${here.pd_port} "by hand, see iptables -L -n" >&2; exit 1; }
 
-  stop:                                     # first of all: it must not register while it is about to be stopped
+  stop:                                     # first: the store must not register just before it is stopped
     act: Stop FlareDB on ${node}
     needs: [newcomer, unique, firewall]
     at: ${node}
@@ -52,29 +52,29 @@ steps:
       }
       firewall-cmd --reload
     idempotent: true
-    rollback:                               # the other stores use that port: only what was closed before is closed again
+    rollback:                               # the other stores use this port: close it only if this run opened it
       run: |
         [ -e /var/lib/belay/opened-${run.id} ] || exit 0
         firewall-cmd --permanent --remove-port=${here.pd_port}/tcp && firewall-cmd --reload &&
           rm -f /var/lib/belay/opened-${run.id}
 
   address:
-    act: Name the right PD in its settings
+    act: Set the correct PD address in the settings
     when: $inputs.cause == "settings"
     at: ${node}
     file: { path: "${node.settings}", format: toml, set: { pd_addr: "${node.pd_address}:${node.pd_port}" } }
 
   number:
-    act: Give it the number ${node.store_id} of the inventory
+    act: Set store_id to ${node.store_id}, as in the inventory
     when: $inputs.cause == "duplicate-id"
     at: ${node}
     file: { path: "${node.settings}", format: toml, set: { store_id: "${node.store_id}" } }
 
-  aside:                                    # not wiped: should it be the older store after all, nothing is lost
-    act: Set the data with the old number aside
+  aside:                                    # not wiped, in case this is the older store after all
+    act: Set the data with the old store ID aside
     when: $inputs.cause == "duplicate-id"
     at: ${node}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   directory:
@@ -86,7 +86,7 @@ steps:
     rollback: { covered-by: aside }
 
   secure:
-    act: Name its certificates in its settings
+    act: Enable TLS in the settings
     when: $inputs.cause == "tls" and $inputs.node.scheme == "https"
     at: ${node}
     file:
@@ -99,7 +99,7 @@ steps:
         tls.require_client_cert: true
 
   plain:
-    act: Take the certificates out of its settings, since PD has none
+    act: Disable TLS, because PD does not use it
     when: $inputs.cause == "tls" and $inputs.node.scheme == "http"
     at: ${node}
     file:

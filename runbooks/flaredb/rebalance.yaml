@@ -1,28 +1,28 @@
 runbook: flaredb/rebalance
-summary: Let PD move regions again, and see that they spread and no replica stays incomplete.
+summary: Let PD move regions again, and wait until they are balanced and all replicas are complete.
 verb: rebalance
 covers: [FD3]
 inputs:
   snapshots: { type: int, default: 3, min: 1, max: 64, help: how many snapshots a store may send at once }
   pending: { type: int, default: 16, min: 1, max: 256, help: how many incomplete replicas a store may have }
   free: { type: percent, default: 10%, help: how much of each store must be free }
-  spread: { type: percent, default: 20%, min: 2%, help: how far the fullest and the emptiest store may be apart }
-  patience: { type: duration, default: 1h, help: how long the regions may take }
-  stalled: { type: duration, default: 2m, help: after how long without a region moved it is given up }
+  spread: { type: percent, default: 20%, min: 2%, help: how much the stores' region counts may differ }
+  patience: { type: duration, default: 1h, help: how long the regions may take to move }
+  stalled: { type: duration, default: 2m, help: fail if no region moves for this long }
 
 steps:
   up:
-    diagnose: Every store is up, so that PD has somewhere to move regions (else restart-node or remove-node)
+    diagnose: Every store is up (if not, use restart-node or remove-node)
     expect: $cluster.healthy
 
   room:
-    diagnose: No store is full, since PD moves nothing to one (else add-node)
+    diagnose: No store is full (if one is, use add-node)
     needs: []
     out: { full: '[$cluster.members[] | select(.available * 100 < .capacity * $inputs.free) | .name]' }
     expect: $cluster.agreed and ($cluster.members | all(.capacity > 0 and .available * 100 >= .capacity * $inputs.free))
 
   limits:
-    diagnose: The limits as they are
+    diagnose: Read PD's current limits
     needs: []
     at: any(members)
     run: request --fail ${here.pd_endpoint}/pd/api/v1/config/schedule
@@ -33,7 +33,7 @@ steps:
     expect: (."max-snapshot-count" | type) == "number" and (."max-pending-peer-count" | type) == "number"
 
   schedulers:
-    diagnose: The schedulers that are on
+    diagnose: List the enabled schedulers
     needs: []
     at: any(members)
     run: request --fail ${here.schedulers}
@@ -56,13 +56,13 @@ steps:
       run: >-
         request --fail-with-body -X POST -d ${steps.limits.old} ${here.pd_endpoint}/pd/api/v1/config/schedule
 
-  # The limits alone, as the documents set them, enable no scheduler. That PD takes `schedulers` is an assumption: if it does
-  # not, `complete` tells whether regions move all the same.
+  # The documents set only the limits, which enables no scheduler. belay assumes that PD accepts `schedulers`. If it does
+  # not, the step `complete` shows whether regions move anyway.
   enable:
-    act: Switch the scheduler on that balances regions
+    act: Enable the scheduler that balances regions
     when: $steps.schedulers.missing
     at: any(members)
-    run: request --fail-with-body -X POST -d ${steps.schedulers.new} ${here.schedulers} || echo "PD does not switch it on"
+    run: request --fail-with-body -X POST -d ${steps.schedulers.new} ${here.schedulers} || echo "PD did not enable the scheduler"
     idempotent: true
     rollback:
       run: |
@@ -76,7 +76,7 @@ steps:
         esac
 
   complete:
-    verify: No replica is incomplete any more
+    verify: All replicas are complete
     at: any(members)
     run: request --fail ${here.pending_peers}
     parse: json
@@ -88,7 +88,7 @@ steps:
     stalled: ${stalled}
 
   spread_out:
-    verify: The stores hold about as many regions each
+    verify: The stores hold about the same number of regions
     expect: >-
       $cluster.agreed and ([$cluster.members[].regions] | any(. == null)
       or (max - min) * 100 <= max * $inputs.spread + 100)

@@ -1,13 +1,13 @@
 runbook: flaredb/rebalancing
-summary: Look why FlareDB's regions do not move to where they should be.
+summary: Find out why FlareDB's regions do not rebalance.
 covers: [FD3]
 inputs:
   free: { type: percent, default: 10%, help: how much of each store must be free }
-  spread: { type: percent, default: 20%, min: 1%, help: how far the fullest and the emptiest store may be apart }
+  spread: { type: percent, default: 20%, min: 1%, help: how much the stores' region counts may differ }
 
 steps:
   pending:
-    diagnose: How many replicas are not complete
+    diagnose: Count the incomplete replicas
     needs: []
     at: any(members)
     run: request --fail ${here.pending_peers}
@@ -15,7 +15,7 @@ steps:
     out: { count: '.pending_peers // (if has("regions") then .count else null end)' }
 
   operators:
-    diagnose: What PD has set out to do
+    diagnose: List PD's pending operations
     needs: []
     at: any(members)
     run: request --fail ${here.pd_endpoint}/pd/api/v1/operators
@@ -23,7 +23,7 @@ steps:
     out: { list: 'if . == null then [] else map(tostring) end' }
 
   limits:
-    diagnose: How much PD may do at a time
+    diagnose: Read PD's scheduling limits
     needs: []
     at: any(members)
     run: request --fail ${here.pd_endpoint}/pd/api/v1/config/schedule
@@ -31,7 +31,7 @@ steps:
     out: { snapshots: '."max-snapshot-count"', pending: '."max-pending-peer-count"' }
 
   schedulers:
-    diagnose: Which schedulers are on
+    diagnose: List the enabled schedulers
     needs: []
     at: any(members)
     run: request --fail ${here.schedulers}
@@ -39,7 +39,7 @@ steps:
     out: { list: 'if type == "object" then .schedulers else . end' }
 
   pd_log:
-    diagnose: What PD could not schedule
+    diagnose: Search PD's log for scheduling failures
     needs: []
     at: pd
     run: journalctl -u placement-driver -n 500 --no-pager -o cat
@@ -51,7 +51,7 @@ findings:
   unreadable:
     severity: warning
     when: '[$steps | to_entries[] | select(.value.ok | not) | {step: .key, problem: .value.problem}]'
-    means: '${it.step}: PD could not be asked, so that this is unknown'
+    means: '${it.step}: this check of PD failed, so its result is unknown'
     evidence: $it.problem
   down:
     severity: critical
@@ -68,7 +68,7 @@ findings:
   held:
     severity: critical
     when: $steps.limits.ok and ($steps.limits.snapshots < 1 or $steps.limits.pending < 1)
-    means: PD is told to move nothing
+    means: PD cannot move regions, because a scheduling limit is 0
     evidence: '"max-snapshot-count \($steps.limits.snapshots), max-pending-peer-count \($steps.limits.pending)"'
     mend: belay rebalance
   switched_off:

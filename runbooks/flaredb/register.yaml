@@ -1,15 +1,15 @@
 runbook: flaredb/register
-summary: Start a FlareDB store, and see that PD takes it.
+summary: Start a FlareDB store, and wait until it registers with PD.
 covers: [FD1, FD2]
 inputs:
   node: { type: node, help: the store to start }
   patience: { type: duration, default: 2m, help: how long it may take to register }
 
 steps:
-  # PD may not list a store yet that has just started. The undo of `join` has nothing to do then, and this one stops it.
-  # belay: allow stop-without-effect because the node is no member
+  # PD may not yet list a store that has just started. Then the undo of `join` does nothing, and this step's undo stops the store.
+  # belay: allow stop-without-effect because the node is not a member
   quiet:
-    act: See that FlareDB does not run there
+    act: Make sure that FlareDB is stopped on the node
     when: $before.members | all(.name != $inputs.node.name)
     at: ${node}
     service: { name: flaredb, state: stopped }
@@ -23,7 +23,7 @@ steps:
     landed: $cluster.members | any(.name == $inputs.node.name)
     idempotent: true
     timeout: ${patience}
-    rollback:                               # by the number under which PD lists this node, never by another's
+    rollback:                               # uses the ID that PD lists for this node, never the ID of another store
       effect: { remove: "${node}" }
       run: |
         answer=$(request --write-out ' %{http_code}' -X DELETE ${here.pd_endpoint}/pd/api/v1/store/${node.member.id}) || exit
@@ -38,8 +38,8 @@ steps:
           sleep 1
         done
         [ "$second" -lt 240 ] || { echo "PD is still emptying the store" >&2; exit 1; }
-        systemctl stop flaredb || exit      # a store that runs would register again once PD has forgotten it
-        [ -z ${here.forget} ] || request --fail -X DELETE ${here.forget}   # its number is free for the next attempt
+        systemctl stop flaredb || exit      # a running store would register again after PD deletes it
+        [ -z ${here.forget} ] || request --fail -X DELETE ${here.forget}   # frees the ID for the next attempt
 
   start:
     act: Start FlareDB on it again

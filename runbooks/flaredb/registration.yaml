@@ -1,15 +1,15 @@
 runbook: flaredb/registration
-summary: Look why a FlareDB store does not register with PD.
+summary: Find out why a FlareDB store does not register with PD.
 covers: [FD2]
 
 steps:
-  store:                                    # also on spares: a new store is one until it has registered
-    diagnose: Whether FlareDB runs, and with which settings
+  store:                                    # also on spares: a new store is a spare until it has registered
+    diagnose: Check whether FlareDB is running, and read its settings
     needs: []
     at: [members, spares]
     run: |
       state=$(systemctl is-active flaredb)
-      case $state in activating | failed) state=active ;; esac      # it was started, and wrong settings may end it at once
+      case $state in activating | failed) state=active ;; esac      # it was started, but may have exited on wrong settings
       echo active = "$state"
       sed -n 's/^\(store_id\|pd_addr\|addr\) *= *"\{0,1\}\([^"# ]*\).*/\1 = \2/p' ${here.settings} 2>/dev/null
       if grep -q '^\[tls\]' ${here.settings} 2>/dev/null; then echo tls = true; else echo tls = false; fi
@@ -25,7 +25,7 @@ steps:
     timeout: 10s
 
   log:
-    diagnose: What the store says of it
+    diagnose: Search the store's log for registration problems
     needs: []
     at: [members, spares]
     run: journalctl -u flaredb -n 100 --no-pager -o cat
@@ -34,7 +34,7 @@ steps:
     timeout: 10s
 
   pd_log:
-    diagnose: What PD says of it
+    diagnose: Search PD's log for registration problems
     needs: []
     at: pd
     run: journalctl -u placement-driver -n 200 --no-pager -o cat
@@ -46,7 +46,7 @@ findings:
   pd_unreadable:
     severity: critical
     when: $cluster.agreed | not
-    means: PD gives no list of stores that can be read
+    means: PD returns no readable list of stores
     evidence: $cluster.problems
     mend: ssh PD_NODE systemctl status placement-driver
   no_way:
@@ -62,7 +62,7 @@ findings:
     when: |
       [$nodes[] | {key: .name, value: "\(.pd_address):\(.pd_port)"}] | from_entries as $right
       | [$steps.store.nodes[] | select(.active == "active" and .pd_addr != $right[.node])]
-    means: ${it.node} is told to register at another PD
+    means: ${it.node} has the wrong PD address in its settings
     evidence: '"pd_addr = \($it.pd_addr)"'
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=settings
   duplicate:
@@ -72,7 +72,7 @@ findings:
       | [$steps.store.nodes[] | select(.active == "active") | . as $store
          | $cluster.members[] | select(.id == $store.id and .address != $addresses[$store.node])
          | {node: $store.node, id, address, name}]
-    means: ${it.node} has the number of a store that is registered
+    means: ${it.node} has the same ID as a registered store
     evidence: ['"store_id=\($it.id) is \($it.name) at \($it.address)"', $steps.pd_log.lines]
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=duplicate-id
   tls_differs:
@@ -80,7 +80,7 @@ findings:
     when: |
       [$nodes[] | {key: .name, value: (.scheme == "https" | tostring)}] | from_entries as $tls
       | [$steps.store.nodes[] | select(.active == "active" and .tls != $tls[.node])]
-    means: ${it.node} and PD do not both speak TLS
+    means: only one of ${it.node} and PD uses TLS
     evidence: ['"[tls] in its settings: \($it.tls)"', $steps.pd_log.lines]
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=tls
   failing:
@@ -89,6 +89,6 @@ findings:
       [$cluster.members[] | select(.healthy) | .name] as $fine
       | [$steps.store.nodes[] | select(.active == "active") | .node] as $running
       | [$steps.log.nodes[] | select(.line != null and (.node | IN($running[])) and (.node | IN($fine[]) | not))]
-    means: ${it.node} complains of PD
+    means: ${it.node} logs problems with PD
     evidence: $it.line
     mend: belay diagnose flaredb/tls

@@ -1,12 +1,12 @@
 runbook: flaredb/reissue-certs
-summary: Give PD and some FlareDB stores new certificates at once, also where the old ones no longer work.
+summary: Give PD and the given FlareDB stores new certificates, even if the old ones no longer work. This causes an outage.
 covers: [TLS1]
 inputs:
-  stores: { type: nodes, help: 'the stores that need one: n1,n2,n3' }
-  certs: { type: string, pattern: '/[^\n]+', help: 'a directory that `belay run flaredb/make-certs` filled' }
+  stores: { type: nodes, help: 'the stores that need a certificate: n1,n2,n3' }
+  certs: { type: string, pattern: '/[^\n]+', help: 'the output directory of `belay run flaredb/make-certs`' }
   patience: { type: duration, default: 5m, help: how long all of them may take to serve again }
 
-# `belay rotate-certs` needs no outage, but a cluster whose certificates still work.
+# If the certificates still work, use `belay rotate-certs`: it causes no outage.
 steps:
   pairs:
     for: { store: "${stores}" }
@@ -19,13 +19,13 @@ steps:
       sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
 
   handed:
-    diagnose: What the new certificate of PD and its CA are
+    diagnose: Read PD's new certificate and its CA
     at: controller
     run: cat -- ${certs}/placement-driver.crt ${certs}/ca.crt
     out: { both: . }
 
-  others:                                   # PD would lose them
-    diagnose: The stores that keep their certificates trust this CA, and it vouches for them
+  others:                                   # otherwise they could no longer connect to PD
+    diagnose: The other stores trust this CA, and it signed their certificates
     when: $before.agreed
     at: members - ${stores}
     empty: ok
@@ -61,7 +61,7 @@ steps:
   stores:
     for: { store: "${stores}" }
     steps:
-      # belay: allow stop-without-effect because no store trusts another one, and no guard could be asked
+      # belay: allow stop-without-effect because the guards cannot observe a cluster with broken certificates
       stop:
         act: Stop FlareDB on ${store}
         at: ${store}

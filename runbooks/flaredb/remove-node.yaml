@@ -1,27 +1,27 @@
 runbook: flaredb/remove-node
-summary: Empty a FlareDB store, dead or alive, and take it out of the cluster.
+summary: Empty a FlareDB store, running or not, and remove it from the cluster.
 verb: remove-node
 covers: [FD3]
 inputs:
   node: { type: node, state: member, help: the store that leaves }
   patience: { type: duration, default: 2h, help: how long PD may take to empty it }
-  stalled: { type: duration, default: 2m, help: after how long without a region moved it is given up }
+  stalled: { type: duration, default: 2m, help: fail if no region moves for this long }
 
 steps:
   drain:
-    act: Tell PD to empty the store and let it go
+    act: Tell PD to empty and remove the store
     at: any(members)
     effect: { remove: "${node}" }
     run: |
       answer=$(request --write-out ' %{http_code}' -X DELETE ${here.pd_endpoint}/pd/api/v1/store/${node.member.id}) || exit
       case $answer in
         *' 200') ;;
-        *' 404' | *' 410') echo "PD has no such store any more: $answer" ;;   # done already, which is looked at below
+        *' 404' | *' 410') echo "PD has no such store any more: $answer" ;;   # already removed; verified below
         *) echo "PD does not let the store go: $answer" >&2; exit 1 ;;
       esac
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or .state == "Offline"))
     idempotent: true
-    rollback:                               # until it is empty it can be called back, and gets its regions again
+    rollback:                               # possible until the store is empty; it then gets regions again
       effect: { add-voter: "${node}" }
       run: |
         answer=$(request --write-out ' %{http_code}' -X POST \
@@ -32,7 +32,7 @@ steps:
         esac
 
   emptied:
-    verify: PD has moved its regions and lists it no more
+    verify: PD has moved the regions and no longer lists the store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     within: ${patience}
     every: 1s
@@ -40,18 +40,18 @@ steps:
     stalled: ${stalled}
 
   quiet:
-    act: Stop FlareDB on it, now and at every boot
+    act: Stop and disable FlareDB on the node
     at: ${node}
     unreachable: later
     run: systemctl disable --now flaredb
     rollback: none
     because: PD takes an emptied store back only as a new one, with `belay add-node`
 
-  aside:                                    # its number is in there: FlareDB would not start with another one
+  aside:                                    # the data holds the store ID: FlareDB would not start with a new ID
     act: Set its data aside
     at: ${node}
     unreachable: later
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   gone:

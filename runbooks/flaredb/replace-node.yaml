@@ -1,17 +1,17 @@
 runbook: flaredb/replace-node
-summary: Replace a FlareDB store, dead or alive, by a spare node.
+summary: Replace a FlareDB store, running or not, with a spare node.
 verb: replace-node
 covers: [FD1, FD3]
 inputs:
   old: { type: node, state: member, help: the store that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }
-  consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default of its namespaces }
+  consistency: { type: choice, choices: [eventual, strong], default: eventual, help: the default consistency of the store's namespaces }
   archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'as for add-node: a .tar.gz or .deb of the programs, if the new one lacks them' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'as for add-node: a directory of certificates, if it needs one' }
   patience: { type: duration, default: 2h, help: how long regions may take to move }
-  stalled: { type: duration, default: 2m, help: after how long without a region moved it is given up }
+  stalled: { type: duration, default: 2m, help: fail if no region moves for this long }
 
-# The new store comes first: PD can only empty a store when as many others are up as each region has replicas.
+# The new store joins first: PD can empty a store only if at least `replicas` other stores are up.
 steps:
   join:
     use: flaredb/add-node

@@ -1,5 +1,5 @@
 runbook: flaredb/restart-node
-summary: Restart one FlareDB store, and see that it serves again.
+summary: Restart one FlareDB store, and wait until it is healthy.
 verb: restart-node
 covers: [FD3]
 inputs:
@@ -21,7 +21,7 @@ steps:
     rollback: { covered-by: stop }
 
   serves:
-    verify: It serves, and PD has it as Up
+    verify: The store is healthy, and PD lists it as Up
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
     within: ${patience}
     every: 500ms

@@ -1,8 +1,8 @@
 system: flaredb
 summary: FlareDB stores at a placement driver (PD), with flaredb-client, curl and nc on every node and systemd to start them.
 
-node:                         # what every node has, unless the inventory says otherwise
-  store_id: 0                 # its own number, which no store has or had; the inventory gives it
+node:                         # defaults for every node; the inventory can override them
+  store_id: 0                 # set this in the inventory, to an ID that no store has ever used
   replicas: 3                 # how many copies of each region PD keeps
   scheme: http                # https where PD and the stores have certificates: all of them or none
   store_port: 2479            # 2379 in the documents, which is PD's and Chainfire's too: on one machine they collide
@@ -10,18 +10,18 @@ node:                         # what every node has, unless the inventory says o
   pd_address: pd              # PD's machine; it is also the inventory's group `pd`, for its log and firewall
   pd_port: 2379
   pd_endpoint: ${scheme}://${pd_address}:${pd_port}
-  every_store: ${pd_endpoint}/pd/api/v1/stores          # with those that left, where PD remembers them
-  forget: ""                  # where PD forgets those that left, so that a number can be used again
+  every_store: ${pd_endpoint}/pd/api/v1/stores          # includes removed stores, if PD keeps them
+  forget: ""                  # the URL that deletes removed stores from PD and frees their IDs
   pending_peers: ${pd_endpoint}/pd/api/v1/stats/region
   schedulers: ${pd_endpoint}/pd/api/v1/config/schedule
   scheduler: balance-region-scheduler
   store_url: ${scheme}://${address}:${store_port}
   metrics_url: ${scheme}://${address}:${metrics_port}/metrics
-  user: flaredb               # who FlareDB runs as
+  user: flaredb               # the user that FlareDB runs as
   settings: /etc/centra-cloud/flaredb.toml
   data_dir: /var/lib/flaredb
   certs: /etc/centra-cloud/certs
-  ca_file: ${certs}/ca.crt    # curl leaves certificates alone where the scheme is http
+  ca_file: ${certs}/ca.crt    # curl ignores certificates if the scheme is http
   cert_file: ${certs}/flaredb-node-${store_id}.crt
   key_file: ${certs}/flaredb-node-${store_id}.key
 
@@ -29,7 +29,7 @@ before_run: |
   request() {                 # to PD, or for the metrics of a store
     curl --silent --show-error --max-time 5 --cacert ${here.ca_file} --cert ${here.cert_file} --key ${here.key_file} "$@"
   }
-  time_get() {                # in ms. The key may be absent: a quick failure is an answer only where the client works at all
+  time_get() {                # in ms. The key may be absent, so a failed get counts too, if the client can reach PD
     begun=$(date +%s%3N)
     timeout 35 flaredb-client --endpoint ${here.store_url} get test-key >&2 || [ $? = 124 ] || failed=yes
     ended=$(date +%s%3N)
@@ -40,26 +40,26 @@ before_run: |
 wipe:
   allow: [/var/lib/flaredb]
 
-votes: false                  # PD decides; stores have no vote on who is one
+votes: false                  # PD decides the membership; stores do not vote
 
 data_programs: [flaredb-client, request]
 observe:
   timeout: 12s
-  ask:                        # put to every store's node, in parallel: a node that PD's network does not reach is seen
+  ask:                        # run on every store's node, in parallel: this finds nodes that cannot reach PD
     stores:
       run: request --fail ${here.pd_endpoint}/pd/api/v1/stores
       parse: json
-    process:                  # PD takes a store for Up until 20 s after its last word
+    process:                  # PD lists a store as Up for 20 s after its last heartbeat
       run: |
         echo address = ${here.address}:${here.store_port}
         echo id = ${here.store_id}
         echo now = $(date +%s)
         if [ -n "$(ss -Hltn "sport = :${here.store_port}")" ]; then echo serves = true; else echo serves = false; fi
       parse: keys
-    metrics:                  # refused or absent is unknown, never 0
+    metrics:                  # a missing metric counts as unknown, never as 0
       run: request --fail ${here.metrics_url}
       parse: prometheus
-    unfinished:               # replicas of all stores together: for those whose own metrics are not there
+    unfinished:               # the total for all stores; used for a store that has no metrics
       run: request --fail ${here.pending_peers}
       parse: json
   view: |
@@ -80,20 +80,20 @@ observe:
         own: {pending: $pending},
         members: $stores
       }
-  identify: |                 # without addresses in PD's list, by the inventory's numbers
+  identify: |                 # by store_id in the inventory, if PD lists no addresses
     if $member.address then $member.address == "\($node.address):\($node.store_port)"
     else $member.id == "\($node.store_id)" end
   lists_dead: true          # PD keeps a store that is down
 
-# A store that holds no region may always go, and one that has only been planned holds none.
+# A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
-  enough_stores:              # PD counts too, but only some versions do; and a store that is Up may not answer
+  enough_stores:              # only some versions of PD check this, and a store listed as Up may be unreachable
     on: remove
     require: |
       def holds_nothing: .regions == 0 or (has("regions") | not);
       $target.member == null or ($target.member | holds_nothing)
       or ([$after.members[] | select(.healthy and .state != "Offline")] | length) >= $target.replicas
-    because: fewer stores would be up than each region has replicas, so that its regions could not leave ${target}
+    because: fewer stores would be up than each region has replicas, so PD could not move the regions off ${target}
     evidence:
       - '"\([$after.members[] | select(.healthy and .state != "Offline")] | length) up without it, \($target.replicas) replicas"'
       - '[$cluster.members[] | "\(.name) \(.health)"] | join(", ")'
@@ -111,9 +111,9 @@ guards:
       def holds_nothing: .regions == 0 or (has("regions") | not);
       $target.member == null or ($target.member | holds_nothing)
       or ($cluster.members | all(.name == $target.member.name or .pending == 0 or (has("pending") | not)))
-    because: other stores have replicas that are not complete yet, or do not say
+    because: other stores have incomplete replicas, or do not report how many
     evidence: '[$cluster.members[] | "\(.name): \(.pending // "unknown") pending"]'
-  room:                       # what is used on it must fit, and a tenth stay free
+  room:                       # the store's data must fit on the others and leave 10 % free
     on: remove
     require: |
       def holds_nothing: .regions == 0 or (has("regions") | not);
@@ -122,12 +122,12 @@ guards:
           | ($target.member | .capacity - .available) as $used
           | ($rest | length) > 0 and ($rest | all(.available != null and .capacity != null))
             and ($rest | map(.available) | add) - $used >= ($rest | map(.capacity) | add) / 10)
-    because: what ${target} holds does not fit on the other stores with a tenth to spare
+    because: the data of ${target} would leave less than 10 % free on the other stores
     evidence: '[$cluster.members[] | "\(.name): \(.available) of \(.capacity) bytes free"]'
   one_leaves:
     on: [remove, stop]
     require: $target.member == null or ($cluster.members | all(.name == $target.member.name or .state != "Offline"))
-    because: another store is being emptied, and one at a time may leave
+    because: another store is being emptied, and only one store may leave at a time
     evidence: '[$cluster.members[] | select(.state == "Offline") | .name]'
 
 dialects:
@@ -140,7 +140,7 @@ dialects:
       schedulers: ${pd_endpoint}/pd/api/v1/schedulers
     observe:
       ask:
-        cluster:              # 64 bits, which no query keeps whole: it is read as a text
+        cluster:              # the ID has 64 bits: read as text to keep every digit
           run: request --fail ${here.pd_endpoint}/pd/api/v1/cluster
           parse: { lines: '"id": ?(?<id>\d+)' }
       view: |

@@ -1,17 +1,17 @@
 runbook: flaredb/timeouts
-summary: Look why reads and writes of FlareDB take long or run into their 30 seconds.
+summary: Find out why FlareDB's reads and writes are slow or hit the 30-second timeout.
 covers: [FD4]
 inputs:
   latency: { type: int, default: 1000, min: 1, help: how many milliseconds a get may take }
   util_limit: { type: percent, default: 80%, help: how busy a disk may be }
   await_limit: { type: int, default: 20, min: 0, help: how many milliseconds a disk may take to answer }
   cpu_limit: { type: percent, default: 90%, max: 10000%, help: how much of a processor FlareDB may take }
-  loss_limit: { type: percent, default: 1%, help: how many packets to PD may get lost }
-  rtt_limit: { type: int, default: 10, min: 1, help: how many milliseconds a packet to PD and back may take }
+  loss_limit: { type: percent, default: 1%, help: the highest packet loss allowed to PD }
+  rtt_limit: { type: int, default: 10, min: 1, help: the limit for the round trip to PD (in milliseconds) }
 
 steps:
   get:
-    diagnose: How long a get takes, of a key that may be absent
+    diagnose: Time a get (the key does not have to exist)
     needs: []
     at: members
     run: |
@@ -20,8 +20,8 @@ steps:
     out: { ms: 'tonumber? // null' }
     timeout: 40s
 
-  disk:                                     # the second report: the first one is of all the time since the machine began
-    diagnose: How busy the disks are
+  disk:                                     # uses the second report: the first is the average since boot
+    diagnose: Measure the disk load
     needs: []
     at: members
     run: iostat -x -o JSON 1 2
@@ -33,7 +33,7 @@ steps:
     timeout: 20s
 
   cpu:
-    diagnose: How much of the processors FlareDB takes
+    diagnose: Measure FlareDB's CPU use
     needs: []
     at: members
     run: |
@@ -45,7 +45,7 @@ steps:
     timeout: 20s
 
   log:
-    diagnose: What the stores call slow
+    diagnose: Search the logs for slow operations and timeouts
     needs: []
     at: members
     run: journalctl -u flaredb -n 500 --no-pager -o cat
@@ -56,7 +56,7 @@ steps:
     timeout: 10s
 
   ssd:
-    diagnose: Whether the data is on an SSD
+    diagnose: Check whether the data is on an SSD
     needs: []
     at: members
     run: lsblk -ndo ROTA -- "$(df --output=source -- ${here.data_dir} | tail -n 1)" || echo unknown
@@ -64,7 +64,7 @@ steps:
     timeout: 10s
 
   way:
-    diagnose: Whether packets to PD get lost or take long
+    diagnose: Measure latency and packet loss to PD
     needs: []
     at: members
     run: ping -c 10 -i 0.2 -W 1 ${here.pd_address}
@@ -100,7 +100,7 @@ findings:
   compacting:
     severity: warning
     when: '[$steps.log.nodes[] | select(.ok and (.compactions | length) > 0)]'
-    means: compactions of ${it.node} are slow, and take from what serves
+    means: compactions of ${it.node} are slow, and take resources from queries
     evidence: $it.compactions[-3:]
     mend: belay tune --set profile=throttle
   cpu_busy:
@@ -118,7 +118,7 @@ findings:
   far:
     severity: warning
     when: '[$steps.way.nodes[] | select(.ok and .rtt > $inputs.rtt_limit)]'
-    means: packets between ${it.node} and PD take long
+    means: the latency between ${it.node} and PD is high
     evidence: '"\($it.rtt) ms there and back"'
     mend: belay diagnose flaredb/registration
   measured:
@@ -126,7 +126,7 @@ findings:
     when: |
       [$steps.get.nodes[].node as $node
        | ([("get", "cpu", "way") as $step | $steps[$step].nodes[] | select(.node == $node and .ok)] | add) // empty | {node: $node} + .]
-    means: ${it.node} was measured
+    means: belay measured this on ${it.node}
     evidence: >-
       "a get \($it.ms // "?") ms (limit \($inputs.latency)), CPU \($it.percent // "?") % (\($inputs.cpu_limit)),
       to PD \($it.rtt // "?") ms (\($inputs.rtt_limit)) and \($it.loss // "?") % lost (\($inputs.loss_limit))"
@@ -135,5 +135,5 @@ findings:
     when: |
       [("disk", "cpu", "log") as $step | $steps[$step].nodes[] | select(.ok | not) | {step: $step, node, problem}]
       + [$steps.get.nodes[] | select(.ok and .ms == null) | {step: "get", node, problem: "flaredb-client gets no answer, not even from PD"}]
-    means: '${it.step}: ${it.node} could not be asked, so that this is unknown'
+    means: '${it.step}: this check failed on ${it.node}, so its result is unknown'
     evidence: $it.problem

@@ -1,8 +1,8 @@
 runbook: flaredb/tls
-summary: Look why FlareDB's stores, PD and clients do not trust one another's certificates.
+summary: Find out why FlareDB's stores, PD and clients do not trust one another's certificates.
 covers: [TLS1]
 inputs:
-  days: { type: int, default: 14, min: 1, help: how many days before their end certificates should be replaced }
+  days: { type: int, default: 14, min: 1, help: warn this many days before a certificate expires }
 
 steps:
   files:
@@ -20,7 +20,7 @@ steps:
     timeout: 10s
 
   dates:
-    diagnose: How long they are valid, and who signed them
+    diagnose: Read the certificate's expiry date and issuer
     needs: []
     at: members
     run: |
@@ -34,7 +34,7 @@ steps:
     timeout: 10s
 
   chain:
-    diagnose: The certificate comes from this CA, names the machine and fits the key
+    diagnose: The certificate is signed by this CA, names the node's address and matches the key
     needs: []
     at: members
     run: |
@@ -45,7 +45,7 @@ steps:
     timeout: 10s
 
   handshake:
-    diagnose: PD and every store take this node's certificate, and show one that it trusts
+    diagnose: Test the TLS handshake between all stores
     needs: []
     at: members
     each: { peer: members }
@@ -72,7 +72,7 @@ findings:
   ends_soon:
     severity: warning
     when: '[$steps.dates.nodes[] | select(.ok and .left > 0 and .left <= $inputs.days)]'
-    means: the certificate of ${it.node} ends soon
+    means: the certificate of ${it.node} expires soon
     evidence: '"valid until \($it.end), for \($it.left) days"'
     mend: belay rotate-certs --set certs=DIRECTORY
   other_authority:
@@ -97,7 +97,7 @@ findings:
       [$nodes[] | select(.scheme == "https") | .name] as $tls
       | [$steps.dates.nodes[] | select(.ok and (.left <= 0 or .issuer != .authority)) | .node] as $known
       | [$steps.chain.nodes[] | select(.ok and (.verified | not)) | select((.node | IN($tls[])) and (.node | IN($known[]) | not))]
-    means: the certificate of ${it.node} is not one that its peers accept, perhaps for lack of its address
+    means: the certificate of ${it.node} fails verification; it may not name the node's address
     evidence: $it.said
     mend: belay run flaredb/reissue-certs --set stores=${it.node} --set certs=DIRECTORY
   wrong_key:
@@ -113,7 +113,7 @@ findings:
       | [$steps.files.nodes[] | select(.ok) | $paths[.node] as $path
          | select((.modes[$path.key_file] // "600" | . != "600" and . != "missing")
                   or ([.modes[$path.cert_file, $path.ca_file]] | any(. != null and . != "644" and . != "missing")))]
-    means: files of ${it.node} have modes with which FlareDB does not start, or gives its key away
+    means: TLS files on ${it.node} have wrong permissions; FlareDB may not start, or the key may be exposed
     evidence: '[$it.modes | to_entries[] | "\(.key) \(.value)"]'
     mend: belay run flaredb/cert-permissions
   refused:

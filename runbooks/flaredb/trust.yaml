@@ -1,15 +1,15 @@
 runbook: flaredb/trust
-summary: Give PD and all FlareDB stores the authorities that they trust, or new certificates, one after the other.
+summary: Install trusted CAs or new certificates on PD and all FlareDB stores, one at a time.
 covers: [TLS1]
 inputs:
-  authorities: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a file here with one CA certificate, or the old and the new one' }
-  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a directory that `belay run flaredb/make-certs` filled: the certificates in it are handed out' }
+  authorities: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a local file with one CA certificate, or with the old and the new one' }
+  certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'the certificates to install: the output directory of `belay run flaredb/make-certs`' }
   patience: { type: duration, default: 2m, help: how long each may take to serve again }
 
-# Whatever changes, the others must accept it before they get theirs: else a peer would be refused as soon as it restarts.
+# Updated nodes and nodes that are not yet updated must trust each other. Otherwise a node is refused when it restarts.
 steps:
   something:
-    diagnose: There is something to hand out
+    diagnose: You set authorities or certs
     needs: []
     expect: $inputs.authorities + $inputs.certs != ""
 
@@ -21,13 +21,13 @@ steps:
     out: { text: . }
 
   still_good:
-    diagnose: The certificates in use are signed by one of these authorities
+    diagnose: The certificates in use are signed by one of these CAs
     when: $inputs.authorities != ""
     at: members
     run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin ${here.cert_file}
 
   new:
-    diagnose: What the new certificate of PD is
+    diagnose: Read PD's new certificate
     when: $inputs.certs != ""
     at: controller
     run: cat -- ${certs}/placement-driver.crt
@@ -48,19 +48,19 @@ steps:
     service: { name: placement-driver, state: stopped }
 
   pd_authorities:
-    act: Give it the authorities
+    act: Install the CA certificates
     when: $inputs.authorities != ""
     at: pd
     copy: { from: "${authorities}", path: "${here.ca_file}", mode: "0644" }
 
   pd_certificate:
-    act: Give it its new certificate
+    act: Install PD's new certificate
     when: $inputs.certs != ""
     at: pd
     copy: { from: "${certs}/placement-driver.crt", path: "${here.certs}/placement-driver.crt", mode: "0644" }
 
   pd_key:                                   # each node has its own key
-    act: Give it the key
+    act: Install PD's new key
     when: $inputs.certs != ""
     at: pd
     copy: { from: "${certs}/placement-driver.key", path: "${here.certs}/placement-driver.key", mode: "0600" }
@@ -71,7 +71,7 @@ steps:
     service: { name: placement-driver, state: started }
 
   pd_serves:
-    verify: PD hears every store
+    verify: Every store is healthy again
     expect: $cluster.healthy
     within: ${patience}
     every: 500ms
@@ -87,7 +87,7 @@ steps:
         service: { name: flaredb, state: stopped }
 
       authorities:
-        act: Give it the authorities
+        act: Install the CA certificates
         when: $inputs.authorities != ""
         at: ${store}
         copy: { from: "${authorities}", path: "${here.ca_file}", mode: "0644" }
@@ -100,7 +100,7 @@ steps:
       start: { use: flaredb/start-node, with: { node: "${store}", patience: "${patience}" } }
 
       trusted:
-        verify: It shows a certificate that it trusts itself, and takes one
+        verify: A TLS handshake with the store succeeds, using its own certificate and CA
         at: ${store}
         run: |
           openssl s_client -connect ${here.address}:${here.store_port} -CAfile ${here.ca_file} -cert ${here.cert_file} \

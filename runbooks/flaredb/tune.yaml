@@ -6,7 +6,7 @@ inputs:
   profile:
     type: choice
     choices: [ingest, query, slow-disk, throttle]
-    help: ingest (many writes), query (large reads), slow-disk (fewer, larger writes), throttle (compaction eats the CPU)
+    help: ingest (many writes), query (large reads), slow-disk (fewer, larger writes), throttle (compaction uses too much CPU)
   dedicated_disk: { type: bool, default: false, help: 'whether only FlareDB uses the disk: slow-disk then sets direct I/O' }
   memory_share: { type: percent, default: 70%, max: 95%, help: how much of a machine's memory the settings may ask for }
   latency: { type: int, default: 1000, min: 1, help: how many milliseconds a get may take afterwards }
@@ -14,7 +14,7 @@ inputs:
 
 steps:
   whole:
-    diagnose: Every store is up, so that one can be spared
+    diagnose: Every store is up
     expect: $cluster.healthy
 
   memory:                                   # 256 MiB × 6 and 4 GiB are more than small machines have
@@ -28,7 +28,7 @@ steps:
       <= (.MemTotal | rtrimstr(" kB") | tonumber) * $inputs.memory_share
 
   client:
-    diagnose: Whether flaredb-client gets an answer, so that belay can time one
+    diagnose: Check whether belay can time a get with flaredb-client
     needs: []
     at: any(members)
     run: if time_get >&2; then echo works; else echo fails; fi
@@ -44,9 +44,9 @@ steps:
         effect: { stop: "${store}" }
         service: { name: flaredb, state: stopped }
 
-      # Keys are merged into [storage]: a second table of that name, as appending gives, is no TOML.
+      # Keys are merged into [storage]: a second table of that name is invalid TOML.
       ingest:
-        act: Write larger buffers, and more of them
+        act: Configure more and larger write buffers
         when: $inputs.profile == "ingest"
         at: ${store}
         file:
@@ -59,7 +59,7 @@ steps:
             storage.max_background_flushes: 2
 
       query:
-        act: Write a larger cache, and more open files
+        act: Configure a larger cache and more open files
         when: $inputs.profile == "query"
         at: ${store}
         file:
@@ -68,7 +68,7 @@ steps:
           set: { storage.block_cache_size: 4294967296, storage.max_open_files: 20000 }
 
       slow_disk:
-        act: Write larger buffers and cache
+        act: Configure larger buffers and a larger cache
         when: $inputs.profile == "slow-disk"
         at: ${store}
         file:
@@ -79,13 +79,13 @@ steps:
             storage.block_cache_size: 536870912
 
       direct:
-        act: Write past the page cache
+        act: Enable direct I/O
         when: $inputs.profile == "slow-disk" and $inputs.dedicated_disk
         at: ${store}
         file: { path: "${store.settings}", format: toml, set: { storage.use_direct_io_for_flush_and_compaction: true } }
 
       throttle:
-        act: Write half as many compactions and flushes
+        act: Limit background compactions and flushes to half the default
         when: $inputs.profile == "throttle"
         at: ${store}
         file:
@@ -96,7 +96,7 @@ steps:
       start: { use: flaredb/start-node, with: { node: "${store}", patience: "${patience}" } }
 
       quick:
-        verify: A get takes no longer than it may
+        verify: A get finishes within the latency limit
         when: $steps.client.works
         at: ${store}
         run: time_get

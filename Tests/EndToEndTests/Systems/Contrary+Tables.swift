@@ -35,7 +35,7 @@ extension Contrary {
       moves: [
         .shell("standin fault scheduler-off; standin fault without scheduler-list"),
         .set("scheduler: spread"),
-        .diagnose("flaredb/rebalancing", says: "PD is told to move nothing", not: "switched_off"),
+        .diagnose("flaredb/rebalancing", says: "PD cannot move regions", not: "switched_off"),
         .run("rebalance"),
       ]),
     Contrary(
