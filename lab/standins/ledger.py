@@ -1,15 +1,15 @@
 #!/usr/bin/python3 -IS
-"""Plays InferaDB Ledger on the machines of a lab: the server, `grpcurl`, `docker`, `kubectl` and `helm`. See README.md beside it.
+"""Simulates InferaDB Ledger on the machines of a lab: the server, `grpcurl`, `docker`, `kubectl` and `helm`. See README.md beside it.
 
 It takes the commands, flags and methods of ledger.contract.json and refuses all others.
 
-Two profiles. `documented` is what the scaling document assumes: any member takes a request, a node that joins learns
+Two profiles. `documented` is what the scaling document assumes: any member takes a request, a new node is a learner
 first, leadership can be handed over, and `--single` forces a new cluster. `actual` is what a server of the same month
 does: a follower answers OK and "Not the leader", a node that joins votes at once, there is no reflection and no
 TransferLeadership, and `--single` resumes the cluster that it finds.
 
-One file for all nodes says who is a member, who leads and how long the log is. What a node may know of it depends
-on whom it can reach: each pings the others, and one that cannot reach the leader answers from what it knew last.
+One shared file holds the members, the leader and the log length. Each node pings the others. A node that cannot
+reach the leader answers from its last known state.
 
 Faults (`standin fault NAME …`), some of them for single nodes:
   noisy                        200 ms more for each answer, with fields, metrics and log lines that no document shows
@@ -47,7 +47,7 @@ METHODS = {
 CODES = {"DeadlineExceeded": 4, "NotFound": 5, "Unimplemented": 12, "Internal": 13, "Unavailable": 14,
          "InvalidArgument": 3}
 LEASE = 3.0
-# A module is compiled once, a script each time: the commands start in half the time, and observations are made of them.
+# A module is compiled once, a script each time. This halves the start time of the commands that observations run.
 LAUNCHER = """#!/usr/bin/python3 -IS
 import sys
 sys.path.insert(0, "/usr/local/lib/standin")
@@ -56,10 +56,10 @@ sys.exit(standin.main())
 """
 
 
-# What all nodes share
+# Shared state
 
 class Shared:
-    """The truth, under a lock while it is changed."""
+    """The shared cluster state, locked during changes."""
 
     def __init__(self):
         os.makedirs(SHARED, exist_ok=True)
@@ -82,11 +82,11 @@ class Shared:
             return result
 
     def fault(self, name):
-        """The words behind a fault, or nothing."""
+        """The arguments of a fault, or None."""
         return self.read("faults").get(name)
 
     def take(self, name):
-        """The same for a fault that strikes once."""
+        """Like `fault`, for a fault that happens only once."""
         if self.fault(name) is None:
             return None
         return self.change(lambda faults: faults.pop(name, None), "faults")
@@ -106,7 +106,7 @@ def place():
 
 
 def profile(of=None):
-    """What the lab was made as, unless a test has changed it since."""
+    """The lab's initial profile, unless a test has changed it."""
     return SHARE.read("profile").get("name") or (of or place())["settings"].get("profile", "documented")
 
 
@@ -115,7 +115,7 @@ def speed():
 
 
 def own_id(number, name):
-    """Small in the document; the real ones have so many digits that a double cannot hold them."""
+    """IDs are small in the document. Real IDs have too many digits for a double."""
     return str(number) if name == "documented" else str(1154876529841152000 + number * 4099)
 
 
@@ -124,7 +124,7 @@ def ask(address, request, timeout):
     host, _, port = address.rpartition(":")
     with Connection(host, port, timeout) as connection:
         connection.sendall(json.dumps(request).encode() + b"\n")
-        connection.shutdown(1)     # nothing more comes
+        connection.shutdown(1)     # end of the request
         parts = []
         while True:
             part = connection.recv(65536)
@@ -153,7 +153,7 @@ def understood(program, words):
     """The operands and flags of a command, if the contract has one like it."""
     with open(CONTRACT) as file:
         contract = json.load(file)
-    wrong = set(SHARE.fault("without") or []) - {"reflection"}     # its flag is for servers without it
+    wrong = set(SHARE.fault("without") or []) - {"reflection"}     # the flag -protoset is for servers without reflection
     parts = [contract, *(part for name, part in contract["assumptions"].items() if name not in wrong)]
     forms = [form for part in parts for form in part.get("commands", {}).get(program, [])]
     for form in forms:
@@ -246,7 +246,7 @@ class Server:
         return listener
 
     def discover(self):
-        """A node that joins needs to know whom it joins; the others know already."""
+        """Only a joining node needs to discover its peers."""
         if not self.peers:
             return
         try:
@@ -278,7 +278,7 @@ class Server:
         os.replace(f"{self.data}/raft.json.new", f"{self.data}/raft.json")
 
     def resume(self, truth):
-        """Data that was set aside and put back brings its cluster back."""
+        """Resumes the old cluster if its data was restored."""
         if self.known["members"] and self.known.get("epoch", 0) != truth.get("epoch", 0):
             truth.update(members=[{**m, "since": 0} for m in self.known["members"]], epoch=self.known.get("epoch", 0),
                          term=truth.get("term", 0) + 1, leader=None, lease=0)
@@ -304,7 +304,7 @@ class Server:
         print("INFO ledger: shut down", flush=True)
         os._exit(0)
 
-    # Who reaches whom, and who leads
+    # Reachability and leadership
 
     def live(self):
         while True:
@@ -365,14 +365,14 @@ class Server:
             print(f"INFO raft: elected leader, term={truth['term']}", flush=True)
 
     def leader(self, truth):
-        """Whom this node takes for the leader."""
+        """The leader, as this node sees it."""
         leader = truth.get("leader")
         if leader is None or time.time() > truth.get("lease", 0) or not self.reaches(leader):
             return None
         return leader
 
     def tell(self):
-        """What it prints while something is wrong."""
+        """Logs the messages of active faults."""
         crash = SHARE.fault("crash")
         if crash and self.me["name"] in crash and self.known["members"]:
             print("Error: panicked at 'assertion failed: log.is_contiguous()'", flush=True)
@@ -383,7 +383,7 @@ class Server:
         if SHARE.fault("noisy") is not None:
             print("DEBUG gossip{peer=?}: seen 0 errors in 12 rounds", flush=True)
 
-    # How far the log is
+    # Log progress
 
     def index(self, truth):
         rate = float((SHARE.fault("writes") or ["0"])[0])
@@ -400,7 +400,7 @@ class Server:
             return 812
         return min(truth.get("index", 0), int((time.time() - since) * 500 * speed()))
 
-    # What it answers
+    # Request handlers
 
     def serve(self, connection):
         try:
@@ -486,7 +486,7 @@ class Server:
         return {"status": "SERVING" if serves else "NOT_SERVING"}
 
     def lead(self, method, data, verb):
-        """The answer of a node that does not lead, or nothing."""
+        """A follower's answer, or None if this node handles the request."""
         swap = SHARE.take("move-leader")
         if swap is not None:
             self.move(swap[0] if swap else None)
@@ -511,7 +511,7 @@ class Server:
                 "leader_address": address}
 
     def move(self, name):
-        """Another voter leads from now on."""
+        """Makes another voter the leader."""
         wanted = next((n["address"] for n in self.place["nodes"] if n["name"] == name), None)
 
         def edit(truth):
@@ -524,7 +524,7 @@ class Server:
         return SHARE.change(edit)
 
     def committed(self, edit):
-        """A change of the log needs a majority of those who decide now."""
+        """A change of the log needs a majority of the current voters."""
         if not self.has_majority(SHARE.read()):
             raise Failure("DeadlineExceeded", "the proposal was not committed in time")
         return SHARE.change(edit)
@@ -639,7 +639,7 @@ def camel(name):
 
 
 def printed(value, key=""):
-    """As grpcurl prints it: camelCase, 64-bit numbers as texts, nothing that is 0, false or empty."""
+    """Formats like grpcurl: camelCase, quoted 64-bit numbers, and no fields that are 0, false or empty."""
     if isinstance(value, dict):
         items = {camel(k): printed(v, k) for k, v in value.items()}
         items = {k: v for k, v in items.items() if v not in (0, "0", False, "", [], None)}
@@ -747,7 +747,7 @@ def run(words, **options):
     return subprocess.run(words, check=False, **options)
 
 
-# Commands: each takes what the contract has, and is written down with its result
+# Commands: each accepts only the forms in the contract, and is logged with its result
 
 def pods():
     return {f"ledger-{n['number'] - 1}": n for n in place()["nodes"]}
@@ -764,7 +764,7 @@ def grpcurl(words):
 
 
 def docker(words):
-    """The container of a node is its unit: as long as it is stopped, nothing starts it."""
+    """The node's unit simulates its container. A stopped container does not restart by itself."""
     operands, _ = understood("docker", words)
     verb, name = operands
     if name != f"ledger-node{place()['node'][1:]}":
@@ -849,7 +849,7 @@ def agent(node, request=None):
 
 
 def kubelet(_):
-    """Tells what is on this node, and runs its pod once the number of pods is set."""
+    """Reports this node's state, and runs its pod once the number of pods is set."""
     mine = place()
     ordinal = next(n["number"] for n in mine["nodes"] if n["name"] == mine["node"]) - 1
     listener = socket.socket()
@@ -913,7 +913,7 @@ def state_of_this_node():
             "healthy": serves}
 
 
-# What the lab asks
+# Commands for the lab
 
 def write(path, text, mode=0o644):
     os.makedirs(os.path.dirname(path), exist_ok=True)
@@ -979,7 +979,7 @@ def role(mine):
 
 
 def lay_out(mine):
-    """The files of a node as they were in the beginning."""
+    """Writes the node's initial files."""
     if role(mine) != "member":
         return
     number = next(n["number"] for n in mine["nodes"] if n["name"] == mine["node"])
@@ -1051,7 +1051,7 @@ def snapshot(_):
 
 
 def play(words):
-    """Another profile, from the next reset on."""
+    """Switches the profile at the next reset."""
     SHARE.change(lambda chosen: chosen.update(name=words[0]), "profile")
     return 0
 

@@ -5,18 +5,18 @@ covers: [LG1]
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
   patience: { type: duration, default: 5m, max: 1h, help: how long it may take to copy the log; 2 to 5 minutes are usual }
-  settle: { type: duration, default: 10s, max: 10m, help: how long the cluster has to stay well afterwards }
-  stall: { type: duration, default: 30s, max: 10m, help: how long copying may stand still }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
-  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that need not serve, since it is replaced" }
+  settle: { type: duration, default: 10s, max: 10m, help: how long to wait after the join before the last health check }
+  stall: { type: duration, default: 30s, max: 10m, help: fail if copying makes no progress for this long }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a local .tar.gz or .deb with the programs, if the node does not have them" }
+  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that is being replaced and may be down" }
 
 steps:
   whole:                    # LG1
-    diagnose: Every member serves, and one leads
+    diagnose: Every member serves, and the cluster has a leader
     expect: $before.agreed and $before.leader != null and ($before.members | all(.healthy or .name == $inputs.without))
 
   measured:                 # otherwise belay could not tell when the new node has caught up
-    diagnose: The leader tells its commit index
+    diagnose: The leader reports its commit index
     expect: $before.members | any(.leader and .index != null)
 
   machine:
@@ -25,7 +25,7 @@ steps:
     with: { node: "${node}", archive: "${archive}", without: "${without}" }
 
   next:                     # a StatefulSet starts its pods in the order of their numbers
-    diagnose: Its pod is the next one
+    diagnose: Its pod is the next one in the StatefulSet
     when: $inputs.node.pod != ""
     at: leader
     run: kubectl get pods -l app=ledger
@@ -58,20 +58,20 @@ steps:
     expect: (.nodeId // .node_id | tostring) as $id | $cluster.members | all(.id != $id or .name == $inputs.node.name)
     within: ${patience}
 
-  join:                     # an answer proves nothing: a follower redirects with exit status 0
-    act: Take it into the cluster
+  join:                     # the exit status is not enough: a follower redirects and exits with 0
+    act: Add the node to the cluster
     at: leader
     effect: { add-learner: "${node}" }
     run: join ${node.rpc} ${steps.known.id}
     out: { done: now, index: '[$cluster.members[].index] | max' }
     landed: $cluster.members | any(.name == $inputs.node.name)
-    retries: 1              # leadership may have moved: it is looked up again
+    retries: 1              # the leader may have changed: a retry looks it up again
     rollback:
       effect: { remove: "${node}" }
       run: leave ${node.rpc} ${steps.known.id}
 
   caught_up:
-    verify: It has the log as far as the leader had when it joined
+    verify: The node has reached the leader's index from the time of the join
     expect: $cluster.members | any(.name == $inputs.node.name and .index != null and .index >= $steps.join.index)
     within: ${patience}
     every: 1s
@@ -79,7 +79,7 @@ steps:
     stalled: ${stall}
 
   keep:                     # only now: a node that did not join should not start again by itself
-    act: Let it serve, now and at every boot
+    act: Enable Ledger at boot
     when: $inputs.node.pod == ""
     at: ${node}
     effect: { start: "${node}" }
@@ -96,8 +96,8 @@ steps:
     idempotent: true
     rollback: { run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=false --overwrite" }
 
-  vote:                     # Ledger promotes it by itself: at once, or when it has caught up; then this act is skipped
-    act: Let it vote
+  vote:                     # Ledger promotes the node itself, at once or after it has caught up; this act is then skipped
+    act: Confirm that Ledger has promoted the node to a voter
     at: leader
     effect: { promote: "${node}" }
     run: rpc ${leader.rpc} ledger.v1.AdminService/GetClusterInfo
@@ -106,7 +106,7 @@ steps:
     rollback: { covered-by: join }
 
   healthy:
-    verify: The cluster has one more healthy voter, and stays well
+    verify: The cluster has one more voter, and is healthy after the settling time
     expect: |
       def seconds: [scan("([0-9.]+)(ms|h|m|s)") | (.[0] | tonumber) * {h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
       ($cluster.voters | length) == $steps.known.voters + 1

@@ -1,9 +1,9 @@
 runbook: ledger/backup
-summary: Back up the data of a member, stopped for that, so that split-brain can start a cluster anew from it.
+summary: Stop a member, back up its data, and start it again. split-brain can start a new cluster from the backup.
 verb: backup
 inputs:
   node: { type: node, state: member, help: the member whose data is backed up }
-  without: { type: string, default: "", pattern: '[A-Za-z0-9_./-]*', help: "the file of the data that holds the membership, where your version cannot start anew with it" }
+  without: { type: string, default: "", pattern: '[A-Za-z0-9_./-]*', help: "the membership file to leave out of the backup, if your version cannot start a new cluster with it" }
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
@@ -18,7 +18,7 @@ steps:
     use: ledger/transfer-leadership
     with: { node: "${node}" }
 
-  stop:                     # files of a running server do not belong together
+  stop:                     # a copy of a running server's files is inconsistent
     act: Stop Ledger on ${node}
     at: ${node}
     effect: { stop: "${node}" }

@@ -1,8 +1,8 @@
 runbook: ledger/diagnose
-summary: Look for what is wrong with a Ledger cluster, what keeps a node from joining, and what keeps one from leaving.
+summary: Find problems in a Ledger cluster, including why a node cannot join or leave.
 covers: [LG1, LG4, LG11, LG12, LG13]
 inputs:
-  disk_limit: { type: percent, default: 80%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 80%, max: 100%, help: how full the data disk may be }
   backlog: { type: int, default: 50, min: 1, help: how many writes may wait to be committed }
   lag: { type: int, default: 1000, min: 1, help: how many entries a member may be behind }
 
@@ -19,16 +19,16 @@ steps:
       term: '[.[] | select(.key == "term") | .value][0]'
     timeout: 15s
 
-  mesh:                     # a partition may be one-way, so that each asks each
+  mesh:                     # a partition may be one-way, so test both directions
     diagnose: Every member reaches every other one
     needs: []
     at: members
     each: { peer: members }
-    run: rpc ${peer.rpc} ledger.v1.HealthService/Check      # a pod's name may be known to other pods alone
+    run: rpc ${peer.rpc} ledger.v1.HealthService/Check      # a pod's name may resolve only inside other pods
     timeout: 15s
 
   metrics:
-    diagnose: Every member tells how far its log is and how many writes wait
+    diagnose: Read each member's commit index and pending writes
     needs: []
     at: members
     run: metrics
@@ -52,7 +52,7 @@ steps:
     needs: []
     at: members
     run: |
-      lines=$(log 5m) || exit                           # a pipe would hide that it fails
+      lines=$(log 5m) || exit                           # a pipe would hide a failure
       printf '%s\n' "$lines" | { grep -E 'ERROR|panicked' || true; } | tail -n 1000
     out: { errors: '[split("\n")[] | select(test("ERROR|panicked"))]' }
     timeout: 10s
@@ -65,8 +65,8 @@ steps:
     out: { version: . }
     timeout: 10s
 
-  identity:                 # node_id lies in the data directory, wherever that is
-    diagnose: Which identifier each node has
+  identity:                 # the file node_id is in the data directory
+    diagnose: Read each node's identifier
     needs: []
     at: [members, spares]
     run: '[ ! -e ${here.data_dir}/node_id ] || cat -- ${here.data_dir}/node_id'
@@ -74,7 +74,7 @@ steps:
     timeout: 10s
 
   waiting:
-    diagnose: Whether a spare runs Ledger, and whom it has found
+    diagnose: Check whether a spare runs Ledger, and how many peers it has found
     needs: []
     at: spares
     run: |
@@ -91,7 +91,7 @@ steps:
     timeout: 10s
 
   entry:
-    diagnose: Whether a spare reaches the members, and they serve it
+    diagnose: Check the members' health from each spare
     needs: []
     at: spares
     each: { peer: members }
@@ -101,7 +101,7 @@ steps:
     timeout: 15s
 
   backups:
-    diagnose: Which backups there are, the newest first
+    diagnose: List the backups, newest first
     needs: []
     at: members
     run: find ${here.backup_dir} -name '*.tar' -printf '%TF %TH:%TM, %s bytes, %p\n' 2>/dev/null | sort -r | head -n 5
@@ -123,7 +123,7 @@ findings:
       | if $leaders > 1
         then [{survivor: $most, others: ([$steps.metrics.nodes[].node | select(. != $most)] | join(","))}]
         else [] end
-    means: the members follow different leaders, so that each side may take writes that the other one never sees
+    means: the members follow different leaders (split brain); each side may accept writes that the other never sees
     evidence:
       - '[$steps.health.nodes[] | select(.ok) | "\(.node) follows \(.leader) in term \(.term)"]'
       - '[$steps.metrics.nodes[] | select(.ok) | "\(.node) has index \(.index)"]'
@@ -131,13 +131,13 @@ findings:
   no_quorum:
     severity: critical
     when: $cluster.agreed | not
-    means: no majority of the voters agrees on the members, so that nothing can be written
+    means: no majority of the voters agrees on the members, so the cluster cannot accept writes
     evidence: $cluster.problems
     mend: belay inventory
   no_leader:
     severity: critical
     when: $cluster.agreed and $cluster.leader == null
-    means: nobody leads the cluster, so that nothing can be written
+    means: the cluster has no leader, so it cannot accept writes
     evidence: '[$cluster.members[] | "\(.name) is \(.health)"]'
   member_down:
     severity: critical
@@ -160,7 +160,7 @@ findings:
   learner_left:
     severity: warning
     when: $cluster.learners
-    means: ${it.name} is still a learner, so that no other change is safe
+    means: ${it.name} is still a learner, so no other change is safe
     evidence: '"\($it.name) has index \($it.index) of \([$cluster.members[].index // 0] | max)"'
     mend: belay remove-node ${it.name}
   behind:
@@ -168,7 +168,7 @@ findings:
     when: |
       ([$steps.metrics.nodes[] | select(.ok) | .index // empty] | max) as $most
       | [$steps.metrics.nodes[] | select(.ok and .index != null and $most - .index > $inputs.lag) | . + {most: $most}]
-    means: ${it.node} is behind, so that the cluster is slow or stuck after a change
+    means: ${it.node} is behind; this can make the cluster slow or stuck after a change
     evidence: '"\($it.node) has index \($it.index) of \($it.most)"'
     mend: ssh ${it.node} journalctl -u ledger -n 100
   backlog:
@@ -180,7 +180,7 @@ findings:
   index_unknown:
     severity: info
     when: '[$steps.metrics.nodes[] | select((.ok | not) or .index == null)]'
-    means: how far the log of ${it.node} is, is unknown; nothing can be added while that is the leader
+    means: belay cannot read the commit index of ${it.node}; you cannot add a node while it is the leader
     evidence: $it.problem
     mend: ssh ${it.node} systemctl cat ledger
   same_id:
@@ -188,7 +188,7 @@ findings:
     when: |
       [$steps.identity.nodes[] | select(.ok and .id != null)] | group_by(.id)
       | map(select(length > 1) | {id: .[0].id, nodes: map(.node), last: .[-1].node})
-    means: more than one node has the identifier ${it.id}; whichever joins later is taken for the other one
+    means: more than one node has the identifier ${it.id}; the cluster treats them as the same member
     evidence: $it.nodes
     mend: ssh ${it.last} systemctl disable --now ledger
   not_joined:
@@ -196,7 +196,7 @@ findings:
     when: |
       [$nodes[] | select(.member == null) | .name] as $out
       | [$steps.waiting.nodes[] | select(.ok and .running) | select(.node as $n | $out | any(. == $n))]
-    means: ${it.node} runs Ledger and is no member
+    means: ${it.node} runs Ledger but is not a member
     evidence:
       - 'if $it.peers == null then "it has not looked for peers" else "it has discovered \($it.peers) peers" end'
       - $it.node as $name | [$steps.entry.nodes[] | select(.node == $name and (.ok | not)) | .problem] | unique
@@ -212,18 +212,18 @@ findings:
     when: |
       ([$cluster.voters[] | select(.healthy)] | length) as $healthy | ($cluster.voters | length) as $voters
       | $cluster.agreed and $voters > 1 and $healthy < $voters and ($healthy - 1) * 2 <= $voters - 1
-    means: no member that serves can be removed now; too few voters would serve
+    means: you cannot remove a healthy member now; too few healthy voters would remain
     evidence: '"\([$cluster.voters[] | select(.healthy)] | length) of \($cluster.voters | length) voters serve"'
   too_small:
     severity: info
     when: $cluster.agreed and ($cluster.voters | length) <= 3
-    means: 'three voters are the least for production: scale-in refuses'
+    means: 'production needs at least three voters, so scale-in refuses to remove one'
     evidence: '"\($cluster.voters | length) voters"'
     mend: belay scale-out NODE,NODE
   even_voters:
     severity: warning
     when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0
-    means: an even number of voters tolerates no more failures than one voter less
+    means: the number of voters is even; one voter fewer would tolerate the same number of failures
     evidence: '"\($cluster.voters | length) voters: \([$cluster.voters[].name] | join(", "))"'
   disk_full:
     severity: critical

@@ -1,32 +1,32 @@
 runbook: ledger/force-remove
-summary: Take a member that is dead for good out of a Ledger cluster, asked of one that lives.
+summary: Remove a permanently dead member from a Ledger cluster.
 verb: force-remove
 covers: [LG9]
 inputs:
   node: { type: node, state: member, help: the member that will never come back }
 
 steps:
-  dead:                     # one that serves leaves in good order
+  dead:                     # for a healthy member, use remove-node
     diagnose: It does not serve
     expect: $before.members | any(.name == $inputs.node.name and (.healthy | not))
 
   known:
-    diagnose: Under which identifier the cluster knows it
+    diagnose: Read the member's identifier
     out: { id: $node.member.id }
     expect: $node.member.id != null
 
-  silent:                   # silent to belay is not yet silent to the cluster
+  silent:                   # the cluster may still reach a node that belay cannot reach
     diagnose: The leader does not reach it either
     at: leader
     run: |
       [ -n "$pod" ] || command -v nc >/dev/null || { echo "nc is not installed on ${leader.name}" >&2; exit 1; }
       if nc -z -w 3 ${node.address} ${node.rpc_port} || rpc ${node.rpc} ledger.v1.HealthService/Check; then
-        echo "${leader.name} still reaches it: it may only be slow; belay remove-node ${node.name} takes it out" >&2
+        echo "${leader.name} still reaches it: it may only be slow; belay remove-node ${node.name} removes it" >&2
         exit 1
       fi
 
   remove:
-    act: Take ${node} out of the cluster
+    act: Remove ${node} from the cluster
     at: leader
     danger: give up ${node} and everything that only it holds
     effect: { remove: "${node}" }
@@ -35,10 +35,10 @@ steps:
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     retries: 1
     rollback: none
-    because: a dead voter that came back would only raise the quorum; `belay add-node` brings a living one
+    because: a dead voter that came back would only raise the quorum; add a working node with `belay add-node`
 
   quiet:                    # a machine that is off must not start Ledger when it is switched on
-    act: Stop Ledger on it, now and at every boot
+    act: Stop and disable Ledger on the node
     when: $inputs.node.pod == ""
     at: ${node}
     unreachable: later

@@ -1,22 +1,22 @@
 runbook: ledger/remove-node
-summary: Take a member out of a Ledger cluster, leadership moved away first, and wait until the others have settled.
+summary: Remove a member from a Ledger cluster, and wait until the others have settled. If it is the leader, move leadership first.
 verb: remove-node
 covers: [LG4]
 inputs:
   node: { type: node, state: member, help: the member that leaves }
   least: { type: int, default: 3, min: 1, max: 7, help: how many voters have to stay; a production cluster has three }
-  settle: { type: duration, default: 2m, max: 10m, help: how long the others have to be well afterwards; 2 to 5 minutes }
+  settle: { type: duration, default: 2m, max: 10m, help: how long to wait after the removal before the last health checks; 2 to 5 minutes are usual }
   failing: { type: percent, default: 1%, max: 100%, help: how many of the writes may fail meanwhile }
   backlog: { type: int, default: 50, min: 1, help: how many writes may wait meanwhile }
   patience: { type: duration, default: 15m, max: 1h, help: how long the others may take to settle }
 
 steps:
-  enough:                   # LG4; the server itself would take out all but the last one
-    diagnose: Enough voters stay, and no member is still learning
+  enough:                   # LG4; the server itself allows removing all voters but one
+    diagnose: Enough voters stay, and the cluster has no learner
     expect: ($before.voters | length) - 1 >= $inputs.least and $before.learners == []
 
-  measured:                 # otherwise belay could not tell afterwards whether writes wait
-    diagnose: The leader tells how many writes wait
+  measured:                 # belay needs this metric for the check after the removal
+    diagnose: The leader reports its pending writes
     expect: $before.members | any(.leader and .pending != null)
 
   logged:
@@ -26,8 +26,8 @@ steps:
     run: |
       log 1s >/dev/null || { echo "the log cannot be read: set logs: none in the inventory, and watch the logs yourself" >&2; exit 1; }
 
-  known:                    # once it has left, the cluster does not know it any more
-    diagnose: Under which identifier the cluster knows it
+  known:                    # read it now: after the removal, the cluster no longer lists it
+    diagnose: Read the member's identifier
     out: { id: $node.member.id }
     expect: $node.member.id != null
 
@@ -52,20 +52,20 @@ steps:
     idempotent: true
     rollback: { run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=true --overwrite" }
 
-  leave:                    # the document asks node1, which may not lead; an answer proves nothing either
-    act: Take ${node} out of the cluster
+  leave:                    # the document asks node1, which may not be the leader, and does not verify the result
+    act: Remove ${node} from the cluster
     at: leader
     effect: { remove: "${node}" }
     run: leave ${node.rpc} ${steps.known.id}
     out: { done: now, then: '[$cluster.members[] | {name, writes, failed}]' }
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    retries: 1              # leadership may have moved: it is looked up again, and the guard refuses if it moved here
+    retries: 1              # the leader may have changed: a retry looks it up, and the guard refuses if it is this node
     rollback:
       effect: { add-voter: "${node}" }
       run: join ${node.rpc} ${steps.known.id}
 
   stop:
-    act: Stop Ledger on it, now and at every boot
+    act: Stop and disable Ledger on the node
     when: $inputs.node.pod + $inputs.node.container == ""
     at: ${node}
     unreachable: later      # a machine that is off would start it when it is switched on
@@ -100,11 +100,11 @@ steps:
     when: $inputs.node.pod == ""
     at: ${node}
     unreachable: later
-    timeout: 1h             # data with a disk of its own is copied
+    timeout: 1h             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}", missing: ok }
 
   settled:
-    verify: The others agree that it is gone, and have been well for ${settle}
+    verify: The others agree that it is gone, and have a quorum after ${settle}
     expect: |
       def seconds: [scan("([0-9.]+)(ms|h|m|s)") | (.[0] | tonumber) * {h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
       $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
@@ -114,8 +114,8 @@ steps:
     every: 1s
     steady: 2
 
-  writes:                   # from their metrics: a write of belay's own would stay in the ledger for ever
-    verify: Fewer than ${backlog} writes wait, and at most ${failing} % of those since then have failed
+  writes:                   # uses metrics: a test write would stay in the ledger forever
+    verify: Fewer than ${backlog} writes are pending, and at most ${failing} % of the writes since the removal have failed
     expect: >-
       ($cluster.members | any(.leader and .pending != null) and all((.pending // 0) < $inputs.backlog))
       and ([$cluster.members[] as $now | $steps.leave.then[] | select(.name == $now.name and .failed != null)
@@ -129,7 +129,7 @@ steps:
     serial: 100%
     steps:
       log:
-        verify: The log of ${other} has no errors of the last ${settle}
+        verify: The log of ${other} has no errors in the last ${settle}
         when: $cluster.members | any(.name == $inputs.other.name and .health != "unknown")
         at: ${other}
         run: |

@@ -1,12 +1,12 @@
 runbook: ledger/scale-out
-summary: Grow a Ledger cluster, from 3 to 5 say, one node at a time; each has the whole log before the next one joins.
+summary: Grow a Ledger cluster (for example from 3 to 5), one node at a time. Each catches up before the next one joins.
 verb: scale-out
 covers: [LG1, LG2, LG3, LG14]
 inputs:
   joining: { type: nodes, state: spare, help: "the nodes that join, in their order: n4,n5" }
   patience: { type: duration, default: 5m, max: 1h, help: how long each may take to copy the log; 2 to 5 minutes are usual }
-  settle: { type: duration, default: 10s, max: 10m, help: how long the cluster has to stay well before the next one joins }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
+  settle: { type: duration, default: 10s, max: 10m, help: how long the cluster settles before the next node joins }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a local .tar.gz or .deb with the programs, if the node does not have them" }
 
 steps:
   odd:                      # four voters tolerate no more failures than three
@@ -22,7 +22,7 @@ steps:
         with: { node: "${new}", archive: "${archive}", patience: "${patience}", settle: "${settle}" }
 
   larger:
-    verify: All of them vote and serve, and one leads
+    verify: All nodes are healthy voters, and the cluster has a leader
     expect: $cluster.healthy and ($cluster.voters | length) == $steps.odd.voters
     within: 1m
     every: 1s

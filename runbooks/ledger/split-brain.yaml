@@ -1,5 +1,5 @@
 runbook: ledger/split-brain
-summary: Start a Ledger cluster that has split, or is lost, anew from one node or from a backup. What others wrote is lost.
+summary: Rebuild a split or lost Ledger cluster from one node or from a backup. Writes that only other nodes have are lost.
 verb: split-brain
 covers: [LG10]
 danger: start anew from ${survivor} and lose what only ${others} have
@@ -11,11 +11,11 @@ inputs:
   rto: { type: duration, default: 20m, help: how long it may take until the new cluster serves }
 
 steps:
-  split:                    # with a majority that agrees, replace-node and force-remove lose nothing
-    diagnose: The members do not agree, or nobody leads
+  split:                    # if a majority agrees, use replace-node or force-remove instead
+    diagnose: The members do not agree, or there is no leader
     expect: ($before.agreed | not) or $before.leader == null
 
-  units:                    # the steps below would move the data away under a container that runs
+  units:                    # the steps below would move the data of a running container
     diagnose: All of them run under systemd, not in Docker or Kubernetes
     expect: '[$inputs.survivor, $inputs.others[]] | all(.pod + .container == "")'
 
@@ -43,31 +43,31 @@ steps:
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
 
   sure:
-    approve: Is the cluster really split or lost, and ${survivor} to be kept?
+    approve: Is the cluster really split or lost, and do you want to keep ${survivor}?
 
   began:
-    diagnose: When it began
+    diagnose: Record the start time
     out: { at: now }
 
-  # belay: allow stop-without-effect because the members do not agree, so that no guard can judge
+  # belay: allow stop-without-effect because the guards cannot check a cluster whose members disagree
   stop_others:
-    act: Stop Ledger on the others, now and at every boot
+    act: Stop and disable Ledger on the other nodes
     at: ${others}
     service: { name: ledger, state: stopped, enabled: false }
 
-  # belay: allow stop-without-effect because the members do not agree, so that no guard can judge
+  # belay: allow stop-without-effect because the guards cannot check a cluster whose members disagree
   stop:
     act: Stop Ledger on ${survivor}
     at: ${survivor}
     service: { name: ledger, state: stopped }
 
   aside:                    # all data stays on its node; the new cluster starts from a copy
-    act: Set everybody's data aside
+    act: Set the data aside on every node
     at: ["${survivor}", "${others}"]
-    timeout: 1h             # data with a disk of its own is copied
+    timeout: 1h             # data on its own disk must be copied
     move-aside: { path: "${here.data_dir}", missing: ok }
 
-  copy:                     # -T: the mount point of such a disk is still there
+  copy:                     # -T: if the data has its own disk, the mount point still exists
     act: Give ${survivor} the data that the new cluster starts from
     at: ${survivor}
     run: |
@@ -80,7 +80,7 @@ steps:
     rollback: { covered-by: aside }
 
   single:                   # for one start only: the next one would force a new cluster again
-    act: Let it start alone
+    act: Add --single to the unit for the next start
     at: ${survivor}
     run: |
       mkdir -p /run/systemd/system/ledger.service.d &&
@@ -92,12 +92,12 @@ steps:
   start:
     act: Start Ledger on it, as a cluster of its own
     at: ${survivor}
-    # belay: allow stop-without-effect because it is a cluster of its own, which is given up with it
+    # belay: allow stop-without-effect because the undo stops only the new one-node cluster
     run: systemctl start ledger
     rollback: { run: systemctl stop ledger }
 
-  alone:                    # a version that resumes the old cluster does not get here: then use a backup
-    verify: It leads a cluster of one
+  alone:                    # fails on versions that resume the old cluster: use a backup for those
+    verify: The survivor is the leader of a one-node cluster
     expect: $cluster.healthy and ($cluster.voters | length) == 1 and $cluster.leader == $inputs.survivor.name
     within: ${rto}
     every: 1s
@@ -105,14 +105,14 @@ steps:
     out: { took: now - $steps.began.at | floor }
 
   back:
-    act: Let later starts resume this cluster
+    act: Remove --single, so that later starts resume this cluster
     at: ${survivor}
     run: rm -f /run/systemd/system/ledger.service.d/single.conf; systemctl daemon-reload
     rollback: { covered-by: single }
 
   tell:
-    verify: How long it took, and what comes next
+    verify: Show the recovery time and the next command
     at: controller
     run: |
       echo ${survivor} serves again after ${steps.alone.took} s, and the target is ${rto}
-      echo "the others join it with: belay scale-out" ${others}
+      echo "add the other nodes with: belay scale-out" ${others}

@@ -2,8 +2,8 @@ runbook: ledger/start-node
 summary: A part of add-node. Start Ledger on a machine, ready to join.
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
-  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that need not answer, since it is replaced" }
-  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a .tar.gz or .deb of the programs on this machine, to install what the node lacks" }
+  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that is being replaced and may be down" }
+  archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a local .tar.gz or .deb with the programs, if the node does not have them" }
 
 steps:
   reach:
@@ -14,7 +14,7 @@ steps:
     run: '[ ${peer.name} = "${without}" ] || nc -z -w 3 ${peer.address} ${peer.rpc_port}'
 
   size:
-    diagnose: How large the data is, and which version serves it
+    diagnose: Read the leader's data size and version
     needs: []
     at: leader
     run: |
@@ -29,8 +29,8 @@ steps:
     needs: [reach, size]
     with: { node: "${node}", programs: "inferadb-ledger,grpcurl", archive: "${archive}" }
 
-  vacant:                   # with the node_id of copied data, two members would count as one
-    diagnose: Ledger is installed there, does not run, and has no data of another membership
+  vacant:                   # copied data includes node_id, so two members would count as one
+    diagnose: Ledger is installed on the node, is stopped, and has no old data
     needs: [install]
     at: ${node}
     run: |
@@ -53,7 +53,7 @@ steps:
       and ([.[].version // empty] | first) == $steps.size.version
 
   seeds:
-    diagnose: The members that it starts from
+    diagnose: List the peers for the new node
     needs: []
     out: { peers: '[$cluster.members[] | {addr: .address}] | tojson' }
 
@@ -65,7 +65,7 @@ steps:
     file: { path: /etc/systemd/system/ledger.service, template: ledger.service, mode: "0644" }
 
   peers:                    # in a loop, the members are known only when this node's turn comes
-    act: Tell it who its peers are
+    act: Write the list of peers
     at: ${node}
     run: |
       install -d -o ${node.user} -- ${node.data_dir} &&

@@ -1,15 +1,15 @@
 system: ledger
-summary: InferaDB Ledger under systemd, in Docker or in Kubernetes, asked through grpcurl and curl.
+summary: InferaDB Ledger under systemd, in Docker or in Kubernetes, managed with grpcurl and curl.
 
-node:                       # what every node has, unless the inventory says otherwise
+node:                       # defaults for every node; the inventory can override them
   rpc_port: 50051           # gRPC and Raft
   metrics_port: 9090
-  rpc: ${address}:${rpc_port}                       # as the cluster knows the member; GetNodeInfo only tells 0.0.0.0
+  rpc: ${address}:${rpc_port}                       # the member's address in the cluster; GetNodeInfo reports only 0.0.0.0
   metrics_url: http://${address}:${metrics_port}/metrics
   data_dir: /var/lib/ledger
   backup_dir: /var/backups/ledger
-  user: ledger              # who a new node runs as
-  schema: ""                # a protoset file on the node, where the server does not tell grpcurl its methods
+  user: ledger              # the user that Ledger runs as on a new node
+  schema: ""                # a protoset file on the node, if the server has no gRPC reflection
   serving: SERVING          # the status that HealthService/Check gives for a healthy member
   logs: read                # none: remove-node does not check the logs
   container: ""             # its container, where Docker runs it
@@ -25,7 +25,7 @@ before_run: |
     elif [ -n "$container" ]; then docker logs --since "$1" "$container" 2>&1
     else journalctl -u ledger --since "-$1" --no-pager --output=cat; fi
   }
-  # An answer proves nothing: a follower redirects with exit status 0. So the leader is asked who is a member.
+  # A follower redirects with exit status 0. So these functions verify the result in the leader's list of members.
   join() {                  # ADDRESS IDENTIFIER
     answer=$(rpc -d "{\"node_id\": \"$2\", \"address\": \"$1\"}" ${here.rpc} ledger.v1.AdminService/JoinCluster 2>&1)
     members=$(rpc ${here.rpc} ledger.v1.AdminService/GetClusterInfo) || exit
@@ -47,21 +47,21 @@ before_run: |
 data_programs: [grpcurl, rpc, join, leave]
 observe:
   timeout: 8s
-  ask:                      # put to every member, in parallel
+  ask:                      # run on every member, in parallel
     info:
       run: rpc ${here.rpc} ledger.v1.AdminService/GetClusterInfo
       parse: json
     self:
       run: rpc ${here.rpc} ledger.v1.AdminService/GetNodeInfo
       parse: json
-    health:                 # it serves only while it hears a leader: the one positive sign
+    health:                 # a member serves only while it is in contact with a leader
       run: rpc ${here.rpc} ledger.v1.HealthService/Check
       parse: json
-    metrics:                # refused or absent is unknown, never 0
+    metrics:                # a missing metric counts as unknown, never as 0
       run: metrics
       parse: prometheus
-  # grpcurl prints nodeId, 64-bit numbers as texts, and leaves out what is 0 or false; the document reads node_id. Both
-  # are understood. A node that the cluster has let go has no view.
+  # grpcurl prints nodeId, quotes 64-bit numbers, and omits fields that are 0 or false. The document uses node_id. This
+  # query reads both forms. It returns null for a removed node.
   view: |
     def snake: walk(if type == "object" then with_entries({key: (.key | gsub("(?<c>[A-Z])"; "_\(.c)") | ascii_downcase), value}) else . end);
     def id: if . == null or . == 0 or . == "0" then null else tostring end;
@@ -88,7 +88,7 @@ observe:
   lists_dead: true
 
 guards:
-  election:                 # leadership may move by stopping the leader: the others have to be able to elect
+  election:                 # a transfer may stop the leader, so the others must be able to elect a new one
     on: transfer-leadership
     require: >-
       ([$cluster.voters[] | select(.healthy and .name != $target.name)] | length) * 2 > ($cluster.voters | length)
@@ -98,6 +98,6 @@ guards:
   three:
     on: remove
     require: ($after.voters | length) >= 3
-    because: a production cluster has at least three voters; with less, one failure stops it
+    because: a production cluster has at least three voters; with fewer, one failure stops it
     evidence: '"\($after.voters | length) voters"'
     severity: warning

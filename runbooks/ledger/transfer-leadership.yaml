@@ -1,36 +1,36 @@
 runbook: ledger/transfer-leadership
-summary: Should a member lead a Ledger cluster, move leadership to another one, by request or by an election.
+summary: Move leadership away from a member of a Ledger cluster, by request or by an election. Does nothing to a follower.
 verb: transfer-leadership
 covers: [LG7, LG8]
 inputs:
-  node: { type: node, state: member, help: the member that is not to lead }
+  node: { type: node, state: member, help: the member to move leadership away from }
 
 steps:
   heir:
-    diagnose: Another member can lead
+    diagnose: Another healthy voter can become the leader
     out:
       rpc: '[$cluster.voters[] | select(.healthy and .name != $inputs.node.name)][0].address'
       old: '[$cluster.members[] | select(.name == $inputs.node.name)][0].id'
     expect: $cluster.voters | any(.healthy and .name != $inputs.node.name)
 
-  # belay: allow text-may-run because an address has no character that a shell reads
-  transfer:                 # LG8; where the server knows no such request, LG7: stop it until another one leads
-    act: Move leadership away from ${node}, should it lead
+  # belay: allow text-may-run because an address has no special shell characters
+  transfer:                 # LG8. If the server lacks this request, LG7: stop the leader until another is elected
+    act: Move leadership away from ${node} if it is the leader
     at: leader
     effect: { transfer-leadership: "${node}" }
     run: |
       [ ${leader.name} = ${node.name} ] || exit 0
       if answer=$(rpc ${leader.rpc} ledger.v1.AdminService/TransferLeadership 2>&1); then
-        for try in 1 2 3 4 5 6 7 8 9 10; do         # an answer proves nothing: another one leads within 5 s, or an election it is
+        for try in 1 2 3 4 5 6 7 8 9 10; do         # wait 5 s for a new leader; otherwise force an election
           rpc ${steps.heir.rpc} ledger.v1.AdminService/GetClusterInfo | grep -E '"leader_?[iI]d"' |
             grep -vqw -- ${steps.heir.old} && exit 0
           sleep 0.5
         done
       else
         case $answer in *Unimplemented* | *'does not include a method'*) ;;
-          *) echo "${leader.name} does not hand over, and answered:" $answer >&2; exit 1 ;; esac
+          *) echo "${leader.name} did not transfer leadership, and answered:" $answer >&2; exit 1 ;; esac
       fi
-      # belay: allow stop-without-effect because this is how leadership moves; the guard "election" counts who can vote
+      # belay: allow stop-without-effect because this stop moves leadership; the guard "election" checks the quorum
       if [ -n "$pod" ]; then kubectl delete pod "$pod"; exit; fi     # Kubernetes starts it again
       if [ -n "$container" ]; then docker stop "$container"; else systemctl stop ledger; fi
       for try in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
@@ -46,7 +46,7 @@ steps:
     idempotent: true
 
   led:
-    verify: Another member leads, and the one that led is back
+    verify: Another member is the leader, and all voters that were healthy are healthy again
     expect: >-
       $cluster.agreed and $cluster.leader != null and $cluster.leader != $inputs.node.name
       and ($cluster.voters | all(.healthy or (.name as $n | $before.members | any(.name == $n and .healthy) | not)))

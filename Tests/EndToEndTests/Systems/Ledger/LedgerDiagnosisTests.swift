@@ -43,11 +43,11 @@ extension EndToEndTests.OnLedger {
         "mend  belay replace-node \(others[1]) --with n4",
         "critical same_id: more than one node has the identifier",
         "warning backlog: writes wait on \(leader)", "seen  80 proposals pending on \(leader)",
-        "warning not_joined: n4 runs Ledger and is no member", "seen  it has not looked for peers",
+        "warning not_joined: n4 runs Ledger but is not a member", "seen  it has not looked for peers",
         "warning does_not_start: Ledger did not start on n5", "seen  no data directory is given",
         "warning removal_blocked:", "seen  2 of 3 voters serve",
         "warning errors: \(leader) has written errors", "append entries timed out",
-        "info index_unknown: how far the log of \(others[0]) is, is unknown",
+        "info index_unknown: belay cannot read the commit index of \(others[0])",
       ] {
         #expect(ill.says(text), "\(text) is missing in \(ill)")
       }

@@ -55,7 +55,7 @@ extension LedgerTable {
         ProcedureFault(
           what: "nobody says that no migration is under way",
           command: ["scale-in", "n4,n5", "--set", "settle=0s", "--deny", "calm"], exit: 4,
-          says: ["Is no migration and no recovery under way?"], calls: ["LeaveCluster": 0]),
+          says: ["Have all migrations and recoveries finished?"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
           what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED one.n4.member.leave", "still lists it, and answered:"], calls: ["LeaveCluster": 2]),

@@ -69,7 +69,7 @@ enum LedgerTable {
       faults: [
         ProcedureFault(
           what: "the leader tells no metrics, which is not 0", trouble: [.standIn("metrics-off {leader}")],
-          exit: 4, says: ["The leader tells its commit index"], calls: ["JoinCluster": 0]),
+          exit: 4, says: ["The leader reports its commit index"], calls: ["JoinCluster": 0]),
         ProcedureFault(
           what: "the join hangs", trouble: [.standIn("hang JoinCluster")], exit: 5,
           says: ["FAILED join", "{leader} does not list it, and answered: ERROR: Code: DeadlineExceeded"],
@@ -109,7 +109,7 @@ enum LedgerTable {
         ProcedureFault(
           what: "no member shows how many writes wait",
           trouble: [.standIn("metrics-off {leader}")], exit: 4,
-          says: ["The leader tells how many writes wait"],
+          says: ["The leader reports its pending writes"],
           calls: ["LeaveCluster": 0]),
         ProcedureFault(
           what: "its machine is off, and would start it again", trouble: [.powerless("{follower}")], exit: 7,
