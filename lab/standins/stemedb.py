@@ -64,10 +64,10 @@ standin.main()
 LAUNCHER = '#!/bin/sh\n# stemedb-api %s\nexec /usr/local/bin/standin stemedb-api %s "$@"\n'
 
 
-# --- The truth that all nodes share, and the log of calls ---------------------------------------------------------------
+# --- The state that all nodes share, and the log of calls ---------------------------------------------------------------
 
 class Truth:
-    """`with Truth() as truth:` reads it, and writes it back if it has been changed."""
+    """`with Truth() as truth:` reads the shared state, and saves it if it changed."""
 
     def __enter__(self):
         self.lock = open(f"{SHARED}/lock", "a")
@@ -93,7 +93,7 @@ def read(path):
 
 def write(path, text, mode=0o644, owner=None):
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    # Others must never see half of it.
+    # Readers must never see a partly written file.
     with open(f"{path}.{os.getpid()}.{threading.get_ident()}", "w") as file:
         file.write(text)
         os.fchmod(file.fileno(), 0o666 if path.startswith(SHARED) else mode)
@@ -147,7 +147,7 @@ class ConfigurationError(Exception):
 
 
 def configuration():
-    """What cluster.toml says; None for a node that stands alone."""
+    """The settings in cluster.toml; None for a standalone node."""
     text = read(CONFIG)
     if text is None:
         return None
@@ -184,21 +184,20 @@ class Server:
         self.id = self.config["node_id"] if self.config else f"node{self.number}"
         self.started = time.time()
         self.peers = {}  # id -> {address, rpc, heard, seen (wall), since, count, held}
-        self.left = {}  # id -> when it had started that left
+        self.left = {}  # id of a member that left -> its start time
         self.is_removed = False
         self.flaps = 0
         self.lock = threading.RLock()
         with Truth() as truth:
             self.epoch = truth["epoch"]
-            if self.config is None:  # alone, it knows of no other copies
+            if self.config is None:  # a standalone node knows of no other copies
                 for shard in truth["shards"]:
                     shard.update(replicas=[self.id], owner=self.id)
         data = json.loads(read(DATA) or "{}")
         self.held = data.get("held", {})
         self.seen_writes = data.get("writes", 0)
 
-    # Sleeps are as long as the real system's, divided by the speed, with room for a busy machine where a wait
-    # decides whether somebody is alive.
+    # Sleeps are those of the real system, divided by the speed. Failure detection gets extra time for busy machines.
     def ping_every(self):
         return max(0.15, 1 / self.speed)
 
@@ -274,7 +273,7 @@ class Server:
         try:
             self.gossip_socket.sendto(self.message(kind), endpoint(address))
         except OSError:
-            pass  # as when there is no way to it just now
+            pass  # treated as a lost packet
 
     def ping(self):
         while True:
@@ -323,7 +322,7 @@ class Server:
             if peer is None:
                 print(f"swim: {id} at {said['swim']} joined", flush=True)
             shown = time.monotonic() + float((self.faults().get("gossip-slow") or ["0"])[0]) if peer is None else 0
-            # One that others only told of counts from what they last heard.
+            # For a peer known only through gossip, use the time when the others last saw it.
             heard = time.monotonic() - max(0, time.time() - seen)
             self.peers[id] = {"swim": said["swim"], "rpc": said["rpc"], "started": said["started"], "heard": heard,
                               "seen": seen, "shown": shown, "count": 0, "held": {}}
@@ -430,7 +429,7 @@ class Server:
                         budget -= step
                         break
         if not lost:
-            # What was written before this node came is in what it copies.
+            # The copied shards include the writes from before this node joined.
             whole = all(self.held.get(s["id"], 0) >= s["assertions"]
                         for s in truth["shards"] if self.id in s["replicas"])
             if whole:
@@ -457,7 +456,7 @@ class Server:
                 shard.pop("target"), shard.pop("since")
 
     def drain(self, truth, elapsed):
-        """The node that was asked to remove another one sees to it that its shards have other homes first."""
+        """The node that got the removal request first moves the leaving member's shards."""
         for id, drain in list(truth["draining"].items()):
             if drain["by"] != self.id:
                 continue
@@ -504,7 +503,7 @@ class Server:
         return True
 
 
-# --- What it answers ----------------------------------------------------------------------------------------------------
+# --- HTTP responses ----------------------------------------------------------------------------------------------------
 
 ROUTES = {
     "/v1/health": "health", "/metrics": "metrics", "/v1/assert": "assertion", "/v1/query": "query",
@@ -514,7 +513,7 @@ ROUTES = {
 
 
 def with_noise(value):
-    """The same with fields that no document shows, before and after those that are shown."""
+    """Adds undocumented fields before and after the documented ones."""
     if isinstance(value, dict):
         return {"schema": 7, **{key: with_noise(one) for key, one in value.items()}, "note": {"id": "x", "status": "?"}}
     return [with_noise(one) for one in value] if isinstance(value, list) else value
@@ -564,7 +563,7 @@ class Handler(BaseHTTPRequestHandler):
             time.sleep(30)
         if fault in ("close", "hang"):
             return code, kind, None
-        if fault == "stale":  # as a proxy's cache would: before the newest member came, and with one that is gone
+        if fault == "stale":  # like a proxy's cache: lacks the newest member, and lists a removed one
             stale = json.loads(data)
             stale["members"] = stale["members"][:-1] + [{"id": "node9", "status": "UP", "assertion_count": 9000}]
             return code, kind, json.dumps(stale).encode()
@@ -715,7 +714,7 @@ class Handler(BaseHTTPRequestHandler):
         return 200, {"assertions": [{k: w[k] for k in ("concept_path", "predicate", "value")} for w in found]}
 
 
-# --- Commands of others -------------------------------------------------------------------------------------------------
+# --- Other programs -----------------------------------------------------------------------------------------------------
 
 def aws(words):
     """Records, checks its arguments strictly, and answers as the AWS CLI does."""
@@ -822,7 +821,7 @@ def aws_rules(cloud, operation, options, refuse):
 def envoy(words):
     """`envoy --mode validate` with a bootstrap configuration (`-c FILE` or `--config-yaml TEXT`), as far as it names clusters.
 
-    As Envoy does, it refuses fields that a bootstrap does not have, and looks into no file that one names.
+    Like Envoy, it refuses unknown fields and does not read the files that the configuration refers to.
     """
     def only(value, allowed, what):
         if unknown := set(value) - set(allowed.split()):
@@ -854,7 +853,7 @@ def envoy(words):
     print("configuration OK")
 
 
-# --- What the lab asks --------------------------------------------------------------------------------------------------
+# --- Commands for the lab -----------------------------------------------------------------------------------------------
 
 def describe():
     nodes = json.load(sys.stdin)["nodes"]
@@ -869,7 +868,7 @@ def describe():
 
 
 def settings(here, node):
-    """Writes the files of an installed member. One that stands alone has no cluster.toml, and a spare node has no files."""
+    """Writes the files of an installed member. A standalone node has no cluster.toml, and a spare node has no files."""
     shutil.rmtree("/data", ignore_errors=True)
     shutil.rmtree("/etc/stemedb", ignore_errors=True)
     os.makedirs("/etc/stemedb")
@@ -947,7 +946,7 @@ def release(directory, program):
 
 
 def balancer():
-    """Every node could be the balancer: nginx is there, off, with a certificate."""
+    """Any node can be the balancer: each has a stopped nginx and a certificate."""
     os.makedirs("/etc/nginx/tls", exist_ok=True)
     for path in ("/etc/nginx/sites-enabled/default", "/etc/systemd/system/multi-user.target.wants/nginx.service"):
         if os.path.lexists(path):
@@ -971,7 +970,7 @@ def reset():
     os.umask(0)
     with Truth() as truth:
         resets = truth.get("resets", [])
-        # The first one of a round begins anew; the others find that it has.
+        # Only the first node of a round resets the shared state.
         if not resets or here["node"] in resets or len(resets) == len(here["nodes"]):
             truth.clear()
             truth.update(fresh_truth(here["nodes"], [here["node"]]))
@@ -1013,7 +1012,7 @@ def ready():
 
 
 def snapshot():
-    """The cluster's own state, as the first node that answers knows it, and the cloud's."""
+    """The cluster state from the first node that answers, and the AWS state."""
     here = standin()
     statuses = None
     for node in here["nodes"]:
@@ -1031,7 +1030,7 @@ def snapshot():
 
 
 def local():
-    """What this node has of its own: settings, program, data, service; not what was set aside."""
+    """This node's settings, program, data and service, without files that were set aside."""
     files = {}
     files["user"] = subprocess.run(["id", "-nu", "stemedb"], capture_output=True, text=True).stdout
     for top in ("/etc/stemedb", "/data", BINARY, SERVICE, "/etc/nginx/conf.d/stemedb.conf", "/etc/envoy"):
@@ -1047,7 +1046,7 @@ def local():
     for unit in ("stemedb-api", "nginx"):
         for what in ("is-active", "is-enabled"):
             said = subprocess.run(["systemctl", what, unit], capture_output=True, text=True).stdout.strip()
-            files[f"{unit} {what}"] = "" if said in ("failed", "inactive", "not-found") else said  # none of them runs
+            files[f"{unit} {what}"] = "" if said in ("failed", "inactive", "not-found") else said  # all mean stopped
     print(json.dumps(files, indent=1, sort_keys=True))
 
 

@@ -1,5 +1,5 @@
 runbook: stemedb/backup
-summary: Back up the data of a member, stopped for that, and compare the backup with the data.
+summary: Stop a member, back up its data, compare the backup with the data, and start the member again.
 verb: backup
 inputs:
   node: { type: node, state: member, help: the member whose data is backed up }
@@ -8,7 +8,7 @@ inputs:
 steps:
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
-  stop:                                     # files of a running server do not belong together
+  stop:                                     # a copy of a running server's files is inconsistent
     act: Stop StemeDB on ${node}
     at: ${node}
     effect: { stop: "${node}" }

@@ -1,27 +1,27 @@
 runbook: stemedb/bootstrap
-summary: Make a StemeDB cluster of three out of a node that stands alone.
+summary: Turn a standalone StemeDB node into a cluster of three.
 verb: bootstrap
 covers: [ST2]
 inputs:
-  first: { type: node, state: member, help: the node that stands alone and has the data }
+  first: { type: node, state: member, help: the standalone node that has the data }
   second: { type: node, state: spare, help: a spare node }
   third: { type: node, state: spare, help: another spare node }
   patience: { type: duration, default: 15m, help: how long copying the data may take }
-  stall: { type: duration, default: 30s, help: how long nothing may be copied before that counts as stuck }
-  rtt_limit: { type: int, default: 5, min: 1, help: "how many milliseconds a packet may take to a member and back" }
-  room: { type: size, default: 50GB, help: how much room the disk of the data needs }
+  stall: { type: duration, default: 30s, help: fail if copying makes no progress for this long }
+  rtt_limit: { type: int, default: 5, min: 1, help: "the limit for the round trip to a member (in milliseconds)" }
+  room: { type: size, default: 50GB, help: how much free space the data disk needs }
   lag_limit: { type: int, default: 1, min: 1, help: how many seconds a replica may be behind }
   probe: { type: bool, default: true, help: whether to write one test assertion and read it on the second node }
 
 steps:
   alone:
-    diagnose: It is a cluster of one, and says how many assertions it has
+    diagnose: The first node is standalone, and the two spares are different nodes
     needs: []
     out: { count: '$before.members[0].assertion_count' }
     expect: ($before.members | length) == 1 and $before.members[0].alone and $inputs.second.name != $inputs.third.name
 
   seeds:
-    diagnose: Gossip addresses of the other two, for the first node
+    diagnose: List the gossip addresses of the two new nodes
     needs: []
     out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")' }
 
@@ -40,7 +40,7 @@ steps:
           rtt_limit: ${rtt_limit}
           room: ${room}
 
-  # Neither is a member of anything before the first node speaks gossip too: until then their undo is to stop them.
+  # The new nodes become members only when the first node starts to gossip. Until then, stopping them is enough to undo.
   second_on:
     act: Start the second node, without data
     at: ${second}
@@ -75,7 +75,7 @@ steps:
           curl -fsS --max-time 2 ${first.health_url} && exit 0
           sleep 1
         done
-        echo "it does not serve again" >&2
+        echo "the node is not healthy after the restart" >&2
         exit 1
 
   copy: { use: common/archive, with: { node: "${first}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
@@ -85,8 +85,8 @@ steps:
     at: ${first}
     file: { path: "${first.config_file}", template: cluster.toml, mode: "0644" }
 
-  # Its undo has no effect to be judged: it stops the node that alone has the data, which the undo of `stop` starts again at
-  # once, with the settings that it had.
+  # The undo declares no effect, so the guards do not check it. It stops the only node with the data. The undo of `stop`
+  # then starts that node with its old settings.
   start:
     act: Start the first node, now as a member
     at: ${first}
@@ -102,7 +102,7 @@ steps:
     steady: 3
 
   second_data:
-    act: Have the assertions copied to the second node, which counts from here on
+    act: Copy the assertions to the second node, which now counts as a member
     at: ${first}
     effect: { add-voter: "${second}" }
     run: copy_to ${second.node_id}
@@ -111,7 +111,7 @@ steps:
     every: 2s
     rollback: { covered-by: second_on }
   third_data:
-    act: Have the assertions copied to the third node, which counts from here on
+    act: Copy the assertions to the third node, which now counts as a member
     at: ${first}
     effect: { add-voter: "${third}" }
     run: copy_to ${third.node_id}
@@ -121,7 +121,7 @@ steps:
     rollback: { covered-by: third_on }
 
   complete:
-    verify: All three have what the first one had
+    verify: All three nodes have at least as many assertions as the first node had
     when: $inputs.first.counts == "equal"
     expect: |
       [$cluster.members[].assertion_count] | length == 3 and all(type == "number" and . >= $steps.alone.count)

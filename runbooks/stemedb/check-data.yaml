@@ -1,9 +1,9 @@
 runbook: stemedb/check-data
-summary: See that a StemeDB cluster is whole, and that one of its nodes has and serves the data.
+summary: Check that a StemeDB cluster is healthy, and that a given node has the data and serves it.
 verb: check-data
 covers: [ST6]
 inputs:
-  node: { type: node, help: the node that is looked at most closely }
+  node: { type: node, help: the node to test with queries }
   patience: { type: duration, default: 5m, help: how long the copies may take to be equal }
   settle: { type: duration, default: 1m, help: how long the members may take to see one another }
   lag_limit: { type: int, default: 1, min: 1, help: how many seconds a replica may be behind }
@@ -17,8 +17,8 @@ steps:
     every: 1s
     steady: 3
 
-  counts:                                   # factor 2 on three nodes cannot give equal counts: which rule holds is `counts`
-    verify: Every member has all of the assertions, but for one that is on its way
+  counts:                                   # factor 2 on three nodes cannot give equal counts: `counts` says which rule applies
+    verify: The members' assertion counts differ by at most one
     when: $inputs.node.counts == "equal"
     expect: |
       [$cluster.members[].assertion_count] | length > 0 and all(type == "number") and (max - min) <= 1
@@ -27,10 +27,10 @@ steps:
     progress: '[$cluster.members[].assertion_count | numbers] | if length == 0 then error("no counts") else max - min end'
     stalled: 20s
 
-  # Members may show their own lag without a label, or that of others by name. A value that is missing is no good news; one
-  # for a member that has left is no news.
+  # A member may report its own lag without a label, or the lag of others by name. A missing value fails the check. Values
+  # for removed members are ignored.
   lag:
-    verify: No replica is as much as ${lag_limit} s behind, and one is known for every member
+    verify: Every member's replication lag is known and below ${lag_limit} s
     expect: |
       ([$before.members[].id] - [$cluster.members[].id]) as $gone
       | [$cluster.members[] | .id as $from | (.lags // [])[] | select(.of | any(IN($gone[])) | not) | . + {from: $from}] as $lags
@@ -40,7 +40,7 @@ steps:
     within: ${patience}
     every: 1s
 
-  # belay: allow write-in-check because a query is asked with POST, and changes nothing
+  # belay: allow write-in-check because a query uses POST but changes nothing
   query:
     verify: It answers a query
     at: ${node}
@@ -58,11 +58,11 @@ steps:
       curl -fsS --max-time 10 -H 'Content-Type: application/json' \
         -d "{\"concept_path\": \"test/belay\", \"predicate\": \"replicated\", \"value\": \"${run.id}\"}" ${here.assert_url}
     rollback: none
-    because: assertions are never taken back; this one stays in test/belay
+    because: assertions cannot be deleted; this one stays in test/belay
 
-  # belay: allow write-in-check because a query is asked with POST, and changes nothing
+  # belay: allow write-in-check because a query uses POST but changes nothing
   read:
-    verify: It is found on the node
+    verify: The node returns the test assertion
     when: $inputs.probe
     at: ${node}
     run: |

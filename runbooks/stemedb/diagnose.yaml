@@ -1,17 +1,17 @@
 runbook: stemedb/diagnose
-summary: Look for what is wrong with a StemeDB cluster or soon will be, and say which procedure is next.
+summary: Find current and upcoming problems in a StemeDB cluster, and suggest the next procedure.
 covers: [ST0, ST6, ST9]
 inputs:
-  disk_limit: { type: percent, default: 80%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 80%, max: 100%, help: how full the data disk may be }
   cpu_limit: { type: percent, default: 70%, max: 100%, help: how busy the processors may be }
-  latency_limit: { type: int, default: 1, min: 1, help: how many seconds the slowest hundredth of the queries may take }
+  latency_limit: { type: int, default: 1, min: 1, help: the limit for the p99 query latency (in seconds) }
   lag_limit: { type: int, default: 1, min: 1, help: how many seconds a replica may be behind }
-  rto: { type: int, default: 0, min: 0, help: "how many seconds an outage may last; 0: what the sizing guidelines say for so many assertions" }
-  rpo: { type: int, default: 0, min: 0, help: "how many seconds of writes may be lost; 0: what the sizing guidelines say" }
+  rto: { type: int, default: 0, min: 0, help: "how many seconds an outage may last; 0 uses the sizing guidelines" }
+  rpo: { type: int, default: 0, min: 0, help: "how many seconds of writes may be lost; 0 uses the sizing guidelines" }
 
 steps:
   size:                                     # the document's table
-    diagnose: What so many assertions need
+    diagnose: Look up the sizing targets for the number of assertions
     needs: []
     out:
       target: |
@@ -21,11 +21,12 @@ steps:
            else {below: 1000000, nodes: 5, factor: 3, rto: 60, rpo: 10} end)
         | . + {count: $count, rto: (if $inputs.rto > 0 then $inputs.rto else .rto end), rpo: (if $inputs.rpo > 0 then $inputs.rpo else .rpo end)}
 
-  # The document limits the latency of queries and names no metric for it. So belay asks queries and takes the time. The part
-  # behind # makes curl ask a hundred times, and is not sent. Standard error is not buffered, so that 8 s give some times too.
-  # belay: allow write-in-check because a query is asked with POST, and changes nothing
+  # The document limits the query latency but names no metric for it, so belay times its own queries. The URL fragment is
+  # not sent: it makes curl repeat the query 100 times. The times go to standard error, which is unbuffered, so they survive
+  # the 8 s timeout.
+  # belay: allow write-in-check because a query uses POST but changes nothing
   queries:
-    diagnose: How long a hundred queries take
+    diagnose: Time up to 100 queries
     needs: []
     at: members
     run: |
@@ -36,8 +37,8 @@ steps:
     out: { p99: 'map(.seconds | tonumber) | sort | .[(length * 0.99 | ceil) - 1]', asked: length }
     timeout: 12s
 
-  outage:                                   # what systemd remembers of the last stop and start; and the newest copy of the data
-    diagnose: How long the last outage was, and how old the newest copy of the data is
+  outage:                                   # from systemd's times of the last stop and start
+    diagnose: Read the length of the last outage and the age of the newest backup
     needs: []
     at: members
     run: |
@@ -77,7 +78,7 @@ steps:
     timeout: 10s
 
   seeds:
-    diagnose: Which gossip addresses each member asks when it starts
+    diagnose: Read each member's gossip seeds
     needs: []
     at: members
     run: '[ ! -e ${here.config_file} ] || grep -Eo "[0-9.]+:[0-9]+" -- ${here.config_file} | sort -u'
@@ -85,7 +86,7 @@ steps:
     timeout: 10s
 
   log:
-    diagnose: The servers have not complained lately
+    diagnose: Search the logs of the last hour for errors
     needs: []
     at: members
     run: journalctl -u ${here.service} -n 200 --no-pager -q -o cat --since -1h
@@ -93,7 +94,7 @@ steps:
     timeout: 10s
 
   strays:
-    diagnose: What runs on nodes that are no members
+    diagnose: Check whether StemeDB runs on spare nodes
     needs: []
     at: spares
     run: systemctl is-active ${here.service} || true
@@ -101,7 +102,7 @@ steps:
     timeout: 10s
 
   balancers:
-    diagnose: Which addresses load balancers send to
+    diagnose: Read the backends of the load balancers
     needs: []
     at: spares
     run: cat -- ${here.nginx_file} ${here.envoy_file} 2>/dev/null || true
@@ -109,7 +110,7 @@ steps:
     timeout: 10s
 
   backups:
-    diagnose: Which backups there are, the newest first
+    diagnose: List the backups, newest first
     needs: []
     at: members
     run: find ${here.backup_dir} -name '*.tar' -printf '%TF %TH:%TM, %s bytes, %p\n' 2>/dev/null | sort -r | head -n 5
@@ -134,13 +135,13 @@ findings:
   not_agreed:
     severity: critical
     when: $cluster.agreed | not
-    means: the members do not agree on who is in the cluster, so that belay changes nothing there
+    means: the members disagree about the membership, so belay cannot safely change the cluster
     evidence: $cluster.problems
     mend: belay inventory
   single:
     severity: info
     when: '([$nodes[] | select(.member == null and .role != "balancer") | .name] + ["SPARE", "SPARE2"]) as $spares | [$cluster.members[] | select(.alone) | {name, spare: $spares[0], other: $spares[1]}]'
-    means: ${it.name} stands alone, and nothing else has its data
+    means: ${it.name} is standalone, so its data has no replica
     mend: belay bootstrap ${it.name} ${it.spare} ${it.other}
   member_down:
     severity: critical
@@ -161,13 +162,13 @@ findings:
       [$cluster.members[] | select(.healthy) | .name as $from | (.sees // {}) | to_entries[]
         | select(.value != "UP") | {from: $from, id: .key, status: .value}]
       | map(select(.id as $id | $cluster.members | any(.id == $id and .healthy)))
-    means: ${it.from} does not hear ${it.id}, which serves
+    means: ${it.from} does not see ${it.id} as UP, although that member is healthy
     evidence: '"\($it.from) calls \($it.id) \($it.status)"'
     mend: belay check-data ${it.from}
   sole_copies:
     severity: critical
     when: '[$cluster.members[] | select((.sole_copies // 0) > 0 and (.alone | not))]'
-    means: '${it.name} has the only serving copy of some shards: it must not stop, nor leave by force'
+    means: '${it.name} has the only serving copy of some shards: do not stop it or remove it by force'
     evidence: '"\($it.sole_copies) of its \($it.shards) shards"'
     mend: belay check-data ${it.name}
   counts_differ:
@@ -210,7 +211,7 @@ findings:
     when: '[$steps.outage.nodes[] | select(.ok and .seconds != null and .seconds > $steps.size.target.rto)]'
     means: the last outage of ${it.node} was longer than the target
     evidence: '"\($it.seconds) s; the target (RTO) is \($steps.size.target.rto) s"'
-  no_backup:                                # of a single node its backup counts
+  no_backup:                                # for a standalone node, the RPO depends on its backup
     severity: warning
     when: |
       [$cluster.members[] | select(.alone) | .name] as $alone
@@ -220,7 +221,7 @@ findings:
       (if $it.copy_age == null then "there is no copy of its data" else "the newest copy of its data is \($it.copy_age) s old" end)
       + "; the target (RPO) is \($steps.size.target.rpo) s"
     mend: belay backup ${it.node}
-  at_risk:                                  # of others, what the last replica does not have yet
+  at_risk:                                  # in a cluster, the RPO depends on the replication lag
     severity: warning
     when: '[$cluster.members[] | {name, age: ([.lags[]?.seconds | numbers] | max)} | select(.age != null and .age > $steps.size.target.rpo)]'
     means: more writes would be lost with ${it.name} than the target allows
@@ -229,12 +230,12 @@ findings:
   disk_full:
     severity: warning
     when: '[$steps.disk.nodes[] | select(.ok and .used > $inputs.disk_limit)]'
-    means: 'the disk of ${it.node} is nearly full: more nodes, or larger ones'
+    means: 'the disk of ${it.node} is nearly full: add nodes or use larger ones'
     evidence: '"\($it.used) % of \($it.mount)"'
   cpu_busy:
     severity: warning
     when: '[$steps.cpu.nodes[] | select(.ok and .busy > $inputs.cpu_limit)]'
-    means: 'the processors of ${it.node} are busy: more nodes, or larger ones'
+    means: 'the processors of ${it.node} are busy: add nodes or use larger ones'
     evidence: '"a load of \($it.load) on \($it.cores) processors over five minutes"'
   mixed_versions:
     severity: warning
@@ -246,17 +247,17 @@ findings:
     when: |
       [$cluster.members[].gossip | values] as $living | ([$cluster.members[] | select(.gossip == null)] | length == 0) as $whole
       | [$steps.seeds.nodes[] | select(.ok and $whole) | .node as $node | .named[] | select(IN($living[]) | not) | {node: $node, seed: .}]
-    means: ${it.node} would ask ${it.seed} when it starts, which is no member
+    means: ${it.node} has the seed ${it.seed}, which is not a member
     evidence: '"cluster.seeds of \($it.node)"'
   complaints:
     severity: info
     when: '[$steps.log.nodes[] | select(.ok and (.complaints | length) > 0)]'
-    means: the server of ${it.node} has complained in the last hour
+    means: the server of ${it.node} logged errors in the last hour
     evidence: $it.complaints
   stray:
     severity: warning
     when: '[$steps.strays.nodes[] | select(.ok and .state == "active")]'
-    means: StemeDB runs on ${it.node}, which is no member, and may join by itself
+    means: StemeDB runs on ${it.node}, which is not a member, and may join by itself
     evidence: '"the service is active on \($it.node)"'
     mend: ssh ${it.node} systemctl disable --now stemedb-api
   balancer_stale:
@@ -272,5 +273,5 @@ findings:
     when: |
       $steps.size.target as $target | ($cluster.members | length) as $nodes
       | select($cluster.agreed and $nodes < $target.nodes and ($nodes > 1 or $target.count >= 10000)) | [$target + {have: $nodes}]
-    means: 'so many assertions want ${it.nodes} nodes and ${it.factor} copies'
+    means: 'this much data needs ${it.nodes} nodes and ${it.factor} copies'
     evidence: '"\($it.count) assertions on \($it.have) nodes; below \($it.below) the targets are \($it.rto) s until it serves again (RTO) and \($it.rpo) s of writes lost (RPO)"'

@@ -1,5 +1,5 @@
 runbook: stemedb/firewall
-summary: Open the ports of a StemeDB cluster in its AWS security group, and see that the members reach one another.
+summary: Open the ports of a StemeDB cluster in its AWS security group, and check that the members reach one another.
 verb: firewall
 covers: [ST7]
 inputs:
@@ -7,8 +7,8 @@ inputs:
   balancer_group: { type: string, pattern: 'sg-[0-9a-f]+', help: the security group of the load balancer }
 
 steps:
-  rules:                                    # one that is there already is left alone, and so is not taken away by an undo
-    diagnose: Which rules the group does not have yet
+  rules:                                    # existing rules are skipped, so the undo does not remove them
+    diagnose: Find the rules that the group is missing
     at: controller
     run: aws ec2 describe-security-groups --group-ids ${group} --output json
     parse: json
@@ -39,12 +39,12 @@ steps:
           ports=$${rule#*,}
           answer=$(aws ec2 revoke-security-group-ingress --group-id ${group} --source-group "$${rule##*,}" \
             --protocol "$${rule%%,*}" --port "$${ports%,*}" 2>&1) && continue
-          case $answer in *InvalidPermission.NotFound*) continue ;; esac    # the act did not come so far
+          case $answer in *InvalidPermission.NotFound*) continue ;; esac    # the act never added this rule
           echo "$answer" >&2
           exit 1
         done
 
-  reach:                                    # a rule is one thing, a packet another
+  reach:                                    # something else may still block the ports
     verify: Every member really reaches every other one
     at: members
     each: { peer: members }
@@ -53,7 +53,7 @@ steps:
         nc -z -w 3 ${peer.address} "$port" || { echo "no answer from TCP port $port of" ${peer.name} >&2; exit 1; }
       done
 
-  gossiped:                                 # UDP does not answer a probe: the gossip itself is the proof
-    verify: Every member hears every other one
+  gossiped:                                 # UDP does not answer a probe, so check the gossip status
+    verify: Every member sees all others as UP
     expect: '[$cluster.members[] | (.sees // {})[]] | length > 0 and all(. == "UP")'
     within: 30s

@@ -1,5 +1,5 @@
 runbook: stemedb/force-remove
-summary: Remove a member from a StemeDB cluster at once. What only it holds is lost.
+summary: Remove a member from a StemeDB cluster at once. Data that has no other copy is lost.
 verb: force-remove
 danger: lose what only ${node} holds
 inputs:
@@ -14,7 +14,7 @@ steps:
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     idempotent: true
     rollback: none
-    because: what only it held is gone from the cluster
+    because: data that had no other copy is gone from the cluster
 
   gone:
     verify: It is gone from every member's list
@@ -24,7 +24,7 @@ steps:
     steady: 2
 
   quiet:                                    # a machine that is off must not start StemeDB when it is switched on
-    act: Stop StemeDB on it, now and at every boot
+    act: Stop and disable StemeDB on the node
     at: ${node}
     unreachable: later
     run: systemctl disable --quiet --now ${node.service}

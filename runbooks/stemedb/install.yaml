@@ -1,12 +1,12 @@
 runbook: stemedb/install
-summary: Prepare a node for a StemeDB cluster with program, user, unit, directories and settings, and do not start it.
+summary: Install StemeDB's program, user, unit, directories and settings on a node, without starting it.
 covers: [ST1]
 inputs:
   node: { type: node, state: spare, help: the node that is prepared }
-  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that is not asked, since this node replaces it" }
-  also: { type: string, default: "", pattern: '[0-9A-Za-z.: -]*', help: "gossip addresses, besides those of the members, that it finds the others at" }
-  rtt_limit: { type: int, default: 5, min: 1, help: "how many milliseconds a packet may take to a member and back" }
-  room: { type: size, default: 50GB, help: how much room the disk of the data needs }
+  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "the member that this node replaces; the checks skip it" }
+  also: { type: string, default: "", pattern: '[0-9A-Za-z.: -]*', help: "gossip addresses to use as seeds, in addition to those of the members" }
+  rtt_limit: { type: int, default: 5, min: 1, help: "the limit for the round trip to a member (in milliseconds)" }
+  room: { type: size, default: 50GB, help: how much free space the data disk needs }
 
 steps:
   before:
@@ -15,7 +15,7 @@ steps:
     with: { node: "${node}", without: "${without}", rtt_limit: "${rtt_limit}", room: "${room}" }
 
   seeds:                                    # without the address of the member that it replaces
-    diagnose: Gossip addresses of the members, for the new one
+    diagnose: List the members' gossip addresses for the new node
     needs: []
     out:
       list: |
@@ -23,8 +23,8 @@ steps:
         - ["\($inputs.node.address):\($inputs.node.gossip_port)"]
     expect: '[$before.members[] | select(.name != $inputs.without) | .gossip | values] | length > 0'
 
-  wanted:                                   # the same bytes, not the newest; the document names no way to ask for a version
-    diagnose: Which program and which unit the members run
+  wanted:                                   # compares checksums: the document names no command that prints the version
+    diagnose: Read the checksum of the members' program, and their unit
     needs: []
     at: any(members)
     run: |
@@ -33,7 +33,7 @@ steps:
     out: { sum: '.[0:64]', unit: 'split("\n")[1:] | join("\n") + "\n"' }
 
   present:
-    diagnose: What is there already
+    diagnose: Check whether the node has the program and the unit
     needs: []
     at: ${node}
     run: |
@@ -43,13 +43,13 @@ steps:
     out: { sum: .sum, unit: .unit }
 
   aside:
-    act: Put another version aside
+    act: Set the installed program aside, if there is one
     needs: [before, seeds, wanted, present]
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     move-aside: { path: "${node.binary}", missing: ok }
 
-  fetch:                                    # of a package only the program: its scripts would start a server without settings
+  fetch:                                    # only extracts the program: a package's scripts would start an unconfigured server
     act: Fetch the program that the members run
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
@@ -65,12 +65,12 @@ steps:
     rollback: { run: "rm -f -- ${node.binary}.part ${node.binary}.new" }
 
   place:
-    act: Put it in place, if it is the very same
+    act: Install the program if its checksum matches
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     run: |
       set -- $(sha256sum -- ${node.binary}.new)
-      [ "$1" = ${steps.wanted.sum} ] || { echo "what was fetched is not what the members run" >&2; exit 1; }
+      [ "$1" = ${steps.wanted.sum} ] || { echo "the download is not the program that the members run" >&2; exit 1; }
       chmod 755 -- ${node.binary}.new || exit
       mv -- ${node.binary}.new ${node.binary} || exit
       rm -- ${node.binary}.part
@@ -79,19 +79,19 @@ steps:
   user: { use: common/add-user, with: { node: "${node}", user: "${node.user}" } }
 
   unit:
-    act: Take over the unit of the members
+    act: Copy the members' unit
     when: $steps.present.unit == ""
     at: ${node}
     file: { path: "/etc/systemd/system/${node.service}.service", content: "${steps.wanted.unit}", mode: "0644" }
 
   directories:
-    act: Make the directories of the data and the settings
+    act: Create the directories for data and settings
     at: ${node}
     run: |
       mkdir -p -- "$(dirname -- ${node.config_file})" ${node.data_dir}/wal ${node.data_dir}/db || exit
       chown -- ${node.user}: ${node.data_dir}/wal ${node.data_dir}/db
     idempotent: true
-    rollback:                               # what a failed join has left there would keep the next one from joining
+    rollback:                               # data left by a failed join would block the next one
       run: |
         for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
           [ ! -e "$directory" ] || mv -- "$directory" "$directory.set-aside-"${run.id}
@@ -102,8 +102,8 @@ steps:
     at: ${node}
     file: { path: "${node.config_file}", template: cluster.toml, mode: "0644" }
 
-  boot:                                     # its undo comes after that of the join: out of the cluster first, then off
-    act: Have StemeDB start at every boot
+  boot:                                     # undone after the join: the node leaves the cluster first, then stops
+    act: Enable StemeDB at boot
     at: ${node}
     run: systemctl enable --quiet ${node.service}
     rollback:

@@ -1,5 +1,5 @@
 runbook: stemedb/join
-summary: Start a node that is prepared, and see that the StemeDB cluster takes it in with all of its data.
+summary: Start a prepared node, and wait until it has joined the StemeDB cluster and has its data.
 inputs:
   node: { type: node, state: spare, help: the node that joins }
   patience: { type: duration, default: 15m, help: how long copying the data may take }
@@ -8,14 +8,14 @@ inputs:
   probe: { type: bool, default: true, help: whether to write one test assertion and read it on the new node }
 
 steps:
-  # belay: allow stop-without-effect because the node is no member
+  # belay: allow stop-without-effect because the node is not a member
   quiet:
-    act: See that StemeDB does not run there
+    act: Make sure that StemeDB is stopped on the node
     at: ${node}
     run: systemctl stop ${node.service}
     idempotent: true
     rollback:                               # a server that runs would join again, and its data would stop the next attempt
-      # belay: allow stop-without-effect because `join` has removed it before
+      # belay: allow stop-without-effect because the undo of `join` has already removed the node
       run: |
         systemctl stop ${node.service} || exit
         for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
@@ -24,11 +24,11 @@ steps:
         done
 
   join:
-    act: Start StemeDB on it, and so let the gossip take it in
+    act: Start StemeDB on the node, which then joins by gossip
     at: ${node}
     effect: { add-voter: "${node}" }
     run: systemctl start ${node.service}
-    timeout: 6m                             # for its undo, which asks again and again
+    timeout: 6m                             # the undo polls for about 5 minutes
     landed: $cluster.members | any(.name == $inputs.node.name)
     rollback:                               # gossip may not list it yet, so it must be absent for 5 s
       at: any(members - ${node})
@@ -49,14 +49,14 @@ steps:
         exit 1
 
   seen:
-    verify: Every member sees it, and says so several times in a row
+    verify: Every member sees the node, several times in a row
     expect: $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name) and all(.healthy and .whole))
     within: ${settle}
     every: 1s
     steady: 2
 
   sync:
-    act: Have the assertions copied to it
+    act: Copy the assertions to the node
     when: $inputs.node.counts == "equal"
     at: any(members - ${node})
     run: copy_to ${node.node_id}

@@ -1,10 +1,10 @@
 runbook: stemedb/load-balancer
-summary: Have a load balancer send to exactly the members of a StemeDB cluster.
+summary: Set the backends of a load balancer to the current members of a StemeDB cluster.
 verb: load-balancer
 covers: [ST8]
 inputs:
   balancer: { type: node, help: the node that balances the load }
-  kind: { type: choice, choices: [nginx, envoy], default: nginx, help: what it does so with }
+  kind: { type: choice, choices: [nginx, envoy], default: nginx, help: the load balancer software }
 
 steps:
   reach:
@@ -16,8 +16,8 @@ steps:
     parse: json
     expect: .status == "healthy"
 
-  backends:                                 # a member that did not answer has no address here
-    diagnose: The members to send to
+  backends:                                 # the observation has no address for an unreachable member
+    diagnose: List the members as backends
     needs: []
     expect: $before.members | length > 0 and all(.healthy)
     out:
@@ -29,7 +29,7 @@ steps:
   # nginx. The document's `check interval=…` needs a module that nginx does not come with: max_fails and fail_timeout do
   # nearly the same. Its `listen 443 ssl` had no certificate.
   fit:
-    diagnose: nginx is there, has its certificate, and would load what it has now
+    diagnose: nginx is installed, has its certificate, and its current configuration is valid
     needs: []
     when: $inputs.kind == "nginx"
     at: ${balancer}
@@ -41,7 +41,7 @@ steps:
       said=$(nginx -t 2>&1) || { printf '%s\n' "$said" | grep -m 1 emerg >&2; exit 1; }
 
   watched:
-    diagnose: Envoy is there, with the directory that it watches
+    diagnose: Envoy is installed, and the directory that it watches exists
     needs: []
     when: $inputs.kind == "envoy"
     at: ${balancer}
@@ -51,14 +51,14 @@ steps:
       [ -d "$directory" ] || { echo "there is no directory $directory" >&2; exit 1; }
 
   running:
-    act: Have nginx run
+    act: Start nginx if it is stopped
     needs: [reach, backends, fit, watched]
     when: $inputs.kind == "nginx"
     at: ${balancer}
     service: { name: nginx, state: started }
 
-  present:                                  # its undo comes after the old file is back, and loads that
-    act: See that it takes a reload
+  present:                                  # the undo reloads nginx after the old file is restored
+    act: Reload nginx, to test that a reload works
     when: $inputs.kind == "nginx"
     at: ${balancer}
     run: systemctl reload nginx
@@ -72,14 +72,14 @@ steps:
     file: { path: "${balancer.nginx_file}", template: nginx.conf, mode: "0644" }
 
   loads:
-    verify: nginx would load it
+    verify: The new nginx configuration is valid
     when: $inputs.kind == "nginx"
     at: ${balancer}
     run: |
       said=$(nginx -t 2>&1) || { printf '%s\n' "$said" | grep -m 1 emerg >&2; exit 1; }
 
   reload:
-    act: Have nginx load it
+    act: Reload nginx with the new configuration
     when: $inputs.kind == "nginx"
     at: ${balancer}
     run: systemctl reload nginx
@@ -87,7 +87,7 @@ steps:
     rollback: { covered-by: present }
 
   serves:
-    verify: A client is served through it, with a certificate that it can check
+    verify: An HTTPS request through nginx succeeds, with a valid certificate
     when: $inputs.kind == "nginx"
     at: ${balancer}
     run: |
@@ -98,16 +98,16 @@ steps:
     within: 15s
     steady: 3
 
-  envoy:                                    # Envoy watches the file and takes a new one by itself
+  envoy:                                    # Envoy watches the file and reloads it automatically
     act: Write the members into Envoy's clusters
     when: $inputs.kind == "envoy"
     at: ${balancer}
     file: { path: "${balancer.envoy_file}", template: envoy-cds.json, mode: "0644" }
 
-  # `--mode validate` reads a bootstrap configuration, and does not look into files that this one names: so the clusters are
-  # put into one as static ones, which have no "@type".
+  # `--mode validate` checks a bootstrap configuration, but not the files that it refers to. So this step puts the clusters
+  # into a bootstrap configuration as static clusters, which have no "@type".
   valid:
-    verify: Envoy would load it
+    verify: The new Envoy configuration is valid
     when: $inputs.kind == "envoy"
     at: ${balancer}
     run: |

@@ -1,23 +1,23 @@
 runbook: stemedb/preflight
-summary: Look whether a node can become a member of a StemeDB cluster.
+summary: Check whether a node can become a member of a StemeDB cluster.
 verb: preflight
 covers: [ST1]
 inputs:
-  node: { type: node, state: spare, help: the spare node that is looked at }
-  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "a member that is not asked, since this node replaces it" }
-  rtt_limit: { type: int, default: 5, min: 1, help: "how many milliseconds a packet may take to a member and back" }
-  room: { type: size, default: 50GB, help: how much room the disk of the data needs }
+  node: { type: node, state: spare, help: the spare node to check }
+  without: { type: string, default: "", pattern: '[A-Za-z0-9_.-]*', help: "the member that this node replaces; the checks skip it" }
+  rtt_limit: { type: int, default: 5, min: 1, help: "the limit for the round trip to a member (in milliseconds)" }
+  room: { type: size, default: 50GB, help: how much free space the data disk needs }
 
 steps:
   unique:
-    diagnose: No member has its node_id, and a request can hold it
+    diagnose: The node_id is valid and not in use
     needs: []
     expect: |
       $inputs.node.node_id as $id | ($id | test("^[A-Za-z0-9._-]+$"))
       and ($before.members | all(.id != $id))
 
   near:
-    diagnose: Every member is near enough
+    diagnose: The round trip to every member is within the limit
     needs: []
     at: ${node}
     each: { peer: members }
@@ -30,7 +30,7 @@ steps:
     within: 15s
     every: 2s
 
-  ports:                                    # TCP for the three ports that speak it; UDP is asked as UDP
+  ports:                                    # three TCP ports, and the UDP gossip port
     diagnose: It reaches every port of every member
     needs: []
     when: $before.members | all(.alone | not)
@@ -53,16 +53,16 @@ steps:
     out: { free_bytes: '.[0].Available' }
 
   vacant:
-    diagnose: StemeDB does not run there, and there is no data of another membership
+    diagnose: StemeDB is stopped on the node, and the node has no old data
     needs: []
     at: ${node}
     run: |
-      ! systemctl is-active --quiet ${node.service} || { echo "it runs already" >&2; exit 1; }
+      ! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }
       for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
         [ -z "$(ls -A -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory" >&2; exit 1; }
       done
 
-  serves:                                   # one that is replaced may be down, but not the quorum
+  serves:                                   # the member being replaced may be down, but the others need a quorum
     diagnose: The members serve and say that they have a quorum, several times in a row
     needs: []
     expect: |
@@ -72,7 +72,7 @@ steps:
     every: 1s
     steady: 2
 
-  measured:                                 # at the end belay needs it to see that the new node keeps up
-    diagnose: The members show how far replicas are behind
+  measured:                                 # belay needs this metric later, to check that the new node keeps up
+    diagnose: The members report their replication lag
     needs: []
     expect: $before.members | any(.alone or (.lags // [] | length > 0))

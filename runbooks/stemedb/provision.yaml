@@ -1,23 +1,23 @@
 runbook: stemedb/provision
-summary: Launch one AWS instance for a new StemeDB node, which then goes into the inventory.
+summary: Launch one AWS instance for a new StemeDB node. Add it to the inventory afterwards.
 verb: provision
 inputs:
   name: { type: string, pattern: '[a-z0-9][a-z0-9-]{0,62}', help: what the node will be called }
   image: { type: string, pattern: 'ami-[0-9a-f]+', help: the image that the other nodes were made from }
   kind: { type: string, pattern: '[a-z0-9]+\.[a-z0-9]+', default: t3.large, help: the same type of instance that the others have }
-  subnet: { type: string, pattern: 'subnet-[0-9a-f]+', help: "the others' subnet, so that they are near" }
+  subnet: { type: string, pattern: 'subnet-[0-9a-f]+', help: "the subnet of the other nodes, for low latency" }
   group: { type: string, pattern: 'sg-[0-9a-f]+', help: the security group of the members }
 
-# One at a time: two names for two instances in one request are refused by AWS as a tag that is given twice.
+# One instance at a time: AWS refuses two names in one request as a duplicate tag.
 steps:
   free:
-    diagnose: No instance of that name is there
+    diagnose: No instance has that name
     at: controller
     run: aws ec2 describe-instances --filters Name=tag:Name,Values=${name} --output json
     parse: json
     expect: '[.Reservations[].Instances[]] | length == 0'
 
-  launch:                                   # the token makes a second request with it return the same instance
+  launch:                                   # with the token, a retry returns the same instance
     act: Launch ${name}
     at: controller
     run: |
@@ -37,7 +37,7 @@ steps:
         done
 
   there:
-    verify: It is there; put its address into the inventory, as a spare node
+    verify: The instance exists; add its address to the inventory as a spare node
     at: controller
     run: aws ec2 describe-instances --filters Name=tag:belay-run,Values=${run.id} --output json
     parse: json

@@ -4,13 +4,13 @@ verb: rebalance
 covers: [ST4]
 inputs:
   node: { type: node, state: member, help: the member that takes shards }
-  shards: { type: string, default: "", pattern: '[A-Za-z0-9_. -]*', help: "which shards, with blanks between; by default belay chooses" }
+  shards: { type: string, default: "", pattern: '[A-Za-z0-9_. -]*', help: "the shards to move, separated by spaces; by default belay chooses" }
   patience: { type: int, default: 600, min: 1, help: how many seconds one shard may take }
-  share: { type: percent, default: 25%, max: 50%, help: how much of what each other member holds may move at most }
+  share: { type: percent, default: 25%, max: 50%, help: the largest share of each other member's shards that may move }
 
 steps:
   choose:
-    diagnose: Which shards move, and from where
+    diagnose: Choose the shards to move
     needs: []
     at: any(members)
     run: curl -fsS --max-time 5 ${here.shards_url}
@@ -30,8 +30,8 @@ steps:
         | map("\(.id)=\(.owner // "")") | join(" ")
       before: '[.shards[] | "\(.id):\(.rebalance_status)"] | join(",")'
 
-  move:                                     # the first one that fails or gets stuck ends it, and those that moved are moved back
-    act: Move them to ${node}, one after the other
+  move:                                     # stops at the first shard that fails or is stuck; the undo moves the others back
+    act: Move the shards to ${node}, one at a time
     when: $steps.choose.moves != ""
     at: any(members)
     run: |
@@ -43,7 +43,7 @@ steps:
         moves=${steps.choose.moves}
         for one in $moves; do
           id=$${one%%=*} from=$${one#*=}
-          [ -n "$from" ] || { echo "nothing tells where $id was" >&2; exit 1; }
+          [ -n "$from" ] || { echo "the previous owner of $id is unknown" >&2; exit 1; }
           status=$(shard "$id" rebalance_status) && owner=$(shard "$id" owner) || exit
           case ,${steps.choose.before},"$id":${here.move_done},"$id":${here.move_failed}, in
             *,"$id:$status",*) [ "$owner" = "$from" ] || move "$id" "$from" undo ${patience} ;;
@@ -60,8 +60,8 @@ steps:
     out: { counts: '[$cluster.members[] | "\(.name): \(.assertion_count // "unknown")"] | join(", ")' }
     within: 30s
 
-  similar:                                  # shards are not equally large, so that this is no reason to move them back
-    verify: How many assertions each member has; the numbers should be similar
+  similar:                                  # only reports: shards differ in size, so unequal counts are no reason for a rollback
+    verify: Show each member's assertion count; the counts should be similar
     when: $inputs.shards == ""
     at: controller
     run: echo ${steps.balanced.counts}

@@ -1,36 +1,36 @@
 runbook: stemedb/remove-node
-summary: Take a member out of a StemeDB cluster, dead or alive, once its shards have other homes.
+summary: Move a member's shards to the others, and remove it from a StemeDB cluster. The member may be down.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the member that leaves }
-  patience: { type: duration, default: 15m, help: how long its shards may take to move before you are asked }
+  patience: { type: duration, default: 15m, help: how long the shards may take to move before belay asks you what to do }
 
 steps:
-  known:                                    # it could not be stopped, and would join again by itself
-    diagnose: belay reaches it, or the others call it dead
+  known:                                    # belay cannot stop a running node that is unreachable, and it would join again
+    diagnose: The node is reachable, or the other members do not see it as UP
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
 
   remove:
-    act: Have the others take over its shards, and then forget it
+    act: Tell the cluster to move the node's shards and then remove the node
     at: any(members - ${node})
     effect: { remove: "${node}" }
     run: remove ${node.node_id} false
-    idempotent: true                        # no `landed`: a drain that goes on for long is not one that never began
+    idempotent: true                        # no `landed`: a slow drain would look like one that never started
     retries: 2
     every: 2s
     rollback: none
     because: its shards have moved; `belay add-node` makes it a new member
 
-  begun:                                    # a duration is a text to a query
-    diagnose: When its time will be over
+  begun:                                    # queries get a duration as text
+    diagnose: Compute the deadline for the drain
     out:
       deadline: |
         now + ([$inputs.patience | scan("([0-9.]+)(ms|s|m|h|d)")
           | (.[0] | tonumber) * {ms: 0.001, s: 1, m: 60, h: 3600, d: 86400}[.[1]]] | add)
 
   drained:
-    verify: It is gone from every member's list, or the time for that is over
+    verify: No member lists the node any more, or the deadline has passed
     expect: |
       ($cluster.agreed and ($cluster.members | all(.name != $inputs.node.name)))
       or now > $steps.begun.deadline
@@ -39,18 +39,18 @@ steps:
     every: 1s
 
   ask:
-    approve: "${node} still drains after its time. Wait once more as long? A no ends the run here, while the servers go on draining; `belay force-remove ${node}` would lose what only it holds."
+    approve: "${node} is still draining after the deadline. Wait the same time again? If you answer no, the run ends and the drain continues. `belay force-remove ${node}` would lose data that has no other copy."
     when: $steps.drained.stuck
 
   longer:
-    verify: It is gone from every member's list at last
+    verify: No member lists the node after the second wait
     when: $steps.drained.stuck
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     within: ${patience}
     every: 1s
 
   quiet:                                    # a machine that is off must not start StemeDB when it is switched on
-    act: Stop StemeDB on it, now and at every boot
+    act: Stop and disable StemeDB on the node
     at: ${node}
     unreachable: later
     run: systemctl disable --quiet --now ${node.service}
@@ -58,13 +58,13 @@ steps:
     because: a removed member does not start again
 
   off:
-    verify: Nothing answers there any more
+    verify: The node's gateway no longer answers
     at: any(members - ${node})
-    # belay: allow curl-without-fail because an error is an answer too
+    # belay: allow curl-without-fail because an HTTP error also shows that the server is running
     run: '! curl -s -o /dev/null --max-time 3 ${node.members_url}'
 
   rest:
-    verify: All the others serve, and say so several times in a row
+    verify: All other members are healthy, several times in a row
     expect: |
       $cluster.healthy and ($cluster.members | all(.name != $inputs.node.name and .whole))
     within: 1m

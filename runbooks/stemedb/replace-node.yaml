@@ -1,5 +1,5 @@
 runbook: stemedb/replace-node
-summary: Replace a member of a StemeDB cluster, dead or alive, by a spare node.
+summary: Replace a member of a StemeDB cluster, running or not, with a spare node.
 verb: replace-node
 covers: [ST5]
 inputs:
@@ -7,12 +7,12 @@ inputs:
   new: { type: node, state: spare, help: the spare node that takes its place }
   patience: { type: duration, default: 15m, help: "how long draining, and then copying, may take" }
   settle: { type: duration, default: 1m, help: how long the members may take to see one another }
-  rtt_limit: { type: int, default: 5, min: 1, help: "how many milliseconds a packet may take to a member and back" }
-  room: { type: size, default: 50GB, help: how much room the disk of the data needs }
+  rtt_limit: { type: int, default: 5, min: 1, help: "the limit for the round trip to a member (in milliseconds)" }
+  room: { type: size, default: 50GB, help: how much free space the data disk needs }
   lag_limit: { type: int, default: 1, min: 1, help: how many seconds a replica may be behind }
   probe: { type: bool, default: true, help: whether to write one test assertion and read it on the new node }
 
-# The old member leaves first: three nodes are the most that StemeDB supports. All that can be prepared is, before that.
+# The old member leaves before the new one joins: StemeDB supports at most three nodes. belay prepares the new node first.
 steps:
   install:
     use: stemedb/install
@@ -26,8 +26,8 @@ steps:
     use: stemedb/join
     with: { node: "${new}", patience: "${patience}", settle: "${settle}", lag_limit: "${lag_limit}", probe: "${probe}" }
 
-  others:                                   # after their next start they would still ask the old address
-    act: Name the new node in the seeds of the others, in place of the old one
+  others:                                   # otherwise they would contact the old address at their next start
+    act: Replace the old node with the new one in the other members' seeds
     at: members - ${old}
     run: sed -i "s/\"${old.address}:${old.gossip_port}\"/\"${new.address}:${new.gossip_port}\"/" ${here.config_file}
     rollback:

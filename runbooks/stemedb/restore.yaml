@@ -1,23 +1,23 @@
 runbook: stemedb/restore
-summary: Give a StemeDB node that stands alone the data of a backup. Its present data is set aside.
+summary: Restore a standalone StemeDB node from a backup. Its current data is set aside.
 verb: restore
 covers: [ST9]
 danger: lose what ${node} has written since the backup
 inputs:
-  node: { type: node, help: the node that stands alone }
+  node: { type: node, help: the standalone node }
   backup: { type: string, pattern: '/[\w/.@+-]+', help: "a backup on the node; `belay diagnose` lists them" }
   rto: { type: duration, default: 2h, help: how long the server may take to serve again }
 
 steps:
-  alone:                                    # by its settings: a server with damaged data may not answer
-    diagnose: It is no member of a cluster
+  alone:                                    # reads the settings: a server with damaged data may not answer
+    diagnose: The node is not a member of a cluster
     at: ${node}
     run: |
       ! grep -Eqs '^\s*enabled\s*=\s*true' ${node.config_file} ||
         { echo "a member gets its data from the others: belay replace-node" ${node} "--with SPARE" >&2; exit 1; }
 
   whole:
-    diagnose: The backup can be read to its end, and holds db and wal
+    diagnose: The backup is fully readable, and holds db and wal
     at: ${node}
     timeout: 1h
     run: tar -tf ${backup} db wal >/dev/null && stat -c %Y -- ${backup}
@@ -25,14 +25,14 @@ steps:
 
   room: { use: common/check-room, with: { node: "${node}", data: "${backup}", to: "${node.data_dir}" } }
 
-  # belay: allow stop-without-effect because it has no other members, and may not answer
+  # belay: allow stop-without-effect because the node is standalone and may be down
   stop:
     act: Stop StemeDB on ${node}
     at: ${node}
     service: { name: "${node.service}", state: stopped }
 
-  directories:                              # a rollback takes unpacked files away only where a directory was set aside
-    act: Make empty directories for data that is lost
+  directories:                              # a rollback removes unpacked files only if a directory was set aside
+    act: Create the data directories if they are missing
     at: ${node}
     run: for part in ${node.data_dir}/db ${node.data_dir}/wal; do [ -e "$part" ] || install -d -o ${node.user} -- "$part" || exit; done
     idempotent: true
@@ -41,7 +41,7 @@ steps:
   db:
     act: Set its database aside
     at: ${node}
-    timeout: 1h                             # data with a disk of its own is copied
+    timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}/db", missing: ok }
 
   wal:
@@ -63,7 +63,7 @@ steps:
     service: { name: "${node.service}", state: started }
 
   serves:
-    verify: It serves
+    verify: The node is healthy
     at: ${node}
     run: curl -fsS --max-time 5 ${node.health_url}
     parse: json
@@ -72,6 +72,6 @@ steps:
     within: ${rto}
 
   tell:
-    verify: What it has now
+    verify: Show the result of the restore
     at: controller
     run: echo ${node} serves ${steps.serves.count} assertions after ${steps.serves.took} s, from a backup that is ${steps.whole.age} s old

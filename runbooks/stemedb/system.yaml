@@ -1,8 +1,8 @@
 system: stemedb
 summary: StemeDB, whose members find one another by gossip and keep copies of shards; there is no leader.
-votes: false                # so that no quorum is counted: the guards below say what must not happen
+votes: false                # belay counts no quorum: the guards below protect the cluster
 
-node:                       # what every node has, unless the inventory says otherwise
+node:                       # defaults for every node; the inventory can override them
   node_id: ${name}          # cluster.node_id; a replacement needs one that was never used before
   api_port: 18180           # HTTP: clients
   gateway_port: 18181       # HTTP: the cluster's own routes; listens at bind_addr, not at localhost
@@ -22,7 +22,7 @@ node:                       # what every node has, unless the inventory says oth
   remove_url: ${admin_url}/admin/cluster/remove
   service: stemedb-api
   binary: /usr/local/bin/stemedb-api
-  # what a new node gets: the program itself, or a .tar.gz or .deb with it; its bytes must be those that the members run
+  # the download for a new node: the program, or a .tar.gz or .deb with it. The program must be identical to the members'.
   release_url: https://github.com/yourorg/stemedb/releases/download/v0.1.0/stemedb-api
   config_file: /etc/stemedb/cluster.toml
   data_dir: /data           # with wal/ and db/ in it
@@ -45,10 +45,10 @@ before_run: |
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
     members=$(curl -fsS --max-time 10 ${here.members_url}) || exit
-    case $members in *'"members"'*) ;; *) echo "this is no list of members: $members" >&2; exit 1 ;; esac
+    case $members in *'"members"'*) ;; *) echo "this is not a list of members: $members" >&2; exit 1 ;; esac
     printf %s "$members" | tr -d ' \n' | grep -qF "\"id\":\"$1\""
   }
-  remove() {                # ID FORCE. A refusal is no failure if the member is gone already
+  remove() {                # ID FORCE. A refusal counts as success if the member is already gone
     answer=$(post -w ' %{http_code}' -d "{\"node_id\": \"$1\", \"force\": $2}" ${here.remove_url}) || exit
     case $answer in *2??) return ;; *4??) listed "$1" || return 0 ;; esac
     echo "refused: $answer" >&2
@@ -73,14 +73,14 @@ wipe:
 data_programs: [aws, post, copy_to, listed, remove, shard, move]
 observe:
   timeout: 6s
-  ask:                      # put to every member, in parallel
+  ask:                      # run on every member, in parallel
     health: { run: "curl -fsS --max-time 4 ${here.health_url}", parse: json }
     members: { run: "curl -fsS --max-time 4 ${here.members_url}", parse: json }
     quorum: { run: "curl -fsS --max-time 4 ${here.quorum_url}", parse: json }
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus }
-  # A node without cluster settings has no gateway and no metric of members: it is a cluster of itself. A value that a
-  # member did not give is null, and guards treat null as a failure.
+  # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
+  # member did not report is null, and guards treat null as a failure.
   view: |
     .health as $health | .quorum as $quorum | .metrics as $metrics
     | (.members == null and $metrics != null and ($metrics | all(.name | test("cluster_members$") | not))) as $alone
@@ -116,23 +116,23 @@ observe:
 guards:
   sole_copy:
     on: [stop, remove, wipe]
-    require: |                # of one that is only planned to join, nothing is known yet
+    require: |                # a node that joins only in the plan has no observation yet
       $target.member == null or ($target.member.id | startswith("(new) ")) or $target.member.alone == true
       or $target.member.sole_copies == 0
-    because: ${target} may hold the only copy of some shards that serves
+    because: ${target} may hold the only copy of some shards that is still available
     evidence: '"\($target.member.sole_copies // "an unknown number of") shards have no other copy that is UP"'
   factor:
     on: remove
     require: $target.member == null or ([$after.members[] | select(.healthy)] | length) >= $target.factor
     because: fewer healthy members would be left than there are copies of each assertion
     evidence: '"\([$after.members[] | select(.healthy)] | length) healthy members after it, \($target.factor) copies"'
-  others_serve:             # what each of them hears counts too: a partition may be one-way
+  others_serve:             # also checks how each member sees the others: a partition may be one-way
     on: [stop, remove]
     require: |
       $target.member == null or ($effect == "remove" and ($target.member.healthy | not))
       or ([$cluster.members[] | select(.name != $target.name)] | all(.healthy and .status == "UP"
         and ((.sees // {}) | to_entries | all(.value == "UP" or .key == $target.member.id))))
-    because: another member does not serve already, or may not
+    because: another member does not serve, or is not seen as UP
     evidence: |
       [$cluster.members[] | select(.name != $target.name) | if .healthy then
         .name as $from | (.sees // {}) | to_entries[] | select(.value != "UP" and .key != $target.member.id)
@@ -141,5 +141,5 @@ guards:
   four_nodes:
     on: [add-voter, add-learner]
     require: ($after.members | length) <= $target.most_members
-    because: StemeDB supports three nodes; four and more are on its roadmap, and shards are moved there by hand
+    because: StemeDB supports three nodes; more are only on its roadmap, and you must move shards to them yourself
     evidence: '"\($after.members | length) members after it, at most \($target.most_members)"'

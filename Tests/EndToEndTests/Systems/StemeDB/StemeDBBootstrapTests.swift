@@ -12,7 +12,7 @@ extension EndToEndTests {
       let lab = try StandInLab.lab
       let found = try await lab.stemedb().run("diagnose", "lab")
       #expect(found.exit == 4 && found.says("belay bootstrap n1 n2 n3"), "\(found)")
-      #expect(found.says("warning too_small: so many assertions want 3 nodes and 2 copies"), "\(found)")
+      #expect(found.says("warning too_small: this much data needs 3 nodes and 2 copies"), "\(found)")
       #expect(found.says("there is no copy of its data") && found.says("belay backup n1"), "\(found)")
 
       try await ProcedureRehearsal(StemeDBEdgeTable.restore, on: .stemedb, isWhole: true)

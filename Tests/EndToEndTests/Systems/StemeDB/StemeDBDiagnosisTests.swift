@@ -41,8 +41,8 @@ extension EndToEndTests.StemeDBTests {
         "info long_outage: the last outage of n1 was longer than the target", "the target (RTO) is 1 s",
         "warning at_risk: more writes would be lost with", "the target (RPO) is 5 s",
         "warning cpu_busy: the processors of n2 are busy", "warning mixed_versions:",
-        "seen  n3: SHA-256 ", "warning dead_seed: n1 would ask 10.0.0.9:18183",
-        "warning stray: StemeDB runs on n4, which is no member",
+        "seen  n3: SHA-256 ", "warning dead_seed: n1 has the seed 10.0.0.9:18183",
+        "warning stray: StemeDB runs on n4, which is not a member",
         "mend  ssh n4 systemctl disable --now stemedb-api",
         "warning balancer_stale: the load balancer on n5 does not send to exactly the members",
         "mend  belay load-balancer n5",
@@ -61,7 +61,7 @@ extension EndToEndTests.StemeDBTests {
       try await Task.sleep(for: .milliseconds(2500))
       let cut = try await belay.run("diagnose", "lab")
       #expect(cut.exit == 4, "\(cut)")
-      #expect(cut.says("critical partition: n2 does not hear node1, which serves"), "\(cut)")
+      #expect(cut.says("critical partition: n2 does not see node1 as UP"), "\(cut)")
       #expect(cut.says("warning lag_unknown: no member shows how far n1 is behind"), "\(cut)")
       let refused = try await belay.run("remove-node", "n3", "--yes")
       #expect(refused.exit == 4 && refused.unwrapped.contains("others_serve"), "\(refused)")
@@ -76,7 +76,7 @@ extension EndToEndTests.StemeDBTests {
       let down = try await belay.run("diagnose", "lab")
       #expect(down.says("critical member_down: n3 is a member and does not serve"), "\(down)")
       #expect(down.says("mend  belay replace-node n3 --with n4"), "\(down)")
-      #expect(down.says("info complaints: the server of n3 has complained in the last hour"), "\(down)")
+      #expect(down.says("info complaints: the server of n3 logged errors in the last hour"), "\(down)")
       #expect(down.says("fatal: assertion failed: segment header"), "\(down)")
       try await lab.reset()
     }

@@ -39,7 +39,7 @@ extension EndToEndTests.StemeDBTests {
       try await lab.fault(in: "stemedb", "drain-stuck")
       let belay = try await lab.stemedb()
       let stopped = try await belay.run("remove-node", "n3", "--yes", "--set", "patience=2s")
-      #expect(stopped.exit == 7 && stopped.says("n3 still drains after its time"), "\(stopped)")
+      #expect(stopped.exit == 7 && stopped.says("n3 is still draining after the deadline"), "\(stopped)")
       let denied = try await belay.run("resume", "last", "--deny", "ask")
       #expect(denied.exit == 5 && denied.says("did not approve"), "\(denied)")
 

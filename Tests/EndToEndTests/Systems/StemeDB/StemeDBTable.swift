@@ -93,7 +93,7 @@ enum StemeDBTable {
     Procedure(
       runbook: "stemedb/force-remove",
       command: ["force-remove", "n3", "--confirm", "lose what only n3 holds"],
-      rollback: .irreversible(because: "what only it held is gone"),
+      rollback: .irreversible(because: "data that had no other copy is gone"),
       faults: [
         ProcedureFault(
           what: "nobody has said what is lost", command: ["force-remove", "n3"], exit: 4,
@@ -165,7 +165,7 @@ enum StemeDBTable {
             .run(
               "cd /srv/standin/releases; cp v0.1.0/*.gz /var/tmp/kept; cp v0.2.0/*.gz v0.1.0/", on: "n4",
               cure: "mv /var/tmp/kept /srv/standin/releases/v0.1.0/stemedb-api.tar.gz")
-          ], exit: 5, says: ["FAILED place", "what was fetched is not what the members run"]),
+          ], exit: 5, says: ["FAILED place", "the download is not the program that the members run"]),
         ProcedureFault(
           what: "there is no room for its directories",
           trouble: [
