@@ -1,8 +1,8 @@
-/* The yardstick: the least that a libssh client can spend on running commands on many nodes.
+/* The baseline: the minimum cost for a libssh client to run commands on many nodes.
  *
  * One thread, one epoll loop, one session a node. Host keys are checked strictly against known_hosts before the
  * key is shown, each command has a channel of its own, and the exit status decides. It plans, records and undoes
- * nothing: what belay costs beyond it is the price of those.
+ * nothing: belay's extra cost is the cost of those features.
  *
  * usage: baseline -h HOSTS -p PORT -u USER -i KEY -k KNOWN_HOSTS [-n TIMES] [-w NODES] COMMAND
  *   -h  a file with one numeric address a line
@@ -10,8 +10,8 @@
  *   -w  how many nodes are in flight at once (default 64)
  * Exits with 0 if every command on every node exited with 0, with 1 if not, with 2 if it could not begin.
  *
- * What makes it fast: NODELAY and acknowledgements without delay (each would cost 40 ms a round trip), no question
- * to the server which ways to log in it has, the key read once, and a session looked at only when its socket is
+ * What makes it fast: NODELAY and acknowledgements without delay (each would cost 40 ms a round trip), no request
+ * for the server's login methods, the key read once, and a session polled only when its socket is
  * ready. */
 #include <errno.h>
 #include <getopt.h>
@@ -40,7 +40,7 @@ struct node {
   const char *address;
   enum stage stage;
   ssh_session session;
-  ssh_event pump; /* of this session alone: one shared by sessions loses wake-ups */
+  ssh_event pump; /* one per session: a shared event loses wake-ups */
   ssh_channel channel;
   struct ssh_channel_callbacks_struct callbacks;
   int socket;
@@ -52,7 +52,7 @@ struct node {
 static struct options options = {.port = 22, .times = 1, .window = 64};
 static ssh_key key;
 
-/* ---- What a channel tells ---- */
+/* ---- Channel callbacks ---- */
 
 static int data_arrived(ssh_session session, ssh_channel channel, void *data, uint32_t count, int is_error,
                         void *context) {
@@ -148,7 +148,7 @@ static enum stage await_exit(struct node *node) {
   return node->runs == options.times ? DONE : OPENING;
 }
 
-/* As far as the node goes without waiting. */
+/* Advances the node until it would block. */
 static void advance(struct node *node) {
   enum stage before;
   do {
@@ -188,7 +188,7 @@ static bool watch(int poller, struct node *node, int operation, bool writing) {
   return epoll_ctl(poller, operation, node->socket, &event) == 0;
 }
 
-/* False when the node was over before it began. */
+/* False if the node failed at the start. */
 static bool launch(int poller, struct node *node) {
   begin(node);
   if (node->stage != FAILED) advance(node);
@@ -204,7 +204,7 @@ static bool launch(int poller, struct node *node) {
   return false;
 }
 
-/* False once the node is over. */
+/* False once the node has finished. */
 static bool wake(int poller, struct node *node) {
   int quick = 1;
   advance(node);
@@ -243,7 +243,7 @@ static int run_all(struct node *nodes, int count) {
   return succeeded;
 }
 
-/* ---- What was asked for ---- */
+/* ---- Arguments ---- */
 
 static struct node *read_nodes(const char *path, int *count) {
   struct node *nodes = NULL;

@@ -1,4 +1,4 @@
-/* The least that reading YAML costs: libyaml's own events of every file named, and nothing done with them. */
+/* The minimum cost of reading YAML: parses each file with libyaml and discards the events. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <yaml.h>

@@ -1,9 +1,9 @@
-/* Runs one program and says on descriptor 3 what it cost with every process that it started:
+/* Runs one program and writes its cost to descriptor 3, including every process that it started:
  *
  *     wall seconds, CPU seconds, largest resident set in KiB, exit status
  *
- * A small program of its own, since a child begins with the resident set of whoever forked it: measured from
- * a script, nothing could ever look smaller than the script's interpreter. */
+ * This is a small C program because a child starts with its parent's resident set. Measured from a script,
+ * every program would look at least as large as the script's interpreter. */
 #include <errno.h>
 #include <stdio.h>
 #include <sys/prctl.h>
@@ -30,7 +30,7 @@ int main(int count, char **words) {
     perror("measure: descriptor 3");
     return 2;
   }
-  /* Whoever is left behind by its parent becomes our child, and so is waited for and counted. */
+  /* Adopt orphaned processes, to wait for them and count them. */
   prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
 
   double start = now();
@@ -50,7 +50,7 @@ int main(int count, char **words) {
   int exit_status = -1;
   for (;;) {
     int status;
-    struct rusage usage; /* of the child and of all whom it waited for */
+    struct rusage usage; /* of the child and of the processes that it waited for */
     pid_t child = wait4(-1, &status, 0, &usage);
     if (child < 0 && errno == EINTR) continue;
     if (child < 0) break;

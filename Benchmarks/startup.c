@@ -1,4 +1,4 @@
-/* What it costs to start a program that links libssh, and to say so: the measure for `belay version`. */
+/* A program that links libssh and only prints a version: the baseline for `belay version`. */
 #include <libssh/libssh.h>
 #include <stdio.h>
 

@@ -1,9 +1,9 @@
-"""What journal, receipts and lock add to an act: `belay run` of acts one after the other, beside the least C program that runs
+"""The overhead of journal, receipts and lock per act. Compares `belay run` of sequential acts with a minimal C program that runs
 the same commands over one connection and keeps no record.
 
-Both are run with many acts and with one, so that what a run costs once (start, connection, plan, lock, end) falls out: the
-difference, divided by the acts, is what each act takes. The programs take turns and the figures are paired by turns. Then the
-same of what a member of a real cluster is asked to do, in a lab.
+Both run with many acts and with one. The difference cancels the fixed costs (start, connection, plan, lock, end) and gives
+the time per act. The programs take turns, and the figures of each turn are paired. The measurement is then repeated with
+real commands on a member of a lab cluster.
 """
 
 import pathlib
@@ -12,14 +12,14 @@ import statistics
 
 from harness import measure
 
-# A command and how many acts. The first does nothing, so that it shows what is added by itself.
+# A command and the number of acts. The first command does nothing, so it shows only the overhead.
 CASES = {"nothing": ("true", 30), "50 ms": ("sleep 0.05", 30), "250 ms": ("sleep 0.25", 24), "1 s": ("sleep 1", 6)}
 # systemd counts restarts, and would refuse the sixth in ten seconds.
 LAB_CASES = {
     "systemctl restart etcd": ("systemctl reset-failed etcd; systemctl restart etcd", 12),
     "etcdctl defrag": ("etcdctl defrag", 30),
 }
-LOGGED = "Starting session: command"  # sshd's words for each command that it is asked to run
+LOGGED = "Starting session: command"  # sshd logs this for each command
 
 
 def run(tools, farm, lab, runs, once):
@@ -48,7 +48,7 @@ def compare(many, one, count, runs, once):
         "plain": statistics.median(plain), "kept": statistics.median(kept),
         "added": statistics.median(added), "added_min": min(added),
         "ratio": statistics.median(a / b for a, b in zip(kept, plain)),
-        # A node starts programs for each act, and they are what a busy machine slows down: the least tells what is belay's.
+        # A busy machine slows down the programs that each act starts. The minimum shows belay's own overhead best.
         "ratio_min": min(kept) / min(plain),
     }
 
@@ -72,7 +72,7 @@ def runbook(nodes, command, count):
 
 
 def commands_for_each(many, one, count, farm, once):
-    """How often a node is asked to run something for each act, by the log of its sshd."""
+    """The number of SSH commands per act, from sshd's log."""
     return (logged(many, farm, once) - logged(one, farm, once)) / (count - 1)
 
 

@@ -1,6 +1,6 @@
-"""What operators wait for: the same spare joins a real cluster of etcd by belay, by an Ansible playbook and by a shell script.
+"""Times adding the same spare to a real etcd cluster with belay, an Ansible playbook and a shell script.
 
-Once near, and once with a round trip of 100 ms. The difference, divided by that, is how many round trips one after the other a
+Each runs without delay and with a round trip of 100 ms. The difference, divided by 100 ms, is how many sequential round trips a
 program needs.
 """
 
@@ -15,7 +15,7 @@ HERE = pathlib.Path(__file__).resolve().parent.parent
 ROUND_TRIP = 0.1
 NEW = "n4"  # the lab's only spare, and its last node
 PLAN, RUN = "belay plan add-node", "belay add-node"
-# ssh's shared connections are waited for, so that their CPU counts. This ends them.
+# Closes ssh's shared connections. The measurement waits for them, to count their CPU time.
 WITH_CLOSING = """export ANSIBLE_SSH_CONTROL_PATH_DIR=$(mktemp -d); "$@"; status=$?
 for socket in "$ANSIBLE_SSH_CONTROL_PATH_DIR"/*; do ssh -q -F none -S "$socket" -O exit node; done
 rm -rf "$ANSIBLE_SSH_CONTROL_PATH_DIR"; exit $status"""
@@ -32,7 +32,7 @@ def run(tools, lab, runs):
             config = ssh_config(lab, relays)
             environment = tools.environment | {
                 "BELAY_RUNBOOKS": str(HERE.parent / "runbooks"),
-                # As Ansible does by itself.
+                # Ansible's defaults.
                 "ANSIBLE_SSH_ARGS": f"-F {config} -o ControlMaster=auto -o ControlPersist=60s",
                 "ANSIBLE_PIPELINING": "true",
             }
@@ -44,7 +44,7 @@ def run(tools, lab, runs):
                     if "plan" not in command:
                         reset(lab, members[0], new, settings)
 
-            # Only belay is held to a promise, so the others run once.
+            # Only belay has a limit to meet, so the others run once.
             found[f"{round_trip * 1000:.0f}"] = {
                 name: measure.summary([once(command) for _ in range(runs if name in (PLAN, RUN) else 1)])
                 for name, command in programs(tools, lab, members, new, config).items()}
@@ -52,7 +52,7 @@ def run(tools, lab, runs):
 
 
 def added(found, program):
-    """How many seconds longer it takes far away."""
+    """The seconds that the network delay adds."""
     near, far = (found[delay][program]["wall_median"] for delay in sorted(found, key=int))
     return far - near
 
@@ -99,7 +99,7 @@ def reset(lab, member, new, settings):
 
 
 def on(lab, address, command, text=""):
-    """Not through a relay."""
+    """Runs a command directly, without a relay."""
     return subprocess.run(
         ["ssh", "-F", "none", "-i", lab.key, "-o", f"UserKnownHostsFile={lab.known_hosts}", "-o", "BatchMode=yes",
          f"{lab.user}@{address}", command],

@@ -1,4 +1,4 @@
-"""`belay check` on hundreds of generated runbooks, beside libyaml's own events of the same bytes."""
+"""`belay check` on hundreds of generated runbooks, compared with libyaml parsing the same bytes."""
 
 import pathlib
 import shutil
@@ -19,7 +19,7 @@ observe:
   identify: $member.name == $node.name
 """
 
-# Ten steps of every kind, with what people write into them: blocks, references of every quoting, queries, undos.
+# Ten steps of all kinds with typical content: blocks, references in every quoting style, queries, undos.
 TEN_STEPS = """\
   look{n}:
     diagnose: The node answers, part {n}

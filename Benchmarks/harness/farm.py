@@ -14,7 +14,7 @@ ADDRESSES_PER_SSHD = 16  # the most that one sshd listens on
 
 
 class Nodes:
-    """Addresses where sshd listens, and how to get in."""
+    """Addresses where sshd listens, and how to log in."""
 
     def __init__(self, directory, addresses, port, user, key, known_hosts):
         self.directory = pathlib.Path(directory)
@@ -43,7 +43,7 @@ class Nodes:
 
 
 class Farm(Nodes):
-    """`size` addresses. A context: its servers end with it, and only those that it started."""
+    """`size` addresses. A context manager: on exit, it stops only the servers that it started."""
 
     def __init__(self, directory, size, log_level="ERROR"):
         second, third = random.randint(16, 250), random.randint(0, 200)

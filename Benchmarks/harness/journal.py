@@ -1,4 +1,4 @@
-"""How fast records are encoded and hashed, beside the hashing alone, in one process and one thread."""
+"""How fast records are encoded and hashed, compared with hashing alone, in one process and one thread."""
 
 import json
 import subprocess
@@ -7,7 +7,7 @@ from harness import measure
 
 
 def run(program, runs):
-    """The fastest of several: what is above it are other processes."""
+    """Takes the fastest run: other processes slowed down the rest."""
     found = []
     for _ in range(runs):
         result = subprocess.run([program], stdout=subprocess.PIPE, text=True, check=False)

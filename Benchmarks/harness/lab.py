@@ -7,7 +7,7 @@ from harness.farm import Nodes
 
 
 class Lab(Nodes):
-    """Its nodes; the last is a spare. A context: the lab is taken down with it."""
+    """The lab's nodes; the last is a spare. A context manager: on exit, it takes the lab down."""
 
     def __init__(self, directory, belay):
         self.belay = belay

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 
 class Failed(Exception):
-    """A program did not do what it was measured for: its figures would mean nothing."""
+    """A measured program failed, so its figures are invalid."""
 
 
 @dataclass

@@ -1,4 +1,4 @@
-"""`belay plan` of ever more work on a thousand nodes: what it takes must grow with the plan and no faster."""
+"""`belay plan` of growing runbooks on 1000 nodes. The cost must grow at most linearly."""
 
 import pathlib
 
@@ -34,7 +34,7 @@ def wide(tasks):
 
 
 def loop(steps):
-    """A loop that is `steps` steps when it is written out: one node after the other."""
+    """A loop over nodes that expands to `steps` steps."""
     text = f'  all:\n    for: {{ node: "n-[1-{steps // STEPS_OF_A_LOOP}]" }}\n    serial: 50\n    steps:\n'
     for number in range(STEPS_OF_A_LOOP):
         text += f"      s{number}:\n        at: ${{node}}\n"
@@ -51,7 +51,7 @@ SHAPES = {"commands": wide, "steps of a loop": loop}
 
 
 def step(number):
-    """Acts, and after every second one a look."""
+    """Two acts, then one check, and so on."""
     group = f"g{number % (NODES // NODES_OF_A_STEP)}"
     if number % 3 == 2:
         return (

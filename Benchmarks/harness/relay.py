@@ -1,11 +1,11 @@
-"""Nodes far away, without root or a module of the kernel: each relay holds every byte back for half of a round trip."""
+"""Simulates distant nodes without root or a kernel module: each relay delays every byte by half a round trip."""
 
 import asyncio
 import threading
 
 
 class Relays:
-    """Local ports that lead to addresses. A context: the relays end with it. Connecting costs one round trip too."""
+    """Local ports that forward to addresses. A context manager: the relays stop on exit. Connecting costs one round trip too."""
 
     def __init__(self, addresses, port, round_trip):
         self.targets, self.port, self.delay = addresses, int(port), round_trip / 2
@@ -49,7 +49,7 @@ class Relays:
         return asyncio.start_server(connected, "127.0.0.1", 0)
 
     async def carry(self, reader, writer):
-        """Each piece leaves when its time has come, however many are on their way."""
+        """Delays each chunk independently of the others in flight."""
         pieces = asyncio.Queue()
 
         async def deliver():

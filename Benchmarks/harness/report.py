@@ -1,4 +1,4 @@
-"""Figures to Markdown and JSON, and the promises that they are held to."""
+"""Writes the figures as Markdown and JSON, and checks them against the limits."""
 
 import os
 import platform
@@ -19,22 +19,22 @@ process that it starts; memory is that of its largest process. The servers share
 sshd than about clients.
 """
 
-FACTOR_MAX = 2  # belay may cost this many times what the least C program costs
-MANY_FACTOR_MAX = 1.2  # the same for 200 nodes, where what belay does once counts less
+FACTOR_MAX = 2  # belay's cost, as a ratio to the minimal C program
+MANY_FACTOR_MAX = 1.2  # the same for 200 nodes, where fixed costs matter less
 CONFIG_FACTOR_MAX = 1.1  # its CPU with an ssh_config, as a ratio to that without
 FAR_PLAN_SECONDS_MAX = 1.3  # what `belay plan add-node` may take with a round trip of 100 ms
 FAR_ADDED_SECONDS_MAX = 2.5  # what that round trip may add to `belay add-node`
-CHECK_MIB_MAX = 100  # what `belay check` of the most runbooks may hold at once
-PLAN_MIB_MAX = 500  # what `belay plan` of the most may hold at once
-PLAN_GROWTH_MAX = 1.3  # its time per command for the most, as a ratio to that of the plan where it is least
+CHECK_MIB_MAX = 100  # peak memory of `belay check` for the largest workspace
+PLAN_MIB_MAX = 500  # peak memory of `belay plan` for the largest plan
+PLAN_GROWTH_MAX = 1.3  # time per command in the largest plan, as a ratio to the best of all plans
 JOURNAL_RECORDS_MIN = 500_000  # how many records one thread encodes and hashes in a second
 ACTS = {"250 ms": "An act of 250 ms", "systemctl restart etcd": "To restart a member of a real cluster of etcd"}
 ACT_RATIO_MAX = 1.1  # what an act with journal, receipt and lock takes, as a ratio to the command alone
-CHECK_GROWTH_MAX = 1.3  # its time per byte for the most runbooks, as a ratio to that for the fewest
+CHECK_GROWTH_MAX = 1.3  # time per byte of `belay check` in the largest workspace, as a ratio to the smallest
 
 
 def start_up(table):
-    """Judged by the least wall time: a start does the same thing each time, and the rest are other processes."""
+    """Uses the minimum wall time: every start does the same work, so extra time comes from other processes."""
     found = verdict("Start-up of `belay version`", table["belay version"]["wall_min"], table["C that links libssh"]["wall_min"])
     return [found], start_up_table(table, "C that links libssh")
 
@@ -96,7 +96,7 @@ def add_node(found):
 
 
 def act_verdicts(acts):
-    """A command is one request to its node, as it is without belay: whatever is kept of it goes with that."""
+    """Each command must take one request to its node, including belay's bookkeeping."""
     commands = max(case["commands"] for case in acts.values() if "commands" in case)
     found = []
     for name, subject in ACTS.items():
@@ -157,7 +157,7 @@ def verdict(subject, belay, baseline, most=FACTOR_MAX):
 
 
 def machine(tools, part):
-    """In general terms: enough to compare two results, nothing about where they were made."""
+    """Describes the machine well enough to compare results, without identifying it."""
     versions = [("belay", [tools.belay, "version"]), ("libssh", [tools.startup]), ("OpenSSH", ["ssh", "-V"])]
     peers = {"peers": ["pyinfra", "clush", "ansible"], "add-node": ["ansible"]}.get(part, [])
     versions += [(name, [getattr(tools, name), "--version"]) for name in peers if getattr(tools, name)]

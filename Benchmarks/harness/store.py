@@ -1,4 +1,4 @@
-"""What the store of a team costs: for each act, for each record, and for lists of a long history."""
+"""The cost of the team store: for each act, for each record, and for lists of a long history."""
 
 import contextlib
 import shutil

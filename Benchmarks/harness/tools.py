@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 IN_FLIGHT = "64"  # nodes at once, for every tool
-SSH_KEY_EXCHANGE_NODES_MAX = 50  # beyond, ssh's default key exchange takes minutes and teaches nothing new
+SSH_KEY_EXCHANGE_NODES_MAX = 50  # with more nodes, ssh's default key exchange takes minutes and shows nothing new
 CURVE = "KexAlgorithms=curve25519-sha256"
 PYINFRA = "pyinfra>=3,<4"
 
@@ -20,7 +20,7 @@ hosts = {hosts!r}, {{
 
 
 class Tools:
-    """What can be measured here. `missing` says what cannot, and why."""
+    """The available tools. `missing` lists the others, with the reason."""
 
     def __init__(self, root, work, belay):
         self.work = pathlib.Path(work)
@@ -30,8 +30,8 @@ class Tools:
         self.build(root / "Benchmarks")
         self.clush = self.debian("clush", "clustershell")
         self.ansible = self.debian("ansible", "ansible-core")
-        # Nothing of the user who measures: no agent, no configuration. And no terminals, which an ordinary user's sshd
-        # cannot hand out.
+        # Ignore the current user's agent and configuration. Request no terminals: an sshd without root cannot allocate
+        # them.
         home = self.work / "home"
         shutil.rmtree(home, ignore_errors=True)
         home.mkdir()
@@ -57,7 +57,7 @@ class Tools:
 
     @functools.cached_property
     def pyinfra(self):
-        """In an environment of its own, made once."""
+        """Installs pyinfra once, in its own virtual environment."""
         environment = self.work / "pyinfra"
         program = environment / "bin" / "pyinfra"
         if not program.exists():

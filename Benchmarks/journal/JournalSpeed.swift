@@ -12,7 +12,7 @@ internal import Platform
   static func main() throws {
     let sink = Sink()
     let writer = try JournalWriter.create("/journal", binding: [:], storage: sink)
-    // What each act of a run writes: its intent and its outcome.
+    // Each act of a run writes its intent and its outcome.
     let entries = (0..<batch).map { number in
       let task: Value = ["index": 0, "step": .string("step-\(number)")]
       if number % 2 == 0 {
@@ -36,7 +36,7 @@ internal import Platform
         try writer.append(Array(entries.prefix(recordCount - start)))
       }
     }
-    // What is hashed of each record: its line without the hash itself.
+    // The hash covers the record's line without the hash itself.
     let lines = sink.last.split(separator: UInt8(ascii: "\n")).map { Array($0.dropLast(75)) }
     var hasher = SHA256Hasher()
     let hashing = seconds {
@@ -53,7 +53,7 @@ internal import Platform
     print(result.json())
   }
 
-  /// Of this thread's processor time: whatever else the machine does is not the encoder's affair.
+  /// Measures this thread's CPU time, so other load on the machine does not count.
   private static func seconds(_ work: () throws -> Void) rethrows -> Double {
     var (start, end) = (timespec(), timespec())
     unsafe clock_gettime(CLOCK_THREAD_CPUTIME_ID, &start)
