@@ -40,7 +40,7 @@ package struct YAMLReader: ~Copyable {
       case .scalar(let text, _, _): scalar = text
       default: break
       }
-      if isWanted { return scalar }
+      if isWanted, depth == 1 { return scalar }
       if depth == 1 { (isWanted, isKey) = (isKey && scalar == key, !isKey) }
     }
     return nil

@@ -254,7 +254,7 @@ import Testing
     (.yaml, "a:\n  b: 1\n", "a", "2:3: a is a mapping here"),
     (.ini, "[a\n", "x", "1:1: ] is missing"),
     (.ini, "[s]\na=1\na=2\n", "s.a", "3:1: a is there several times"),
-    (.ini, "[s]\nPort=1\n", "s.port", "2:1: Port stands here"),
+    (.ini, "[s]\nPort=1\n", "s.port", "2:1: Port is here"),
     (.ini, "[s]\nE=a \\\n b\n", "s.E", "2:1: a line ends with \\"),
     (.ini, "[s]\n", "a.b.c", "a.b.c names no key"),
     (.env, "A=1\nnonsense\n", "x", "2:1: a line must be a comment or KEY=value"),
