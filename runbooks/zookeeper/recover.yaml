@@ -31,7 +31,8 @@ steps:
       idle && echo serves: no || echo serves: yes
       logs=$(sed -n 's/^dataLogDir=//p' ${here.config_file})/version-2
       [ -d "$logs" ] || logs=${here.data_dir}/version-2
-      last=$(ls -v "$logs"/log.* | tail -n 1)
+      # The names end in hexadecimal numbers, which `ls -v` sorts wrongly.
+      last=$(ls "$logs"/log.* | awk '{ print length, $0 }' | LC_ALL=C sort -k 1,1n -k 2 | tail -n 1 | cut -d ' ' -f 2-)
       . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
       [ -z "$last" ] && echo zxid: 0x0 || echo zxid: $(
         java -cp "$CLASSPATH" org.apache.zookeeper.server.persistence.TxnLogToolkit "$last" |
