@@ -134,10 +134,14 @@ enum TableShare {
   }
 
   static func contains(_ fault: String) -> Bool {
-    guard parts.count == 2, parts[1] > 0 else { return true }
     // Swift's own hashes are different in each process.
     let hash = fault.utf8.reduce(UInt64(5381)) { $0 &* 33 ^ UInt64($1) }
-    return (hash >> 8) % parts[1] == parts[0] % parts[1]
+    return contains(number: hash >> 8)
+  }
+
+  static func contains(number: UInt64) -> Bool {
+    guard parts.count == 2, parts[1] > 0 else { return true }
+    return number % parts[1] == parts[0] % parts[1]
   }
 }
 

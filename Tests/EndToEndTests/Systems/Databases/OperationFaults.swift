@@ -32,7 +32,10 @@ struct OperationFaults: Sendable, CustomTestStringConvertible {
   func perform(unit: String) async throws {
     let lab = try StandInLab.lab
     let row = "\(lab.system)/\(command.prefix { $0 != " " })"
-    guard TableShare.selects([row]), TableShare.contains(row) else { return }
+    // A hash could put all slow rows of a system into one share.
+    let verbs = ["remove-node", "add-node", "replace-node", "rolling-upgrade", "rolling-restart"]
+    let number = (verbs.firstIndex { command.hasPrefix($0) } ?? verbs.count) + lab.system.count
+    guard TableShare.selects([row]), TableShare.contains(number: UInt64(number)) else { return }
     var trial = Trial(row: self, unit: unit, lab: lab, belay: try lab.belay())
     try await trial.lookUpNames()
     let found = try await trial.state()

@@ -40,6 +40,12 @@ extension LabDescription {
     #expect(writes.acknowledged > 10 && writes.lost == 0, "\(writes)")
     return writes
   }
+
+  /// Waits until the database has acknowledged ten more writes of that client.
+  func waitForWrites() async throws {
+    let next = "timeout 55 tail -n 0 -f /srv/standin/writes | grep -c -m 10 ok"
+    #expect(try await output(try #require(nodes.last).name, next) == "10\n")
+  }
 }
 
 extension LabDescription {
