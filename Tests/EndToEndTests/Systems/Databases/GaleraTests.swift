@@ -9,24 +9,24 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/lib/galera") == .directory, StandInLab.obstacle),
     .serialized, StandInLab(system: "galera", settings: [:]))
   struct GaleraTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
-    func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "mariadb-server")
-    }
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "start", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node n3", act: "stop", leaves: ["n3"], revert: [.belay("add-node", "n3")]),
+      OperationFaults(
+        command: "replace-node n3 --with n4", act: "leave.stop", joins: ["n4"], leaves: ["n3"],
+        revert: [.belay("replace-node", "n4", "--with", "n3")]),
+      OperationFaults(
+        command: "rolling-restart", act: "rolling.n2.one.restart",
+        changes: "systemctl show -P InvocationID mariadb"),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.n1.upgrade.install",
+        package: "mariadb-server", revert: [.belay("rollback", "last")]),
+    ]
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
-    func operations() async throws {
-      let lab = try StandInLab.lab
-      let belay = try lab.belay()
-      _ = try await lab.whileWriting {
-        try await belay.run("plan replace-node n1 --with n4", exits: 0)
-        try await belay.run("add-node n4 --yes", exits: 0)
-        try await belay.run("rolling-restart --yes", exits: 0)
-        try await belay.run("remove-node n4 --yes", exits: 0)
-      }
-      #expect(try await lab.output("n4", "systemctl is-active mariadb || true") == "inactive\n")
-      try await belay.run("diagnose lab", exits: 0)
-    }
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "mariadb") }
 
     @Test("a node that cannot copy the data leaves nothing behind", .timeLimit(.minutes(10)))
     func cannotCopy() async throws {
@@ -91,21 +91,14 @@ extension EndToEndTests.Databases {
         }
         try await belay.run("diagnose lab", exits: 4)
         let phrase = "start from the newest of n1,n2,n3 and lose what only other nodes have"
-        let result = try await belay.run(["recover", "n1,n2,n3", "--yes", "--confirm", phrase])
-        #expect(result.exit == 0, "\(result)")
+        let words = ["recover", "n1,n2,n3", "--yes", "--confirm", phrase]
+        let failed = try await belay.run(words + ["--rehearse-failure", "stop:at"])
+        #expect(failed.says("a failure was rehearsed at stop"), "\(failed)")
+        try await lab.kill(belay, words, during: "others")
+        try await belay.run("resume last", exits: 0)
       }
       #expect(writes.failed > 0, "\(writes)")
       try await belay.run("diagnose lab", exits: 0)
-    }
-
-    /// The last test: n3 stays out.
-    @Test("a member is replaced", .timeLimit(.minutes(10)))
-    func replace() async throws {
-      let lab = try StandInLab.lab
-      _ = try await lab.whileWriting {
-        try await lab.belay().run("replace-node n3 --with n4 --yes", exits: 0)
-      }
-      #expect(try await lab.output("n3", "systemctl is-active mariadb || true") == "inactive\n")
     }
   }
 }

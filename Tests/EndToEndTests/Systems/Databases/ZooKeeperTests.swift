@@ -10,23 +10,35 @@ extension EndToEndTests.Databases {
       if: StandInLab.isPossible && fileKind("/usr/share/java/zookeeper.jar") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "zookeeper", settings: [:]))
   struct ZooKeeperTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
-    func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "zookeeper")
-    }
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "join", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node n3", act: "remove", leaves: ["n3"], revert: [.belay("add-node", "n3")]),
+      OperationFaults(
+        command: "replace-node n3 --with n4", act: "leave.remove", joins: ["n4"], leaves: ["n3"],
+        revert: [.belay("replace-node", "n4", "--with", "n3")]),
+      OperationFaults(
+        command: "rolling-restart", act: "rolling.{other}.stop",
+        changes: "systemctl show -P InvocationID zookeeper"),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.{follower}.upgrade.install",
+        package: "zookeeper", revert: [.belay("rollback", "last")]),
+    ]
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
-    func operations() async throws {
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "zookeeper") }
+
+    /// Before `deadMember`, which removes n1 or n2.
+    @Test("an inventory that mixes up two servers", .timeLimit(.minutes(5)))
+    func mixedUp() async throws {
       let lab = try StandInLab.lab
-      let belay = try lab.belay()
-      _ = try await lab.whileWriting {
-        try await belay.run("plan replace-node n1 --with n4", exits: 0)
-        try await belay.run("add-node n4 --yes", exits: 0)
-        try await belay.run("rolling-restart --yes", exits: 0)
-        try await belay.run("remove-node n4 --yes", exits: 0)
-      }
-      #expect(try await lab.output("n4", "systemctl is-active zookeeper || true") == "inactive\n")
-      try await belay.run("diagnose lab", exits: 0)
+      try await lab.waitUntil(lab.belay(), "status", says: ": healthy")
+      let belay = try lab.belay(variables: ["n1": #"{"server_id":2}"#, "n2": #"{"server_id":1}"#])
+      let refused = try await belay.run("remove-node n2 --yes", exits: 4)
+      #expect(refused.says("is not the number of the server"), "\(refused)")
+      let found = try await belay.run("diagnose lab", exits: 4)
+      #expect(found.says("`server_id` of n1"), "\(found)")
     }
 
     @Test(
@@ -45,17 +57,6 @@ extension EndToEndTests.Databases {
       try await lab.waitForService(on: dead)
       try await belay.run("resume last", exits: 0)
       #expect(try await lab.output(dead, "systemctl is-active zookeeper || true") == "inactive\n")
-    }
-
-    @Test("an inventory that mixes up two servers", .timeLimit(.minutes(5)))
-    func mixedUp() async throws {
-      let lab = try StandInLab.lab
-      try await lab.waitUntil(lab.belay(), "status", says: ": healthy")
-      let belay = try lab.belay(variables: ["n1": #"{"server_id":2}"#, "n2": #"{"server_id":1}"#])
-      let refused = try await belay.run("remove-node n2 --yes", exits: 4)
-      #expect(refused.says("is not the number of the server"), "\(refused)")
-      let found = try await belay.run("diagnose lab", exits: 4)
-      #expect(found.says("`server_id` of n1"), "\(found)")
     }
 
     /// A server that has a vote must not stop. Here the client loses its connection each time that it removes one.
@@ -108,15 +109,17 @@ extension EndToEndTests.Databases {
         try await refuses("\(old) \(keep),\(others)", "$steps.others.nodes")
         try await lab.fault(old, "accept-all")
         _ = try await lab.output(old, "systemctl stop zookeeper")
-        try await Task.sleep(for: .seconds(3))
+        try await lab.waitForWrites()
         for name in dead { try await lab.fault(name, "stop-host") }
         try await refuses("\(old) \(keep),\(others)", "max")
         try await refuses("\(keep) \(others)", "server_id")
         let phrase = "start anew from \(keep) and lose what only \(old),\(others) have"
-        let result = try await belay.run([
-          "recover", keep, "\(old),\(others)", "--yes", "--confirm", phrase,
-        ])
-        #expect(result.exit == 7, "\(result)")
+        let words = ["recover", keep, "\(old),\(others)", "--yes", "--confirm", phrase]
+        let failed = try await belay.run(words + ["--rehearse-failure", "alone:at"])
+        #expect(failed.says("undone alone"), "\(failed)")
+        try await lab.waitUntil(belay, "plan recover \(keep) \(old),\(others)", says: "ready to apply")
+        try await lab.kill(belay, words, during: "alone", dead: dead)
+        let result = try await belay.run("resume last", exits: 7)
         run = try #require(result.err.firstMatch(of: /belay resume ([\w-]+)/).map { String($0.1) })
         try await belay.run("add-node \(old) --yes", exits: 0)
       }
