@@ -14,8 +14,9 @@ def install():
     """In the root of a node, before it boots."""
     shutil.rmtree("/var/lib/rabbitmq/mnesia", ignore_errors=True)
     real.write("/var/lib/rabbitmq/.erlang.cookie", "BELAYLABCOOKIE", 0o400, "rabbitmq")
-    # Fewer threads: the lab's nodes share two processors.
-    real.write("/etc/rabbitmq/rabbitmq-env.conf", 'SERVER_ADDITIONAL_ERL_ARGS="+S 1:1 +sbwt none"\n')
+    # Fewer threads and no busy waiting: the lab's nodes share two processors.
+    lean = "+S 1:1 +SDcpu 1 +SDio 2 +sbwt none +sbwtdcpu none +sbwtdio none"
+    real.write("/etc/rabbitmq/rabbitmq-env.conf", f'SERVER_ADDITIONAL_ERL_ARGS="{lean}"\nCTL_ERL_ARGS="{lean}"\n')
     if real.here()["role"] == "member":
         nodes = "".join(
             f"cluster_formation.classic_config.nodes.{member['number']} = rabbit@{member['name']}\n"
@@ -70,9 +71,9 @@ def write():
 
 def read():
     channel = Client().channel()
-    while True:
-        _, _, body = channel.basic_get("writes", auto_ack=True)
-        if body is None:
+    channel.basic_publish("", "writes", b"end")
+    for _, _, body in channel.consume("writes", auto_ack=True, inactivity_timeout=30):
+        if body in (None, b"end"):
             return
         yield int(body)
 

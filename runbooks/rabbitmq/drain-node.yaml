@@ -2,7 +2,6 @@ runbook: rabbitmq/drain-node
 summary: Move the clients and queue leaders of a RabbitMQ node to other nodes, until its next start.
 inputs:
   node: { type: node, state: member, help: the node to drain }
-  patience: { type: duration, default: 10m, help: how long to wait until no queue needs it }
 
 steps:
   spared:                                   # RabbitMQ's own judgement, for every queue
@@ -10,8 +9,6 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .drained == true) | not
     at: ${node}
     run: rabbitmq-diagnostics -q check_if_node_is_quorum_critical
-    within: ${patience}
-    every: 3s
 
   drain:
     act: Move its clients and the leaders of its queues to other nodes

@@ -1,14 +1,14 @@
 runbook: rabbitmq/restart-node
-summary: Restart one node of a RabbitMQ cluster, drained first, when no queue needs it.
+summary: Restart one node of a RabbitMQ cluster, drained first, if no queue needs it.
 verb: restart-node
 inputs:
   node: { type: node, state: member, help: the node to restart }
-  patience: { type: duration, default: 10m, help: how long the queues and the restart may take }
+  patience: { type: duration, default: 10m, help: how long it may take to run again }
 
 steps:
   leave:
     use: rabbitmq/drain-node
-    with: { node: "${node}", patience: "${patience}" }
+    with: { node: "${node}" }
 
   restart:                                  # which also ends the draining
     act: Restart RabbitMQ on ${node}

@@ -15,39 +15,44 @@ before_run: |
     echo "$said" >&2
     return 1
   }
+  ask() {                     # prints the JSON of Erlang code that changes nothing
+    code="io:put_chars([base64:encode(iolist_to_binary(rabbit_json:encode(begin $1 end))), 10])."
+    # rabbitmqctl needs a second of processor time to start. erl_call does not, but needs Erlang 24 and has no TLS.
+    said=$(printf '%s\n' "$code" | HOME=${here.data_dir} timeout 8 erl_call -address 127.0.0.1:25672 -R -e -fetch_stdout -no_result_term 2>/dev/null) &&
+      [ -n "$said" ] || said=$(rabbitmqctl -q eval "$code") || return
+    echo "$said" | grep '^ey' | base64 -d
+  }
 
 observe:
-  timeout: 20s                # each answer starts an Erlang machine
+  timeout: 20s
   ask:
-    status: { run: "rabbitmqctl -q --formatter json cluster_status", parse: json }
-    names: { run: "ls ${here.data_dir}/mnesia", parse: { lines: '^(?<name>.+)-feature_flags$' } }   # the node writes its own name there
-    queues:                   # one command for all virtual hosts; `critical` is what check_if_node_is_quorum_critical asks
+    status:                   # `critical` is what check_if_node_is_quorum_critical asks
       run: |
-        rabbitmqctl -q eval '
+        ask '
+          true = rabbit:is_running(),
+          Cluster = maps:from_list(try rabbit_db_cluster:cli_cluster_status() catch error:undef -> rabbit_mnesia:status() end),
           Name = fun(Q) -> unicode:characters_to_binary(rabbit_misc:rs(amqqueue:get_name(Q))) end,
           Running = maps:from_list([{{N, P}, true} || N <- [node() | nodes()], L <- [rpc:call(N, erlang, registered, [], 3000)], is_list(L), P <- L]),
-          Groups = [#{name => Name(Q), members => Nodes, down => [N || N <- Nodes, not is_map_key({N, P}, Running)]}
-            || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
-               {P, _} <- [amqqueue:get_pid(Q)], Nodes <- [rabbit_amqqueue:get_quorum_nodes(Q)]],
-          Critical = [Name(Q) || Q <- rabbit_quorum_queue:list_with_minimum_quorum()],
-          Suspended = [] /= [I || I = #{status := suspended} <- [V || M <- [ranch:info()], is_map(M), V <- maps:values(M)]],
-          io:format("~ts~n", [rabbit_json:encode(#{groups => Groups, critical => Critical, suspended => Suspended})]).' | grep '^{'
+          #{self => node(), version => iolist_to_binary(rabbit_misc:version()),
+            members => proplists:get_value(disc, maps:get(nodes, Cluster)),
+            partitioned => [N || {N, [_ | _]} <- maps:get(partitions, Cluster, [])],
+            alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
+            drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
+            suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
+            critical => [Name(Q) || Q <- rabbit_quorum_queue:list_with_minimum_quorum()],
+            groups => [#{name => Name(Q), members => Nodes, down => [N || N <- Nodes, not is_map_key({N, P}, Running)]}
+              || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
+                 {P, _} <- [amqqueue:get_pid(Q)], Nodes <- [maps:get(nodes, amqqueue:get_type_state(Q))]]}'
       parse: json
   view: |
-    .status as $status | [.names[]?.name] as $names
-    | (if any($names[]; . == $node.rabbit_name) then $node.rabbit_name else $names[0] // $node.rabbit_name end) as $name
-    | {
-      cluster: "rabbitmq", self: $name,
-      healthy: (($status.running_nodes | index($name)) != null and $status.partitions == {}
-        and ([$status.alarms[]? | select(.node == $name)] | length) == 0),
-      own: { node: $node.name, mixed_up: ($name != $node.rabbit_name), alarms: [$status.alarms[]? | select(.node == $name) | .resource],
+    .status | if . == null then null else {
+      cluster: "rabbitmq", self, groups,
+      healthy: (.partitioned == [] and .alarms == []),
+      own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, needed_by: .critical,
              # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
-             drained: (.queues.suspended == true or ($status.maintenance_status[$name] // "" | test("^under|marked for"))),
-             needed_by: (.queues.critical // []),
-             version: $status.versions[$name].rabbitmq_version },
-      groups: .queues.groups,
-      members: [$status.disk_nodes[] | {id: ., name: (split("@")[1])}]
-    }
+             drained: (.drained or .suspended) },
+      members: [.members[] | {id: ., name: (split("@")[1])}]
+    } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
 

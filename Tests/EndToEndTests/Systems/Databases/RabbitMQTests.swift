@@ -9,17 +9,31 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/sbin/rabbitmqctl") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "rabbitmq", spares: 1, settings: [:]))
   struct RabbitMQTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
-    func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "rabbitmq-server")
-    }
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "join", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node n3", act: "shrink", leaves: ["n3"], revert: [.belay("add-node", "n3")]),
+      OperationFaults(
+        command: "replace-node n3 --with n4", act: "join.grow", joins: ["n4"], leaves: ["n3"],
+        revert: [.belay("replace-node", "n4", "--with", "n3")]),
+      OperationFaults(
+        command: "rolling-restart", act: "rolling.n1.stop",
+        changes: "systemctl show -P InvocationID rabbitmq-server"),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.n1.upgrade.install",
+        package: "rabbitmq-server", revert: [.belay("rollback", "last")]),
+    ]
+
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "rabbitmq-server") }
 
     @Test("a node that a queue needs is not restarted", .timeLimit(.minutes(10)))
     func guards() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       _ = try await lab.output("n3", "systemctl stop rabbitmq-server")
-      let refused = try await belay.run("restart-node n2 --yes --set patience=5s", exits: 4)
+      let refused = try await belay.run("restart-node n2 --yes", exits: 4)
       #expect(refused.says("another node does not run"), "\(refused)")
       _ = try await lab.output("n3", "systemctl start rabbitmq-server")
       try await lab.waitUntil(belay, "status", says: ": healthy")
@@ -39,20 +53,15 @@ extension EndToEndTests.Databases {
     func soleCopy() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
-      func call(_ words: String) async throws {
-        let python =
-          "import pika; c = pika.BlockingConnection(pika.ConnectionParameters('127.0.0.1')).channel()"
-        _ = try await lab.output("n3", "python3 -c \"\(python); c.\(words)\"")
-      }
       try await call("queue_declare('only', durable=True)")
       let refused = try await belay.run("remove-node n3 --yes", exits: 4)
       #expect(refused.says("sole"), "\(refused)")
       try await call("queue_delete('only')")
-      let one = "{'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1}"
       try await call("queue_declare('few', durable=True, arguments=\(one))")
       let needed = try await belay.run("remove-node n3 --yes", exits: 4)
       #expect(needed.says("some queues would have no majority without n3"), "\(needed)")
       #expect(needed.says("queue 'few' in vhost '/': 0 healthy of 1"), "\(needed)")
+      try await belay.run("plan restart-node n3", exits: 4)
       try await call("queue_delete('few')")
     }
 
@@ -77,22 +86,67 @@ extension EndToEndTests.Databases {
       try await belay.run("diagnose lab", exits: 0)
     }
 
-    /// The last test: n3 stays out. `replace-node` runs `add-node` and `remove-node`.
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(15)))
-    func operations() async throws {
+    @Test("a node that was left drained is found, and a restart mends it", .timeLimit(.minutes(10)))
+    func drained() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       _ = try await lab.whileWriting {
-        try await belay.run("replace-node n3 --with n4 --yes", exits: 0)
-        let queue =
-          "rabbitmqctl -q eval 'length(maps:get(nodes, amqqueue:get_type_state(hd(rabbit_amqqueue:list()))))."
-        #expect(try await lab.output("n1", "\(queue)'") == "3\n", "the new node has a copy")
         _ = try await lab.output("n2", "rabbitmq-upgrade drain")
         let found = try await belay.run("diagnose lab", exits: 4)
         #expect(found.says("n2 is still drained") && found.says("down: n2"), "\(found)")
-        try await belay.run("rolling-restart --yes --set skip=n1,n4", exits: 0)
+        try await belay.run("restart-node n2 --yes", exits: 0)
       }
-      #expect(try await lab.output("n3", "systemctl is-active rabbitmq-server || true") == "inactive\n")
+    }
+
+    @Test("belay asks with rabbitmqctl where erl_call fails", .timeLimit(.minutes(5)))
+    func withoutErlCall() async throws {
+      let lab = try StandInLab.lab
+      _ = try await lab.output("n1", "ln -s /bin/false /usr/local/bin/erl_call")
+      try await lab.waitUntil(lab.belay(), "status", says: ": healthy")
+      _ = try await lab.output("n1", "rm /usr/local/bin/erl_call")
+    }
+
+    /// The last test: n3 stays out.
+    @Test("guarantee 2: the queues go on after two of three nodes are lost", .timeLimit(.minutes(15)))
+    func recover() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      func refuses(_ words: String, _ why: String) async throws {
+        let refused = try await belay.run("plan recover \(words)", exits: 4)
+        #expect(refused.plain.contains(why), "\(refused)")
+      }
+      try await call("queue_declare('only', durable=True)")
+      try await call("queue_declare('few', durable=True, arguments=\(one))")
+      _ = try await lab.whileWriting {
+        try await refuses("n1 n2,n3", #"["n2","n3"]"#)
+        // Without n2, a confirmation needs n1. So n1 has every confirmed message.
+        _ = try await lab.output("n2", "systemctl stop rabbitmq-server")
+        try await lab.waitForWrites()
+        try await lab.fault("n3", "stop-host")
+        try await refuses("n1 n2,n3", "has_data")
+        _ = try await lab.output("n2", "rm -r /var/lib/rabbitmq/mnesia")
+        try await refuses("n1 n3", "$steps.survey.members")
+        try await refuses("n1 n2,n3", #"["queue 'few' in vhost '/'","queue 'only' in vhost '/'"]"#)
+        let phrase = "go on with n1 alone and lose what only n2,n3 have"
+        let words = ["recover", "n1", "n2,n3", "--set", "discard=2", "--yes", "--confirm", phrase]
+        let failed = try await belay.run(words + ["--rehearse-failure", "stop:at"])
+        #expect(failed.says("undone stop"), "\(failed)")
+        try await lab.kill(belay, words, during: "shrink", dead: ["n3"])
+        try await belay.run("resume last", exits: 7)
+        // The new list of members must be on the disk.
+        _ = try await lab.output("n1", "systemctl restart rabbitmq-server")
+        try await lab.waitForWrites()
+        try await belay.run("add-node n2 --yes", exits: 0)
+      }
+      let queues = try await lab.output("n1", "rabbitmqctl -s list_queues name members")
+      #expect(queues.wholeMatch(of: /writes\t\[rabbit@n[12], rabbit@n[12]\]\n/) != nil, "\(queues)")
+    }
+
+    private let one = "{'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1}"
+
+    private func call(_ words: String) async throws {
+      let channel = "pika.BlockingConnection(pika.ConnectionParameters('127.0.0.1')).channel()"
+      _ = try await StandInLab.lab.output("n3", "python3 -c \"import pika; \(channel).\(words)\"")
     }
   }
 }
