@@ -113,6 +113,10 @@ extension EndToEndTests.Databases {
         for name in dead { try await lab.fault(name, "stop-host") }
         try await refuses("\(old) \(keep),\(others)", "max")
         try await refuses("\(keep) \(others)", "server_id")
+        // The oldest log by its hexadecimal number, but the last one by its name.
+        _ = try await lab.output(keep, "touch /var/lib/zookeeper/version-2/log.f")
+        try await lab.waitUntil(belay, "plan recover \(keep) \(old),\(others)", says: "ready to apply")
+        _ = try await lab.output(keep, "rm /var/lib/zookeeper/version-2/log.f")
         let phrase = "start anew from \(keep) and lose what only \(old),\(others) have"
         let words = ["recover", keep, "\(old),\(others)", "--yes", "--confirm", phrase]
         let failed = try await belay.run(words + ["--rehearse-failure", "alone:at"])
