@@ -100,7 +100,7 @@ extension Cluster {
     let transport = try SSHTransport(try await SSHEndpoint.all(nodes, arguments), arguments, session)
     do {
       // Without the system, the members are those of the inventory.
-      let system = session.library.loadSystem(system.value).value
+      let system = session.library.loadSystem(system.value).value.map { $0.speaking(dialect?.value) ?? $0 }
       let values = nodes.map { ($0.name, nodeValues($0, system: system)) }
       let observer = try system.map {
         try Observer(
