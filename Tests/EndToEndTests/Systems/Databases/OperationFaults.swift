@@ -14,6 +14,10 @@ struct OperationFaults: Sendable, CustomTestStringConvertible {
   var command: String
   /// The name of the act in the plan.
   var act: String
+  /// Another act for the second fault, such as an irreversible one.
+  var killedIn: String?
+  /// The first fault leaves another leader. So the second fault repeats `prepare`, and looks up the roles again.
+  var movesLeader = false
   var joins: [String] = []
   var leaves: [String] = []
   /// The package that the operation upgrades.
@@ -40,6 +44,10 @@ struct OperationFaults: Sendable, CustomTestStringConvertible {
     print("\(row), with two faults:")
     _ = try await lab.whileWriting {
       try await trial.failAndRollBack()
+      if movesLeader {
+        try await trial.lookUpNames()
+        try await trial.run(prepare)
+      }
       try await trial.killAndResume()
       try await trial.run(revert)
     }
@@ -86,7 +94,7 @@ private struct Trial {
 
   func killAndResume() async throws {
     let (before, old) = (try await state(), try await outputs(of: row.changes))
-    try await lab.kill(belay, words, during: named(row.act))
+    try await lab.kill(belay, words, during: named(row.killedIn ?? row.act))
     let result = try await belay.run("resume", "last")
     try #require(result.exit == 0, "\(result)")
     let members = before.members.union(row.joins.map(named)).subtracting(row.leaves.map(named))
