@@ -69,6 +69,9 @@ steps:
       effect: { remove: "${node}" }
       run: |                                # a mount point cannot be renamed: its copy stays
         systemctl disable --now patroni || exit
+        # If Patroni stops while it starts PostgreSQL, it leaves PostgreSQL running.
+        control() { runuser -u postgres -- ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
+        ! control status >/dev/null 2>&1 || control stop -m immediate || exit
         [ ! -e ${node.data_dir} ] || mountpoint -q ${node.data_dir} ||
           mv -- ${node.data_dir} ${node.data_dir}.set-aside-${run.id}
 
