@@ -27,13 +27,44 @@ ETCD_LISTEN_PEER_URLS=https://{address}:2380
 ETCD_INITIAL_ADVERTISE_PEER_URLS=https://{address}:2380
 ETCD_INITIAL_CLUSTER={cluster}
 """
-# Like the kubelet, it notices a change of the manifest only after a while.
+MANIFEST = """apiVersion: v1
+kind: Pod
+metadata:
+  annotations:
+    kubeadm.kubernetes.io/etcd.advertise-client-urls: https://{address}:2379
+  name: etcd
+  namespace: kube-system
+spec:
+  containers:
+  - command:
+    - etcd
+    - --advertise-client-urls=https://{address}:2379
+    - --cert-file={place}/server.crt
+    - --client-cert-auth=true
+    - --data-dir=/var/lib/etcd
+    - --initial-advertise-peer-urls=https://{address}:2380
+    - --initial-cluster={name}=https://{address}:2380
+    - --key-file={place}/server.key
+    - --listen-client-urls=https://127.0.0.1:2379,https://{address}:2379
+    - --listen-peer-urls=https://{address}:2380
+    - --name={name}
+    - --peer-cert-file={place}/peer.crt
+    - --peer-client-cert-auth=true
+    - --peer-key-file={place}/peer.key
+    - --peer-trusted-ca-file={place}/ca.crt
+    - --trusted-ca-file={place}/ca.crt
+    image: etcd
+    name: etcd
+  hostNetwork: true
+"""
+# Like the kubelet, it notices a change of the manifest only after a while, and restarts a pod that has ended.
 KUBELET = """#!/bin/sh
 manifest=/etc/kubernetes/manifests/etcd.yaml
 for second in $(seq 3600); do
+  [ -e "/proc/$pod" ] || pod=
   if [ -e $manifest ] && [ -z "$pod" ]; then
     date >> /run/pod-starts
-    (set -a; . $manifest; exec etcd) & pod=$!
+    etcd $(sed -n 's/^    - --/--/p' $manifest) & pod=$!
   elif [ ! -e $manifest ] && [ -n "$pod" ]; then
     kill $pod; wait $pod; pod=
   fi
@@ -86,16 +117,21 @@ def renew(signer):
 
 
 def kubeadm():
-    """Turns this member into a static pod, with its certificates where kubeadm has them."""
+    """Gives this node a kubelet and the paths of kubeadm. A member becomes a static pod."""
     place = "/etc/kubernetes/pki/etcd"
     shutil.copytree(PLACE, place)
     for ending in ("crt", "key"):
         os.rename(f"{place}/client.{ending}", f"{place}/healthcheck-client.{ending}")
-    with open("/etc/default/etcd") as file:
-        real.write("/etc/kubernetes/manifests/etcd.yaml", file.read().replace(PLACE, place))
-    real.write("/usr/local/bin/kubelet", KUBELET, 0o755)
+        shutil.copy(f"{place}/server.{ending}", f"{place}/peer.{ending}")
     real.output("systemctl", "mask", "--now", "etcd", timeout=60)
-    real.output("systemd-run", "/usr/local/bin/kubelet", timeout=60)
+    os.makedirs("/etc/kubernetes/manifests")
+    if real.here()["role"] == "member":
+        os.rename("/var/lib/etcd/default/member", "/var/lib/etcd/member")
+        real.write("/etc/kubernetes/manifests/etcd.yaml", MANIFEST.format(place=place, **real.here()))
+    real.write("/usr/local/bin/kubelet", KUBELET, 0o755)
+    real.write("/lib/systemd/system/kubelet.service", "[Service]\nExecStart=/usr/local/bin/kubelet\n")
+    real.enable("kubelet")
+    real.output("systemctl", "start", "kubelet", timeout=60)
 
 
 def etcdctl(*words):

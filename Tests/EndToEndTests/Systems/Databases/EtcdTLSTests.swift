@@ -9,6 +9,29 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && EtcdLab.hasEtcd, StandInLab.obstacle), .serialized,
     StandInLab(system: "etcd-tls", settings: [:]))
   struct EtcdTLSTests {
+    private static let start = "systemctl show -P InvocationID etcd"
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "promote", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node {leader}", act: "transfer", killedIn: "remove", movesLeader: true,
+        leaves: ["{leader}"], revert: [.belay("add-node", "{leader}")]),
+      OperationFaults(
+        command: "replace-node n3 --with n4", act: "join.start", killedIn: "living.remove", joins: ["n4"],
+        leaves: ["n3"], revert: [.belay("replace-node", "n4", "--with", "n3")]),
+      OperationFaults(
+        command: "move-leader {leader}", act: "transfer", movesLeader: true,
+        changes: "journalctl -u etcd | grep 'became leader' | wc -l"),
+      // It uses restart-node.
+      OperationFaults(command: "rolling-restart", act: "rolling.n1.one.restart", changes: start),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.{follower}.upgrade.install",
+        package: "etcd-server", revert: [.belay("rollback", "last")]),
+    ]
+
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "etcd") }
+
     @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
     func upgrade() async throws {
       try await StandInLab.lab.expectUpgrade(of: "etcd-server", failing: "etcd")
@@ -31,18 +54,6 @@ extension EndToEndTests.Databases {
       let result = try await belay.run(command.split(separator: " ").map(String.init) + confirmed)
       #expect(result.exit == 0, "\(result)")
       #expect(try await lab.output("n3", "dpkg-query -W etcd-client").contains("3.10.0"))
-    }
-
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
-    func operations() async throws {
-      let lab = try StandInLab.lab
-      let belay = try lab.belay()
-      _ = try await lab.whileWriting {
-        try await belay.run("add-node n4 --yes", exits: 0)
-        try await belay.run("rolling-restart --yes", exits: 0)
-        try await belay.run("remove-node n4 --yes", exits: 0)
-      }
-      try await belay.run("diagnose lab", exits: 0)
     }
 
     @Test("only a snapshot that restores is kept", .timeLimit(.minutes(5)))
@@ -87,7 +98,9 @@ extension EndToEndTests.Databases {
         for name in ["n2", "n3"] { try await lab.fault(name, "stop-host") }
         try await Task.sleep(for: .seconds(2))
         let phrase = "start anew from n1 and lose what only n2,n3 have"
-        let result = try await belay.run(["recover", "n1", "n2,n3", "--yes", "--confirm", phrase])
+        let recover = ["recover", "n1", "n2,n3", "--yes", "--confirm", phrase]
+        try await lab.kill(belay, recover, during: "start", dead: ["n2", "n3"])
+        let result = try await belay.run("resume", "last")
         #expect(result.exit == 7, "\(result)")
         run = try #require(result.err.firstMatch(of: /belay resume ([\w-]+)/).map { String($0.1) })
         try await belay.run("add-node n4 --yes", exits: 0)
@@ -102,19 +115,32 @@ extension EndToEndTests.Databases {
     }
 
     /// The last test: the members stay pods.
-    @Test("static pods in the layout of kubeadm are restarted", .timeLimit(.minutes(10)))
+    @Test("static pods in the layout of kubeadm are restarted and replaced", .timeLimit(.minutes(10)))
     func pods() async throws {
       let lab = try StandInLab.lab
       let place = "/etc/kubernetes/pki/etcd"
       let client = "\(place)/healthcheck-client"
-      let files = "{ca: \(place)/ca.crt, cert: \(client).crt, key: \(client).key}"
-      let belay = try lab.belay(variables: ["n1": files, "n2": files, "n3": files])
-      for node in lab.members { _ = try await lab.output(node.name, "standin kubeadm") }
+      let files = "{ca: \(place)/ca.crt, cert: \(client).crt, key: \(client).key, data_dir: /var/lib/etcd}"
+      let belay = try lab.belay(variables: ["n1": files, "n2": files, "n3": files, "n4": files])
+      for node in lab.nodes { _ = try await lab.output(node.name, "standin kubeadm") }
       try await lab.waitUntil(belay, "status", says: ": healthy")
       _ = try await lab.whileWriting {
         try await belay.run("run etcd/restart-pods --yes", exits: 0)
+        for node in lab.members {
+          #expect(try await lab.output(node.name, "wc -l < /run/pod-starts") == "2\n")
+        }
+        let traces = "ls /etc/kubernetes/manifests; ls -d /var/lib/etcd/member; pgrep -x etcd; true"
+        try await belay.run("run etcd/add-pod n4 --yes --rehearse-failure promote:at", exits: 5)
+        #expect(try await lab.output("n4", traces) == "")
+        try await lab.kill(belay, ["run", "etcd/replace-pod", "n1", "n4", "--yes"], during: "living.remove")
+        try await belay.run("resume last", exits: 0)
+        #expect(try await lab.output("n1", traces) == "")
       }
-      for node in lab.members { #expect(try await lab.output(node.name, "wc -l < /run/pod-starts") == "2\n") }
+      try await lab.fault("n2", "stop-host")
+      try await lab.waitForLeader(other: "n2", belay)
+      try await belay.run("run etcd/replace-pod n2 n1 --yes", exits: 7)
+      let status = try await belay.run("status", exits: 0).out
+      #expect(status.matches(of: /(n\d) +\w+ +healthy/).map(\.1).sorted() == ["n1", "n3", "n4"], "\(status)")
     }
   }
 }

@@ -1,0 +1,72 @@
+runbook: etcd/remove-pod
+summary: Take a static pod out of the etcd of kubeadm, dead or alive, leadership moved away first.
+inputs:
+  node: { type: node, state: member, help: the member that leaves }
+  directory: { type: string, default: /etc/kubernetes, pattern: '/[\w./-]+', help: the directory with manifests/etcd.yaml }
+
+steps:
+  pods:
+    diagnose: etcd is a static pod with the `data_dir` of the inventory
+    at: any(members - ${node})
+    run: cat ${directory}/manifests/etcd.yaml
+    expect: contains("- --data-dir=\($inputs.node.data_dir)\n")
+    out: { cluster: $before.id // "" }
+
+  lead:
+    use: etcd/move-leader
+    with: { node: "${node}" }
+
+  remove:
+    act: Remove it from the membership
+    at: leader
+    effect: { remove: "${node}" }
+    run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
+    landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    every: 2s
+    rollback: none
+    because: a removed etcd member never comes back as itself; `etcd/add-pod` makes it a new one
+
+  quiet:
+    act: Take the manifest away from the kubelet
+    at: ${node}
+    unreachable: later
+    run: |                                  # by then the machine may serve another cluster
+      id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
+        grep '^"ClusterID"')
+      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.pods.cluster} ] || { echo "etcd there serves another cluster" >&2; exit 1; }
+      [ ! -e ${directory}/manifests/etcd.yaml ] || mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
+    idempotent: true
+    rollback: none
+    because: a removed member does not start again
+
+  aside:                                    # without data, the first member of kubeadm would start an empty cluster
+    act: Set its data aside, after the pod has stopped for good
+    at: ${node}
+    unreachable: later
+    run: |
+      type nc >/dev/null || exit
+      closed=
+      for try in $(seq 300); do             # the kubelet may notice the change only after 20 s
+        if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
+        if [ "$${#closed}" -gt 20 ]; then
+          [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
+          exit
+        fi
+        sleep 1
+      done
+      echo "the pod still runs" >&2
+      exit 1
+    timeout: 6m
+    idempotent: true
+    rollback: none
+    because: its old data would keep it from joining again; it stays in member.removed-RUN
+
+  gone:
+    verify: The others agree that it is gone, and have a quorum
+    expect: >-
+      $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
+      and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    within: 1m
+    every: 1s
+    steady: 2
