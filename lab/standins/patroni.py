@@ -56,6 +56,12 @@ ETCD_INITIAL_ADVERTISE_PEER_URLS=http://{address}:2380
 ETCD_INITIAL_CLUSTER={cluster}
 ETCD_INITIAL_CLUSTER_TOKEN=belay-lab
 """
+# Patroni 4 from PyPI takes the place of the code in Debian's package.
+NEW_CODE = """
+rm -rf usr/lib/python3/dist-packages/patroni* DEBIAN/md5sums
+cp -r /opt/belay-lab/patroni/patroni* usr/lib/python3/dist-packages
+cp /opt/belay-lab/patroni/bin/* usr/bin
+"""
 
 
 def version():
@@ -110,4 +116,5 @@ def write():
 
 real.run(
     describe=describe, install=install, ready=ready, write=write,
+    offer=lambda package: real.offer(package, "4.1.5+lab", NEW_CODE),
     written=lambda: real.written(lambda: map(int, sql("select number from writes").split())))

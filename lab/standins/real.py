@@ -14,12 +14,13 @@ import time
 SHARED = os.environ.get("STANDIN_SHARED", "/srv/standin")
 WANTS = "/etc/systemd/system/multi-user.target.wants"
 REPACK = """
-place=$1 version=$2 new=$3; shift 3
+place=$1 version=$2 new=$3 change=$4; shift 4
 mkdir "$place"; cd "$(mktemp -d -p /var/tmp)"
 dpkg-repack --generate --tag=none "$@"
 for tree in *; do
   dpkg-deb -Znone -b "$tree" "$place"
   sed -i "s/^Version: .*/Version: $new/; s/(= $version)/(= $new)/g" "$tree/DEBIAN/control"
+  (cd "$tree"; eval "$change")
   dpkg-deb -Znone -b "$tree" "$place"
   rm -r "$tree"
 done
@@ -28,6 +29,15 @@ for file in *.deb; do
   dpkg-deb -f "$file"
   printf 'Filename: ./%s\\nSize: %s\\nSHA256: %s\\n\\n' "$file" "$(stat -c %s "$file")" "$(openssl sha256 -r "$file" | cut -c -64)"
 done > Packages
+"""
+# conda-forge builds Valkey without support for systemd, so the unit itself waits for the port.
+VALKEY_UNIT = """[Service]
+User=valkey
+ExecStart=/usr/bin/valkey-{program} /etc/valkey/{config}.conf
+ExecStartPost=/bin/sh -c 'until nc -z 127.0.0.1 {port}; do sleep 0.1; done'
+Restart=always
+[Install]
+WantedBy=multi-user.target
 """
 
 
@@ -67,11 +77,29 @@ def output(*words, timeout=5, stdin=None):
 
 
 def describe(service, variables, packages, of_node=lambda node: {}):
-    nodes = json.load(sys.stdin)["nodes"]
+    asked = json.load(sys.stdin)
+    nodes, cluster = asked["nodes"], {"vars": variables}
+    if asked["settings"].get("profile") == "valkey":
+        service, cluster["dialect"] = "valkey-server", "valkey"
     missing = [package for package, path in packages.items() if not os.path.exists(path)]
     if missing:
         sys.exit(f"this lab needs the Debian packages {' '.join(missing)}")
-    print(json.dumps({"service": service, "cluster": {"vars": variables}, "nodes": {node["name"]: of_node(node) for node in nodes}}))
+    print(json.dumps({"service": service, "cluster": cluster, "nodes": {node["name"]: of_node(node) for node in nodes}}))
+
+
+def redis_or_valkey():
+    return lab()["settings"].get("profile") or "redis"
+
+
+def install_valkey():
+    """With the names of Debian 13. Redis is deleted, so that a runbook cannot use it by mistake."""
+    output("sh", "-ec", """
+        rm -rf /usr/bin/redis-* /lib/systemd/system/redis-* /etc/init.d/redis-* /etc/redis /var/lib/redis
+        sed -i s/redis/valkey/g /etc/passwd /etc/group
+        ln -s /opt/belay-lab/valkey/bin/valkey-* /usr/bin
+        install -d -o valkey -g valkey /etc/valkey /var/lib/valkey""", timeout=60)
+    for program, config, port in (("server", "valkey", 6379), ("sentinel", "sentinel", 26379)):
+        write(f"/lib/systemd/system/valkey-{program}.service", VALKEY_UNIT.format(program=program, config=config, port=port))
 
 
 def write_always(insert):
@@ -110,22 +138,24 @@ def written(read):
         "lost": len([number for number, _ in good if number not in there])}))
 
 
-def offer(package, new=None):
-    """Lets apt offer the installed packages of a source, and the same files as `new` or VERSION+lab. Prints the installed version."""
+def offer(package, new=None, change=""):
+    """Lets apt offer the installed packages of a source, and the same files as `new` or VERSION+lab. Prints it without +lab.
+
+    `change` is a shell command that changes the files of the new package."""
     def installed(*names):
         return [line.split() for line in output(
             "dpkg-query", "-Wf", "${Package} ${db:Status-Status} ${source:Package} ${Version}\n", *names, timeout=60).splitlines()]
     own, place = installed(package)[0], f"{SHARED}/packages"
     if not os.path.exists(place):
         names = [row[0] for row in installed() if row[1:] == own[1:]]
-        subprocess.run(["sh", "-ec", REPACK, "repack", place, own[3], new or f"{own[3]}+lab", *names], check=True, stdout=sys.stderr)
+        subprocess.run(["sh", "-ec", REPACK, "repack", place, own[3], new or f"{own[3]}+lab", change, *names], check=True, stdout=sys.stderr)
     write("/etc/apt/sources.list", f"deb [trusted=yes] file:{place} ./\n")
     write("/etc/apt/apt.conf.d/99lab", 'Dir::Etc::SourceParts "/dev/null";\nAPT::Sandbox::User "root";\n')
     write("/etc/dpkg/dpkg.cfg.d/lab", "force-unsafe-io\n")
     # As on a real server, packages may start their services. The index of manual pages only costs time.
     output("rm", "-f", "/usr/sbin/policy-rc.d", "/var/lib/man-db/auto-update")
     output("apt-get", "update", timeout=60)
-    print(own[3])
+    print((new or own[3]).removesuffix("+lab"))
 
 
 def run(**commands):

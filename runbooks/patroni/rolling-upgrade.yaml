@@ -9,9 +9,9 @@ inputs:
   patience: { type: duration, default: 5m, help: how long each member may take to serve again }
 
 steps:
-  fetch:
+  fetch:                                    # no series: Patroni has no data files, and the name postgresql-15 fixes the major version
     use: common/fetch-package
-    with: { package: "${package}", version: "${version}", series: 1, irreversible: "${irreversible}", skip: "${skip}" }
+    with: { package: "${package}", version: "${version}", series: 0, irreversible: "${irreversible}", skip: "${skip}" }
 
 rolling:
   nodes: members - ${skip}

@@ -10,9 +10,45 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/bin/patroni") == .file, StandInLab.obstacle),
     .serialized, StandInLab(system: "patroni", settings: [:]))
   struct PatroniTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
+    private static let start = "systemctl show -P InvocationID patroni"
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "start", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node {follower}", act: "aside", leaves: ["{follower}"],
+        revert: [.belay("add-node", "{follower}")]),
+      OperationFaults(
+        command: "replace-node {follower} --with n4", act: "leave.stop", joins: ["n4"],
+        leaves: ["{follower}"], revert: [.belay("replace-node", "n4", "--with", "{follower}")]),
+      OperationFaults(
+        command: "move-leader {leader}", act: "transfer", movesLeader: true,
+        changes: "runuser -u postgres -- psql -XAtc 'select pg_is_in_recovery()' || true"),
+      // It uses restart-node.
+      OperationFaults(command: "rolling-restart", act: "rolling.{follower}.one.restart", changes: start),
+    ]
+
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "patroni") }
+
+    @Test(
+      "two faults in an upgrade from Patroni 3 to 4, and its rollback",
+      .enabled(
+        if: fileKind("/opt/belay-lab/patroni") != nil,
+        "needs Patroni 4: scripts/install-dependencies databases"),
+      .timeLimit(.minutes(15)))
     func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "patroni", failing: "patroni")
+      func running(_ version: String) throws -> [Trouble] {
+        try StandInLab.lab.members.map {
+          .run(
+            "curl -sS http://\($0.address):8008/patroni | jq -r .patroni.version | grep ^\(version)",
+            on: $0.name)
+        }
+      }
+      try await OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.{follower}.upgrade.install",
+        package: "patroni",
+        revert: running("4") + [.belay("rollback", "last")] + running("3")
+      ).perform(unit: "patroni")
     }
 
     @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
@@ -141,8 +177,10 @@ extension EndToEndTests.Databases {
         try await Task.sleep(for: .seconds(10))
         for name in [leader, "n4"] { try await lab.fault(name, "stop-host") }
         let phrase = "go on without \(lost) and lose what only they have"
-        let result = try await belay.run(["recover", survivors, lost, "--yes", "--confirm", phrase])
-        #expect(result.exit == 0, "\(result)")
+        try await lab.kill(
+          belay, ["recover", survivors, lost, "--yes", "--confirm", phrase], during: "promote",
+          dead: [leader, "n4"])
+        try await belay.run("resume last", exits: 0)
       }
       for name in [leader, "n4"] { try await lab.fault(name, "start-host") }
       try await lab.waitForService(on: "n4")
