@@ -8,7 +8,7 @@ sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import real
 
 SERVER = """bind 0.0.0.0
-dir /var/lib/redis
+dir /var/lib/{name}
 requirepass lab
 masterauth lab
 appendonly yes
@@ -24,7 +24,10 @@ KEYS = ("{06S}", "b", "c", "a")
 
 def install():
     """In the root of a node, before it boots. With a nodes.conf, the members are a cluster from their first start."""
-    real.write("/etc/redis/redis.conf", SERVER, 0o640, "redis")
+    name = real.redis_or_valkey()
+    if name == "valkey":
+        real.install_valkey()
+    real.write(f"/etc/{name}/{name}.conf", SERVER.format(name=name), 0o640, name)
     if real.here()["role"] != "member":
         return
     text = ""
@@ -33,12 +36,12 @@ def install():
         role, slots = ("master -", f" {SLOTS[index]}") if index < 3 else (f"slave {shard:040x}", "")
         own = "myself," if node == real.here() else ""
         text += f"{index + 1:040x} {node['address']}:6379@16379 {own}{role} 0 0 {shard} connected{slots}\n"
-    real.write("/var/lib/redis/nodes.conf", text + "vars currentEpoch 3 lastVoteEpoch 0\n", 0o640, "redis")
-    real.enable("redis-server")
+    real.write(f"/var/lib/{name}/nodes.conf", text + "vars currentEpoch 3 lastVoteEpoch 0\n", 0o640, name)
+    real.enable(f"{name}-server")
 
 
 def redis(*words, host="127.0.0.1"):
-    return real.output("redis-cli", "-c", "--no-auth-warning", "-a", "lab", "-h", host, *words, timeout=3)
+    return real.output(f"{real.redis_or_valkey()}-cli", "-c", "--no-auth-warning", "-a", "lab", "-h", host, *words, timeout=3)
 
 
 def ready():

@@ -9,14 +9,14 @@ import real
 
 SERVER = """bind 0.0.0.0
 port 6379
-dir /var/lib/redis
+dir /var/lib/{name}
 requirepass lab
 masterauth lab
 appendonly yes
 repl-diskless-sync-delay 0
 """
 SENTINEL = """port 26379
-dir /var/lib/redis
+dir /var/lib/{name}
 protected-mode no
 sentinel monitor orders {address} 6379 2
 sentinel auth-pass orders lab
@@ -29,15 +29,18 @@ def install():
     """In the root of a node, before it boots."""
     node, first = real.here(), real.members()[0]
     follows = "" if node["role"] != "member" or node["name"] == first["name"] else f"replicaof {first['address']} 6379\n"
-    real.write("/etc/redis/redis.conf", SERVER + follows, 0o640, "redis")
-    real.write("/etc/redis/sentinel.conf", SENTINEL.format(**first), 0o640, "redis")
+    name = real.redis_or_valkey()
+    if name == "valkey":
+        real.install_valkey()
+    real.write(f"/etc/{name}/{name}.conf", SERVER.format(name=name) + follows, 0o640, name)
+    real.write(f"/etc/{name}/sentinel.conf", SENTINEL.format(name=name, address=first["address"]), 0o640, name)
     if node["role"] == "member":
-        real.enable("redis-server", "redis-sentinel")
+        real.enable(f"{name}-server", f"{name}-sentinel")
 
 
 def redis(*words, host="127.0.0.1", port=6379):
     password = () if port == 26379 else ("--no-auth-warning", "-a", "lab")
-    return real.output("redis-cli", "-e", *password, "-h", host, "-p", str(port), *words, timeout=3)
+    return real.output(f"{real.redis_or_valkey()}-cli", "-e", *password, "-h", host, "-p", str(port), *words, timeout=3)
 
 
 def ready():

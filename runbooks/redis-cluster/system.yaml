@@ -1,16 +1,22 @@
 system: redis-cluster
-summary: Redis Cluster 7.0 and later, with one server on each node and systemd to start it.
+summary: Redis Cluster 7.0 and later, or Valkey, with one server on each node and systemd to start it.
 votes: false                  # only the masters vote: see `groups`
 
 node:                         # what every node has, unless the inventory says otherwise
+  product: redis              # in the names of programs, units and directories
   port: 6379
-  service: redis-server
-  config_file: /etc/redis/redis.conf
-  data_dir: /var/lib/redis
+  service: ${product}-server
+  config_file: /etc/${product}/${product}.conf
+  data_dir: /var/lib/${product}
+
+dialects:
+  redis: {}
+  valkey: { node: { product: valkey } }
 
 before_run: |                 # the password stays on the node
+  cli() { if [ ${here.product} = valkey ]; then valkey-cli "$@"; else redis-cli "$@"; fi; }
   redis() {
-    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) redis-cli -e -p ${here.port} "$@"
+    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) cli -e -p ${here.port} "$@"
   }
   at() { place=$1; shift; redis -h "$(echo "$place" | cut -d : -f 1)" -p "$(echo "$place" | cut -d : -f 2)" "$@"; }
   hand_over() {               # without FORCE or TAKEOVER, the master holds back writes until the replica has them all

@@ -16,7 +16,7 @@ steps:
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
-      type redis-server redis-sentinel >/dev/null || fail "redis-server or redis-sentinel is missing"
+      type ${node.product}-server ${node.product}-sentinel >/dev/null || fail "the server or the sentinel is not installed"
       [ -r ${node.config_file} ] || fail ${node.config_file} "is missing: write it as on the members"
       ! systemctl is-active --quiet ${node.service} || fail "Redis runs already"
 
@@ -45,7 +45,7 @@ steps:
   directory:
     act: Make an empty one
     at: ${node}
-    run: install -d -o redis -g redis -m 0750 -- ${node.data_dir}
+    run: install -d -o ${node.product} -g ${node.product} -m 0750 -- ${node.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
 

@@ -12,7 +12,7 @@ steps:
     diagnose: Whether the lost ones can agree on a master
     at: ${lost}
     max_failures: 100%
-    run: redis-cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}
+    run: cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}
     out: { agree: 'startswith("OK")' }
 
   nobody:
@@ -24,7 +24,7 @@ steps:
     needs: []
     at: ${left}
     run: |
-      redis-cli -p ${here.sentinel_port} sentinel ckquorum ${here.master} | grep NOQUORUM >/dev/null ||
+      cli -p ${here.sentinel_port} sentinel ckquorum ${here.master} | grep NOQUORUM >/dev/null ||
         { echo "the sentinels can agree on a master" >&2; exit 1; }
       sentinel sentinel master ${here.master} | paste -d = - -
     parse: keys

@@ -4,19 +4,25 @@ votes: false                  # the sentinels choose the master
 
 node:                         # what every node has, unless the inventory says otherwise
   master: mymaster            # the name that Sentinel gives the master
+  product: redis              # in the names of programs, units and directories
   port: 6379
   sentinel_port: 26379
-  service: redis-server
-  sentinel_service: redis-sentinel
-  config_file: /etc/redis/redis.conf
-  data_dir: /var/lib/redis
+  service: ${product}-server
+  sentinel_service: ${product}-sentinel
+  config_file: /etc/${product}/${product}.conf
+  data_dir: /var/lib/${product}
+
+dialects:
+  redis: {}
+  valkey: { node: { product: valkey } }
 
 data_programs: [sentinel]
 before_run: |                 # the password stays on the node
+  cli() { if [ ${here.product} = valkey ]; then valkey-cli "$@"; else redis-cli "$@"; fi; }
   redis() {
-    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) redis-cli -e -p ${here.port} "$@"
+    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) cli -e -p ${here.port} "$@"
   }
-  sentinel() { redis-cli -e -p ${here.sentinel_port} "$@"; }
+  sentinel() { cli -e -p ${here.sentinel_port} "$@"; }
   forget_the_gone() {         # a sentinel forgets all others, and then finds those that run
     sentinel sentinel reset ${here.master} >/dev/null || return
     for try in $(seq 60); do
@@ -35,7 +41,7 @@ observe:
     save: { run: "redis config get save", parse: { lines: '^(?<rule>\d.*)$' } }
     persistence: { run: redis info persistence, parse: keys }
     master: { run: "sentinel sentinel get-master-addr-by-name ${here.master} | paste -sd : -" }
-    quorum: { run: "redis-cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}" }   # a refusal is an answer
+    quorum: { run: "cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}" }   # a refusal is an answer
   view: |                     # only the master lists the others
     .replication as $own | .master as $master | "\($node.address):\($node.port)" as $self
     | {

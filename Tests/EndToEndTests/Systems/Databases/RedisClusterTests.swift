@@ -9,34 +9,80 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/bin/redis-server") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "redis-cluster", members: 6, spares: 1, settings: [:]))
   struct RedisClusterTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
-    func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "redis-server")
-    }
+    private static let start = "systemctl show -P InvocationID redis-server"
+    static let table = [
+      OperationFaults(
+        command: "add-node n7", act: "copy", joins: ["n7"], revert: [.belay("remove-node", "n7")]),
+      OperationFaults(
+        command: "remove-node n1", act: "stop", killedIn: "forget", leaves: ["n1"],
+        revert: [.belay("add-node", "n1")]),
+      OperationFaults(
+        command: "replace-node n2 --with n7", act: "leave.stop", joins: ["n7"], leaves: ["n2"],
+        revert: [.belay("replace-node", "n7", "--with", "n2")]),
+      OperationFaults(
+        command: "move-leader n1", act: "transfer", movesLeader: true,
+        changes: "REDISCLI_AUTH=lab redis-cli role | head -n 1", prepare: [.belay("move-leader", "n4")]),
+      OperationFaults(command: "restart-node n3", act: "rolling.n3.start", changes: start),
+      OperationFaults(
+        command: "rolling-restart --set skip=n2,n3,n5,n6", act: "rolling.n4.stop", changes: start),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.n1.upgrade.install",
+        package: "redis-server", revert: [.belay("rollback", "last")]),
+    ]
+
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "redis-server") }
 
     @Test("a failed join leaves nothing behind", .timeLimit(.minutes(10)))
     func failedJoin() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       try await lab.expectUndoneJoin(of: "n7", whenFailing: "redis-server", belay)
-      try await belay.run("add-node n7 --yes --rehearse-failure copy:after", exits: 5)
     }
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
-    func operations() async throws {
+    @Test("a new master gets slots and gives them back, under load", .timeLimit(.minutes(10)))
+    func reshard() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       _ = try await lab.whileWriting {
-        try await belay.run("rolling-restart --yes --set skip=n2,n3,n5,n6", exits: 0)
-        try await belay.run("move-leader n5 --yes", exits: 0)
-        try await belay.run("restart-node n2 --yes", exits: 0)
         try await belay.run("add-node n7 master --yes", exits: 0)
-        try await belay.run("reshard n1 n7 --set slots=5 --yes", exits: 0)
+        try await lab.kill(belay, ["reshard", "n1", "n7", "--set", "slots=5", "--yes"], during: "move")
+        try await belay.run("resume last", exits: 0)
         let last = try await belay.run("remove-node n7 --yes", exits: 4)
         #expect(last.says("a group would have no quorum without n7"), "\(last)")
         try await belay.run("reshard n7 n1 --set slots=5 --yes", exits: 0)
         try await lab.waitUntil(belay, "status", says: ": healthy")
         try await belay.run("remove-node n7 --yes", exits: 0)
+      }
+      try await belay.run("diagnose lab", exits: 0)
+    }
+
+    @Test("guarantee 2: a cluster goes on without most of its masters", .timeLimit(.minutes(10)))
+    func recover() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      let lost = ["n1", "n2"]
+      for name in ["n4", "n5"] { try await belay.run("move-leader \(name) --yes", exits: 0) }
+      let alive = try await belay.run("plan recover n3,n4,n5,n6 n1,n2", exits: 4)
+      #expect(alive.says("$steps.others.nodes"), "\(alive)")
+      _ = try await lab.whileWriting {
+        // A paused master acknowledges no write that its replica may miss.
+        let cli = "REDISCLI_AUTH=lab redis-cli -e"
+        for name in lost { _ = try await lab.output(name, "\(cli) client pause 600000 write") }
+        // On a slow machine, n2 could still vote for n4 after n1 is off.
+        _ = try await lab.output("n4", "\(cli) config set cluster-replica-no-failover yes")
+        for name in lost { try await lab.fault(name, "stop-host") }
+        _ = try await lab.output("n4", "\(cli) config set cluster-replica-no-failover no")
+        let phrase = "go on without n1,n2 and lose what only they have"
+        let recover = ["recover", "n3,n4,n5,n6", "n1,n2", "--yes", "--confirm", phrase]
+        try await lab.kill(belay, recover, during: "promote", dead: lost)
+        try await belay.run("resume last", exits: 7)
+        #expect(try await belay.run("status").says("healthy, 4 members"))
+        for name in lost { try await lab.fault(name, "start-host") }
+        for name in lost { try await lab.waitForService(on: name) }
+        try await belay.run("resume last", exits: 0)
+        try await belay.run("add-node n1 --set beside=n4 --yes", exits: 0)
+        try await belay.run("add-node n2 --set beside=n5 --yes", exits: 0)
       }
       try await belay.run("diagnose lab", exits: 0)
     }

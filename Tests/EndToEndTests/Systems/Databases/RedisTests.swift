@@ -9,27 +9,28 @@ extension EndToEndTests.Databases {
     .enabled(if: StandInLab.isPossible && fileKind("/usr/bin/redis-sentinel") != nil, StandInLab.obstacle),
     .serialized, StandInLab(system: "redis", settings: [:]))
   struct RedisTests {
-    @Test("an upgrade and its rollback, under load", .timeLimit(.minutes(15)))
-    func upgrade() async throws {
-      try await StandInLab.lab.expectUpgrade(of: "redis-server")
-    }
+    private static let start = "systemctl show -P InvocationID redis-server"
+    static let table = [
+      OperationFaults(
+        command: "add-node n4", act: "sentinel", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+      OperationFaults(
+        command: "remove-node {follower}", act: "sentinel", leaves: ["{follower}"],
+        revert: [.belay("add-node", "{follower}")]),
+      OperationFaults(
+        command: "replace-node {follower} --with n4", act: "leave.stop", joins: ["n4"],
+        leaves: ["{follower}"], revert: [.belay("replace-node", "n4", "--with", "{follower}")]),
+      OperationFaults(
+        command: "move-leader {leader}", act: "transfer", movesLeader: true,
+        changes: "REDISCLI_AUTH=lab redis-cli role | head -n 1"),
+      OperationFaults(command: "restart-node {follower}", act: "restart", changes: start),
+      OperationFaults(command: "rolling-restart", act: "rolling.{follower}.stop", changes: start),
+      OperationFaults(
+        command: "rolling-upgrade --set version={version}", act: "rolling.{follower}.upgrade.install",
+        package: "redis-server", revert: [.belay("rollback", "last")]),
+    ]
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
-    func operations() async throws {
-      let lab = try StandInLab.lab
-      let belay = try lab.belay()
-      _ = try await lab.whileWriting {
-        try await belay.run("plan replace-node n1 --with n4", exits: 0)
-        try await belay.run("add-node n4 --yes", exits: 0)
-        let restarted = try await belay.run("rolling-restart --yes", exits: 0)
-        #expect(restarted.says("done           5 acts"), "four restarts, and one new master: \(restarted)")
-        try await belay.run("remove-node n4 --yes", exits: 0)
-      }
-      #expect(
-        try await lab.output("n4", "systemctl is-active redis-server redis-sentinel || true")
-          == "inactive\ninactive\n")
-      try await belay.run("diagnose lab", exits: 0)
-    }
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "redis-server") }
 
     @Test(
       "guarantee 2: a master that died is replaced, and does not come back by itself",
@@ -137,8 +138,9 @@ extension EndToEndTests.Databases {
       #expect(copies == "OK\n2\n")
       for name in lost { try await lab.fault(name, "stop-host") }
       let phrase = "go on without \(names) and lose what only they have"
-      let result = try await belay.run(["recover", left, names, "--yes", "--confirm", phrase])
-      #expect(result.exit == 0, "\(result)")
+      try await lab.kill(
+        belay, ["recover", left, names, "--yes", "--confirm", phrase], during: "promote", dead: lost)
+      try await belay.run("resume last", exits: 0)
       #expect(try await redis(left, "get survives") == "yes\n")
 
       for name in lost { try await lab.fault(name, "start-host") }

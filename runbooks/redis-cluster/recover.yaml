@@ -1,0 +1,149 @@
+runbook: redis-cluster/recover
+summary: Make the newest replicas masters, when most masters are lost for good and the others cannot elect new ones.
+verb: recover
+danger: go on without ${lost} and lose what only they have
+lost: lost                                  # they cannot take part in the lock
+inputs:
+  left: { type: nodes, help: "all nodes that are left: r3,r4,r5,r6" }
+  lost: { type: nodes, help: "the nodes that are lost for good: r1,r2" }
+  empty_slots: { type: int, default: 0, min: 0, max: 16384, help: "how many slots may start without keys, because all their copies are lost" }
+
+steps:
+  others:                                   # they may be the majority behind a broken network
+    diagnose: Whether the lost nodes still serve clients
+    at: ${lost}
+    max_failures: 100%
+    run: redis cluster info
+    out: { serves: 'contains("cluster_state:ok")' }
+
+  no_rival:
+    diagnose: None of them does
+    expect: '[$steps.others.nodes[]? | select(.serves == true) | .node] == []'
+
+  listed:
+    diagnose: Which members the nodes that are left know
+    at: ${left}
+    run: redis cluster nodes
+    parse: { lines: '^\w+ (?<name>[^@ ]+)@' }
+    out: { unnamed: '[.[].name] - [($inputs.left + $inputs.lost)[] | "\(.address):\(.port)"]' }
+
+  named:
+    diagnose: You named each member, as left or as lost
+    expect: '[$steps.listed.nodes[].unnamed[]] == []'
+
+  split:
+    diagnose: The nodes that are left reach each other, and none of the lost ones
+    at: ${left}
+    each: { peer: ["${left}", "${lost}"] }
+    run: |
+      fail() { echo "$*" >&2; exit 1; }
+      nodes=$(redis cluster nodes) || exit
+      if echo "$nodes" | grep -F " "${peer.address}:${peer.port}@ | cut -d ' ' -f 3 | grep -qv fail; then
+        case ,${lost}, in *,${peer.name},*) fail "it still reaches" ${peer.name} ;; esac
+      else
+        case ,${left}, in *,${peer.name},*) fail "it does not reach" ${peer.name} ;; esac
+      fi
+    within: 40s                             # longer than cluster-node-timeout
+    steady: 2
+
+  copies:                                   # a replica without keys that never reached its master is no copy
+    diagnose: Which shard each of them has, and how much of it
+    at: ${left}
+    run: |
+      nodes=$(redis cluster nodes) && redis info replication keyspace || exit
+      echo "$nodes" | awk '
+        $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
+        { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
+        END { print "shard:" shard; print "slots:" slots[shard] + 0 }'
+    parse: keys
+    out:
+      shard: .shard
+      slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
+      master: .role == "master"
+      offset: (.slave_repl_offset // .master_repl_offset) | tonumber
+
+  newest:
+    diagnose: The master of each shard, or else its newest replica
+    out:
+      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
+      slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
+
+  covered:
+    diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
+    expect: $steps.newest.slots_without_copy <= $inputs.empty_slots
+
+  # belay: allow stop-without-effect because there is no quorum that a guard could judge
+  stop:                                     # together, the lost masters would be a second cluster
+    act: Stop Redis on the lost nodes, now and at every boot
+    at: ${lost}
+    unreachable: later
+    service: { name: "${here.service}", state: stopped, enabled: false }
+
+  promote:                                  # TAKEOVER needs no votes
+    act: Make the newest replica of each lost master a master
+    at: ${left}
+    serial: 1
+    # belay: allow text-may-run because the value has only names of nodes
+    run: |
+      echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || exit 0
+      redis info replication | grep -q '^role:master' || redis cluster failover takeover
+    idempotent: true
+    retries: 3
+    rollback: none
+    because: clients write to the new masters from then on
+
+  follow:                                   # a replica cannot forget its own master
+    verify: The other replicas follow the new masters
+    at: ${left}
+    run: redis info replication
+    parse: keys
+    expect: .role == "master" or (.master_host as $host | $inputs.left | any(.address == $host))
+    within: 1m
+
+  forget:
+    act: Have the nodes that are left forget the lost ones
+    at: ${left}
+    each: { gone: "${lost}" }
+    run: |
+      nodes=$(redis cluster nodes) || exit
+      for id in $(echo "$nodes" | grep -F " "${gone.address}:${gone.port}@ | cut -d ' ' -f 1); do redis cluster forget "$id" || exit; done
+    idempotent: true
+    retries: 3
+    rollback: none
+    because: a node that was forgotten has to join anew with `belay add-node`
+
+  adopt:
+    act: Give the slots without a copy to the first master
+    when: $steps.newest.slots_without_copy > 0
+    at: ${left}
+    # belay: allow text-may-run because the values are names of nodes and a number
+    run: |
+      [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || exit 0
+      nodes=$(redis cluster nodes) || exit
+      set -- $(echo "$nodes" | awk '
+        { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) taken[s] = 1 } }
+        END { for (s = 0; s < 16384; s++) if (!(s in taken)) print s }')
+      [ $# -le ${steps.newest.slots_without_copy} ] || { echo "this node does not know all new masters yet" >&2; exit 1; }
+      [ $# = 0 ] || redis cluster addslots "$@" || exit
+      redis cluster bumpepoch               # a lost master that returns must not win these slots back
+    idempotent: true
+    retries: 10
+    rollback: none
+    because: clients write to these slots from then on
+
+  healthy:
+    verify: The nodes that are left are a healthy cluster
+    expect: $cluster.agreed and ($cluster.members | all(.healthy)) and ([$cluster.members[].name] | sort) == ([$inputs.left[].name] | sort)
+    within: 10m
+    steady: 3
+
+  aside:
+    act: Set the data of the lost nodes aside, so that they can join again with `belay add-node`
+    at: ${lost}
+    unreachable: later
+    run: |
+      cd ${here.data_dir} && mkdir -p set-aside-${run.id} || exit
+      for file in *; do case $file in set-aside-* | lost+found) ;; *) mv -- "$file" set-aside-${run.id} || exit ;; esac; done
+    idempotent: true
+    rollback: none
+    because: their old data would keep them from joining again; it stays in set-aside-RUN
