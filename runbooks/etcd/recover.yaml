@@ -4,12 +4,12 @@ verb: recover
 danger: start anew from ${keep} and lose what only ${lost} have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  keep: { type: node, help: the member that has the most }
+  keep: { type: node, help: the member with the newest data }
   lost: { type: nodes, help: "all other members, dead or alive: n2,n3" }
 
 steps:
   lost_quorum:                              # a repaired member brings the quorum back, and nothing is lost
-    diagnose: ${keep} can write nothing
+    diagnose: ${keep} cannot write
     at: ${keep}
     run: '! etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=5s endpoint health'
 
@@ -21,25 +21,31 @@ steps:
     run: |
       etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=5s endpoint health >/dev/null 2>&1 &&
         echo writes: yes || echo writes: no
+      [ -d ${here.data_dir}/member/wal ] && echo data: yes || echo data: no
     parse: keys
-    out: { writes: .writes }
+    out: { writes: .writes, data: .data }
 
   nobody:
     diagnose: No other member can write either
     needs: [others]
     expect: '[$steps.others.nodes[]? | select(.writes == "yes")] == []'
 
+  # After a restart without a quorum, etcd does not answer. Then belay cannot compare logs, so the others must be gone.
   most:
-    diagnose: No other member that answers has more than ${keep}
-    needs: []
+    diagnose: No other member has a newer log than ${keep}; if ${keep} does not answer, it must have the only data
+    needs: [others]
     at: ${keep}
     each: { peer: "${lost}" }
     run: |
       index() { etcdctl --endpoints="$1" --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'; }
       echo own = $(index ${keep.client_url})
       echo other = $(index ${peer.client_url} 2>/dev/null)
+      [ -d ${keep.data_dir}/member/wal ] && type nc >/dev/null && ! nc -z -w 3 ${peer.address} ${peer.peer_port} &&
+        echo alone = yes || echo alone = no
     parse: keys
-    expect: .own != "" and (.other == "" or (.own | tonumber) >= (.other | tonumber))
+    expect: |
+      if .own == "" then .other == "" and .alone == "yes" and [$steps.others.nodes[]? | select(.data == "yes")] == []
+      else .other == "" or (.own | tonumber) >= (.other | tonumber) end
 
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
@@ -54,7 +60,9 @@ steps:
   stop:
     act: Stop etcd on ${keep}
     at: ${keep}
-    service: { name: etcd, state: stopped }
+    run: systemctl stop etcd
+    idempotent: true
+    rollback: { run: systemctl start --no-block etcd }   # without a quorum, its start never finishes
 
   copy:
     act: Keep a copy of its data

@@ -26,7 +26,10 @@ before_run: |                 # the password stays on the node
   forget_the_gone() {         # a sentinel forgets all others, and then finds those that run
     sentinel sentinel reset ${here.master} >/dev/null || return
     for try in $(seq 60); do
-      case $(sentinel sentinel ckquorum ${here.master} 2>&1) in OK*) return ;; esac
+      case $(sentinel sentinel ckquorum ${here.master} 2>&1) in OK*)
+        # It needs up to 10 s to find the replicas, and cannot fail over until then. There may be none.
+        if [ $try -gt 30 ] || sentinel sentinel replicas ${here.master} | grep -qx ok; then return; fi ;;
+      esac
       sleep 0.5
     done
     echo "the sentinel on" ${here.name} "does not find the others again" >&2

@@ -92,6 +92,10 @@ extension EndToEndTests.Databases {
     func recover() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
+      // With a wrong certificate no member answers, although the cluster works.
+      let blind = try lab.belay(variables: ["n1": "{ca: /none}", "n2": "{ca: /none}", "n3": "{ca: /none}"])
+      let refused = try await blind.run("plan recover n1 n2,n3", exits: 4)
+      #expect(refused.says(".alone"), "\(refused)")
       var run = ""
       _ = try await lab.whileWriting {
         try await Task.sleep(for: .seconds(2))
@@ -99,6 +103,8 @@ extension EndToEndTests.Databases {
         try await Task.sleep(for: .seconds(2))
         let phrase = "start anew from n1 and lose what only n2,n3 have"
         let recover = ["recover", "n1", "n2,n3", "--yes", "--confirm", phrase]
+        // Afterwards n1 does not answer, as after a reboot.
+        try await belay.fail(recover, "alone:at")
         try await lab.kill(belay, recover, during: "start", dead: ["n2", "n3"])
         let result = try await belay.run("resume", "last")
         #expect(result.exit == 7, "\(result)")

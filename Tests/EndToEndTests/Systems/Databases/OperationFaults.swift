@@ -192,3 +192,12 @@ extension LabDescription {
     try #require(wasHeld && exit == 128 + 9, "\(act) did not start: \(run.output)")
   }
 }
+
+extension BelayProgram {
+  /// Lets an act fail in an operation that has irreversible acts. The rollback must leave nothing to undo.
+  func fail(_ words: [String], _ moment: String) async throws {
+    let result = try await run(words + ["--rehearse-failure", moment])
+    try #require([5, 6].contains(result.exit) && result.says("a failure was rehearsed"), "\(result)")
+    #expect(!result.says("NOT UNDONE"), "\(result)")
+  }
+}

@@ -177,9 +177,9 @@ extension EndToEndTests.Databases {
         try await Task.sleep(for: .seconds(10))
         for name in [leader, "n4"] { try await lab.fault(name, "stop-host") }
         let phrase = "go on without \(lost) and lose what only they have"
-        try await lab.kill(
-          belay, ["recover", survivors, lost, "--yes", "--confirm", phrase], during: "promote",
-          dead: [leader, "n4"])
+        let recover = ["recover", survivors, lost, "--yes", "--confirm", phrase]
+        try await belay.fail(recover, "promote:before")
+        try await lab.kill(belay, recover, during: "promote", dead: [leader, "n4"])
         try await belay.run("resume last", exits: 0)
       }
       for name in [leader, "n4"] { try await lab.fault(name, "start-host") }

@@ -46,11 +46,12 @@ extension EndToEndTests.Databases {
       let belay = try lab.belay()
       _ = try await lab.whileWriting {
         try await belay.run("add-node n7 master --yes", exits: 0)
+        try await belay.fail(["reshard", "n1", "n7", "--set", "slots=5", "--yes"], "move:at")
         try await lab.kill(belay, ["reshard", "n1", "n7", "--set", "slots=5", "--yes"], during: "move")
         try await belay.run("resume last", exits: 0)
         let last = try await belay.run("remove-node n7 --yes", exits: 4)
         #expect(last.says("a group would lose its quorum without n7"), "\(last)")
-        try await belay.run("reshard n7 n1 --set slots=5 --yes", exits: 0)
+        try await belay.run("reshard n7 n1 --set slots=10 --yes", exits: 0)
         try await lab.waitUntil(belay, "status", says: ": healthy")
         try await belay.run("remove-node n7 --yes", exits: 0)
       }
@@ -75,6 +76,7 @@ extension EndToEndTests.Databases {
         _ = try await lab.output("n4", "\(cli) config set cluster-replica-no-failover no")
         let phrase = "go on without n1,n2 and lose what only they have"
         let recover = ["recover", "n3,n4,n5,n6", "n1,n2", "--yes", "--confirm", phrase]
+        try await belay.fail(recover, "promote:before")
         try await lab.kill(belay, recover, during: "promote", dead: lost)
         try await belay.run("resume last", exits: 7)
         #expect(try await belay.run("status").says("healthy, 4 members"))

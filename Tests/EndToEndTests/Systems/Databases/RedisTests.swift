@@ -138,8 +138,9 @@ extension EndToEndTests.Databases {
       #expect(copies == "OK\n2\n")
       for name in lost { try await lab.fault(name, "stop-host") }
       let phrase = "go on without \(names) and lose what only they have"
-      try await lab.kill(
-        belay, ["recover", left, names, "--yes", "--confirm", phrase], during: "promote", dead: lost)
+      let recover = ["recover", left, names, "--yes", "--confirm", phrase]
+      try await belay.fail(recover, "promote:before")
+      try await lab.kill(belay, recover, during: "promote", dead: lost)
       try await belay.run("resume last", exits: 0)
       #expect(try await redis(left, "get survives") == "yes\n")
 

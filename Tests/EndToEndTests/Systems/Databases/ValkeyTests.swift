@@ -26,9 +26,11 @@ extension EndToEndTests.Databases {
         let status = try await belay.run("status").out
         let master = String(try #require(status.firstMatch(of: /(n\d) +leader/), "\(status)").1)
         let others = ["n2", "n3", "n4"].filter { $0 != master }
-        // After a removal, a sentinel needs up to 10 seconds to find the replicas again.
-        let found = "valkey-cli -p 26379 sentinel replicas orders | grep -cx ok | grep -qx 2"
-        _ = try await lab.output(others[0], "timeout 50 sh -c 'until \(found); do sleep 0.5; done'")
+        for name in others {
+          let linked = try await lab.output(
+            name, "valkey-cli -p 26379 sentinel replicas orders | grep -cx ok || true")
+          #expect(linked != "0\n", "the sentinel on \(name) knows no replica for a failover")
+        }
         for name in [others[1], master] { try await lab.fault(name, "stop-host") }
         let lost = "\(others[1]),\(master)"
         let phrase = "go on without \(lost) and lose what only they have"
