@@ -58,7 +58,7 @@ import Testing
       summary: Tell all variables.
       steps: { tell: { diagnose: All variables, at: controller, run: env } }
       """, to: "tell.yaml")
-    let result = try await belay.run("run", "tell.yaml", "--yes")
+    let result = try await belay.run("run", "tell.yaml", "-K", "--yes")
     #expect(result.out.contains("HOME=") || result.err.contains("HOME="), "\(result)")
     #expect(!result.out.contains("horse") && !result.err.contains("horse"))
   }
