@@ -155,7 +155,8 @@ extension Bench {
     #expect(try await bench.start(away) == .needsPerson)
     let pendingWork = try bench.replay().machine.pendingWork
     #expect(pendingWork.map(\.kind) == [.undo] && pendingWork[0].node == NodeName("n2"))
-    #expect(pendingWork[0].command?.hasPrefix("remove ") == true && pendingWork[0].why == "n2: no route")
+    #expect(
+      pendingWork[0].command?.hasPrefix("put the previous ") == true && pendingWork[0].why == "n2: no route")
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.undos.map(\.note) == ["still pending since the last rollback: n2: no route"])
     #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
