@@ -6,12 +6,9 @@ internal import Transport
 extension Runner {
   /// Deletes the run's receipts and backups on the nodes. If this fails, the leftovers do no harm.
   func forgetReceipts() async {
-    // An array keeps the same order each time; a set does not.
     var commands: [CleanUp] = []
-    var known: Set<CleanUp> = []
     func add(_ node: NodeName, _ command: String, _ user: String?) {
-      let cleanUp = CleanUp(node: node, command: command, user: user)
-      if known.insert(cleanUp).inserted { commands.append(cleanUp) }
+      commands.append(CleanUp(node: node, command: command, user: user))
     }
     for step in plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {
@@ -27,7 +24,7 @@ extension Runner {
     }
     let transport = world.transport
     await withTaskGroup(of: Void.self) { group in
-      for cleanUp in commands {
+      for cleanUp in commands.withoutRepetitions {
         group.addTask {
           _ = try? await transport.run(
             CommandRequest(

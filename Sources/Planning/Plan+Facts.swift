@@ -18,20 +18,18 @@ extension Plan {
   /// What belay decides or looks up only when the step starts, in the order of the steps.
   package var knownLater: [String] {
     var found: [String] = []
-    var seen: Set<String> = []
-    func add(_ text: String) { if seen.insert(text).inserted { found.append(text) } }
     for step in steps where !step.isSkipped {
-      if case .when = step.condition { add("whether \(step.id) runs") }
+      if case .when = step.condition { found.append("whether \(step.id) runs") }
       for task in step.tasks {
         switch task.place {
-        case .leader, .anyOf: add("where \(step.id) runs")
+        case .leader, .anyOf: found.append("where \(step.id) runs")
         case .node, .belay: break
         }
-        if case .command(let command) = task.work { command.late.keys.sorted().forEach { add("${\($0)}") } }
-        task.undo?.late.keys.sorted().forEach { add("${\($0)}") }
+        if case .command(let command) = task.work { found += command.late.keys.sorted().map { "${\($0)}" } }
+        found += task.undo?.late.keys.sorted().map { "${\($0)}" } ?? []
       }
     }
-    return found
+    return found.withoutRepetitions
   }
 
   /// Refuses the plan for a reason from outside the planner.

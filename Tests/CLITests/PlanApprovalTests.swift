@@ -39,7 +39,7 @@ import Testing
     #expect(try await bench.belay("journal", "verify", "last").exit == 0)
   }
 
-  @Test("guarantee 9: what is no good approval of this plan by somebody else is not valid")
+  @Test("guarantee 9: only a colleague's valid approval of this plan counts")
   func whatDoesNotCount() async throws {
     let bench = try ApprovalBench()
     try await bench.plan()

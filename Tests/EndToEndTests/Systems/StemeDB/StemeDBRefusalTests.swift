@@ -4,7 +4,7 @@ import Testing
 extension EndToEndTests.StemeDBTests {
   /// What must not happen, does not: nothing is asked of the servers but what they know.
   @Suite struct RefusalTests {
-    /// A member that sends an invalid answer is not healthy, and nobody may leave while one is not.
+    /// A member that sends an invalid answer is unhealthy. belay then refuses to remove a member.
     @Test(
       .timeLimit(.minutes(10)),
       arguments: ["garbage", "half", "html", "500", "empty", "close", "stale"])
