@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// The functions that differ between the two kinds of lab.

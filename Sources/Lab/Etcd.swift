@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// The settings of one etcd member, in the form that Debian's unit reads from /etc/default/etcd.

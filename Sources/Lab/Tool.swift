@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// A program of this machine that a lab needs.

@@ -98,10 +98,6 @@ package func freeSpace(at path: String) throws(SystemError) -> Int {
   try refuseNull(in: path)
   var status = statvfs()
   guard unsafe statvfs(path, &status) == 0 else { throw SystemError.last("examine the filesystem of", path) }
-  return freeBytes(status)
-}
-
-func freeBytes(_ status: statvfs) -> Int {
   let (bytes, overflow) = Int(clamping: status.f_bavail).multipliedReportingOverflow(
     by: Int(clamping: status.f_frsize))
   return overflow ? .max : bytes

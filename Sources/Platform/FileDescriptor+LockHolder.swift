@@ -12,8 +12,8 @@ extension FileDescriptor {
   /// other machines or in other process namespaces.
   package func lockPresence() throws(SystemError) -> LockPresence {
     let status = try status()
-    guard let table = try? readFile("/proc/locks", limit: 16 << 20) else { return .unknown }
-    let holder = LockTable.writer(ofInode: UInt64(status.st_ino), in: String(decoding: table, as: UTF8.self))
+    guard let table = try? readText("/proc/locks", limit: 16 << 20) else { return .unknown }
+    let holder = LockTable.writer(ofInode: UInt64(status.st_ino), in: table)
     return holder.map { .held(by: $0) } ?? .free
   }
 }

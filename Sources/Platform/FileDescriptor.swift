@@ -48,24 +48,12 @@ package struct FileDescriptor: ~Copyable, Sendable {
 
   /// At most `limit` bytes from where the last read ended; empty at the end of the file.
   package func read(upTo limit: Int) throws(SystemError) -> [UInt8] {
-    try unsafe bytes(upTo: limit) { unsafe Glibc.read(rawValue, $0.baseAddress, $0.count) }
+    try readBytes(rawValue, upTo: limit, name: path)
   }
 
   /// At most `limit` bytes from `offset`. Other reads and writes keep their own position.
   package func read(at offset: Int, upTo limit: Int) throws(SystemError) -> [UInt8] {
-    try unsafe bytes(upTo: limit) { unsafe pread(rawValue, $0.baseAddress, $0.count, off_t(offset)) }
-  }
-
-  private func bytes(
-    upTo limit: Int, _ read: (UnsafeMutableBufferPointer<UInt8>) -> Int
-  ) throws(SystemError) -> [UInt8] {
-    var count = 0
-    let bytes = unsafe [UInt8](unsafeUninitializedCapacity: max(0, limit)) { buffer, initialized in
-      count = retryingInterrupts { unsafe read(buffer) }
-      initialized = max(0, count)
-    }
-    guard count >= 0 else { throw SystemError.last("read", path) }
-    return bytes
+    try readBytes(rawValue, at: offset, upTo: limit, name: path)
   }
 
   /// Writes once, and returns how many bytes were written. Fewer than given is no error.
@@ -113,6 +101,21 @@ package struct FileDescriptor: ~Copyable, Sendable {
       throw SystemError.last("truncate", path)
     }
   }
+}
+
+func readBytes(_ file: Int32, at offset: Int? = nil, upTo limit: Int, name: String) throws(SystemError)
+  -> [UInt8]
+{
+  var count = 0
+  let bytes = unsafe [UInt8](unsafeUninitializedCapacity: max(0, limit)) { buffer, initialized in
+    count = retryingInterrupts {
+      guard let offset else { return unsafe read(file, buffer.baseAddress, buffer.count) }
+      return unsafe pread(file, buffer.baseAddress, buffer.count, off_t(offset))
+    }
+    initialized = max(0, count)
+  }
+  guard count >= 0 else { throw SystemError.last("read", name) }
+  return bytes
 }
 
 /// The kernel would end the path at a NUL byte, and open another file than the named one.

@@ -55,31 +55,25 @@ package enum FileLockError: Error, Sendable, CustomStringConvertible {
 
 /// An exclusive lock. The kernel releases it when its holder dies, however it dies.
 ///
-/// The file is never deleted: two processes could otherwise hold the lock through two different files. A holder that
-/// ends normally empties the file, so a name in it means that the last holder died.
+/// The file is never deleted: two processes could otherwise hold the lock through two different files.
 package final class FileLock: Sendable {
   private let file: FileDescriptor
-  /// The holder that died while it had the lock, if there is one.
-  package let abandonedBy: LockHolder?
 
   /// Never waits. If another process has the lock, the error names it.
   package init(_ path: String, holder: LockHolder) throws(FileLockError) {
-    let isOurs: Bool
     do throws(SystemError) {
-      file = try FileDescriptor.open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK, mode: 0o600)
-      isOurs = try file.tryLock()
+      let file = try FileDescriptor.open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK, mode: 0o600)
+      if try file.tryLock() {
+        try file.truncate(to: 0)
+        try file.writeAll(Array(holder.text.utf8))
+        try file.sync()
+        self.file = file
+        return
+      }
     } catch {
       throw .system(error)
     }
-    guard isOurs else { throw .held(path: path, by: Self.holder(of: path)) }
-    abandonedBy = Self.holder(of: path)
-    do throws(SystemError) {
-      try file.truncate(to: 0)
-      try file.writeAll(Array(holder.text.utf8))
-      try file.sync()
-    } catch {
-      throw .system(error)
-    }
+    throw .held(path: path, by: Self.holder(of: path))
   }
 
   deinit {
@@ -89,7 +83,6 @@ package final class FileLock: Sendable {
 
   /// The holder that the lock's file names. It may be dead.
   package static func holder(of path: String) -> LockHolder? {
-    guard let bytes = try? readFile(path, limit: 4096) else { return nil }
-    return LockHolder(text: String(decoding: bytes, as: UTF8.self))
+    (try? readText(path, limit: 4096)).flatMap(LockHolder.init(text:))
   }
 }

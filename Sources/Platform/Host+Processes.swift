@@ -32,8 +32,8 @@ extension Host {
   /// Whether a process with this id runs on this machine. A zombie does not count.
   package static func isRunning(_ process: Int) -> Bool {
     #if os(Linux)
-      guard let bytes = try? readFile("/proc/\(process)/stat", limit: 4096) else { return false }
-      let state = String(decoding: bytes, as: UTF8.self).split(separator: ")").last?.first { $0 != " " }
+      guard let text = try? readText("/proc/\(process)/stat", limit: 4096) else { return false }
+      let state = text.split(separator: ")").last?.first { $0 != " " }
       return state != "Z" && state != "X"
     #else
       guard let id = Int32(exactly: process), id > 0 else { return false }

@@ -88,7 +88,7 @@ package func randomBytes(_ count: Int) -> [UInt8] {
   return (0..<max(0, count)).map { _ in generator.next() }
 }
 
-func hex(_ bytes: [UInt8]) -> String {
-  let digits = Array("0123456789abcdef".utf8)
-  return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+/// A random name from the kernel's generator.
+package func randomHex(digits: Int) -> String {
+  (0..<digits).map { _ in String(Int.random(in: 0..<16), radix: 16) }.joined()
 }

@@ -10,9 +10,7 @@ package struct InputLines: ~Copyable {
 
   private let limit: Int
   private let descriptor: Int32
-  private var buffer: [UInt8] = []
-  private var position = 0
-  private var hasEnded = false
+  private var buffer: ArraySlice<UInt8> = []
 
   package init(of descriptor: Int32 = 0, limit: Int) {
     self.descriptor = descriptor
@@ -22,44 +20,25 @@ package struct InputLines: ~Copyable {
   /// The next line without its line feed; nil after the last one.
   package mutating func next() throws(SystemError) -> Line? {
     var line: [UInt8] = []
-    var isTooLong = false
-    var hasBegun = false
+    var length = 0
     while true {
-      if position == buffer.count {
-        try fill()
-        if hasEnded { return hasBegun ? (isTooLong ? .tooLong : .text(line)) : nil }
-      }
-      hasBegun = true
-      let end = endOfLine
-      let piece = buffer[position..<(end ?? buffer.count)]
-      if line.count + piece.count > limit {
-        isTooLong = true
-        line = []
-      }
-      if !isTooLong { line += piece }
-      position = end.map { $0 + 1 } ?? buffer.count
-      if end != nil { return isTooLong ? .tooLong : .text(line) }
+      if buffer.isEmpty { buffer = try readBytes(descriptor, upTo: 1 << 16, name: "standard input")[...] }
+      if buffer.isEmpty, length == 0 { return nil }
+      let piece = buffer.prefix(lengthOfLine)
+      let isLast = buffer.isEmpty || piece.count < buffer.count
+      buffer = buffer.dropFirst(piece.count + 1)
+      length += piece.count
+      if length <= limit { line += piece }
+      if isLast { return length <= limit ? .text(line) : .tooLong }
     }
   }
 
-  private var endOfLine: Int? {
+  private var lengthOfLine: Int {
     unsafe buffer.withUnsafeBytes { bytes in
-      guard let start = unsafe bytes.baseAddress.map({ unsafe $0 + position }),
-        let found = unsafe memchr(start, Int32(UInt8(ascii: "\n")), bytes.count - position)
-      else { return nil }
-      return unsafe position + (UnsafeRawPointer(found) - start)
+      guard let start = bytes.baseAddress,
+        let end = unsafe memchr(start, Int32(UInt8(ascii: "\n")), bytes.count)
+      else { return bytes.count }
+      return unsafe UnsafeRawPointer(end) - start
     }
-  }
-
-  private mutating func fill() throws(SystemError) {
-    let size = 1 << 16
-    var count = 0
-    buffer = unsafe [UInt8](unsafeUninitializedCapacity: size) { room, initialized in
-      count = retryingInterrupts { unsafe read(descriptor, room.baseAddress, size) }
-      initialized = max(0, count)
-    }
-    position = 0
-    guard count >= 0 else { throw SystemError.last("read", "standard input") }
-    hasEnded = count == 0
   }
 }

@@ -17,12 +17,8 @@ package enum PatientOutput {
 
   /// From here on, `say` returns at once.
   package static func begin() {
-    let isFirst = state.withLock { state in
-      defer { state.isRunning = true }
-      return !state.isRunning
-    }
-    guard isFirst else { return }
-    _ = onOwnThread(writeForOthers)
+    let wasRunning = state.withLock { exchange(&$0.isRunning, with: true) }
+    if !wasRunning { _ = onOwnThread(writePending) }
   }
 
   /// False if `begin` was not called. The caller must then write the text itself.
@@ -48,7 +44,7 @@ package enum PatientOutput {
     while isBehind, MonotonicClock.now < deadline { usleep(2_000) }
   }
 
-  fileprivate static func take() -> [UInt8] {
+  private static func take() -> [UInt8] {
     state.withLock { state in
       var bytes = state.pending
       if state.dropped > 0 {
@@ -61,27 +57,11 @@ package enum PatientOutput {
     }
   }
 
-  fileprivate static func wrote(_ isGone: Bool) {
-    state.withLock { state in
-      state.isWriting = false
-      state.isGone = isGone
-    }
-  }
-}
-
-@Sendable private func writeForOthers() {
-  while true {
-    let bytes = PatientOutput.take()
-    if bytes.isEmpty {
-      usleep(10_000)
-      continue
-    }
-    do {
-      try StandardStream.error.write(bytes)
-      PatientOutput.wrote(false)
-    } catch {
-      PatientOutput.wrote(true)
-      return
+  private static func writePending() {
+    while true {
+      let bytes = take()
+      if bytes.isEmpty { usleep(10_000) }
+      do { try StandardStream.error.write(bytes) } catch { return state.withLock { $0.isGone = true } }
     }
   }
 }

@@ -27,17 +27,21 @@ package func readFile(_ path: String, limit: Int, throughLink: Bool = true, shar
     let chunk = try file.read(upTo: chunkSize)
     if chunk.isEmpty { return contents }
     contents += chunk
-    guard contents.count <= limit else { throw tooLarge(path, limit: limit) }
+    guard contents.count <= limit else {
+      throw SystemError(
+        "read", path, code: EFBIG, reason: "it is larger than the limit of \(byteSize(limit))")
+    }
     chunkSize = min(65536, limit - contents.count + 1)
   }
+}
+
+/// Reads a file as UTF-8, with U+FFFD for invalid bytes.
+package func readText(_ path: String, limit: Int) throws(SystemError) -> String {
+  String(decoding: try readFile(path, limit: limit), as: UTF8.self)
 }
 
 /// The last bytes of a file, at most `limit`.
 package func readTail(_ path: String, limit: Int) throws(SystemError) -> [UInt8] {
   let file = try FileDescriptor.open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY)
   return try file.read(at: max(0, Int(try file.status().st_size) - limit), upTo: limit)
-}
-
-private func tooLarge(_ path: String, limit: Int) -> SystemError {
-  SystemError("read", path, code: EFBIG, reason: "it is larger than the limit of \(byteSize(limit))")
 }

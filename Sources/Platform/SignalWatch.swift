@@ -13,9 +13,14 @@ package enum SignalWatch {
 
   /// Call this before other threads start. They inherit the blocked signals, which then go to the watching thread.
   package static func begin() {
-    var signals = watched
+    var signals = sigset_t()
+    unsafe sigemptyset(&signals)
+    for signal in [SIGINT, SIGTERM, SIGHUP] { unsafe sigaddset(&signals, signal) }
     _ = unsafe pthread_sigmask(SIG_BLOCK, &signals, nil)
-    _ = onOwnThread(watchSignals)
+    _ = onOwnThread { [signals] in
+      var signal: Int32 = 0
+      while unsafe sigwait([signals], &signal) == 0 { received(signal) }
+    }
   }
 
   package static func handle(_ call: @escaping Handler) { set(call) }
@@ -38,13 +43,6 @@ package enum SignalWatch {
     return body()
   }
 
-  fileprivate static var watched: sigset_t {
-    var set = sigset_t()
-    unsafe sigemptyset(&set)
-    for signal in [SIGINT, SIGTERM, SIGHUP] { unsafe sigaddset(&set, signal) }
-    return set
-  }
-
   static func received(_ signal: Int32) {
     first.withLock { $0 }?()
     var isRepeated = false
@@ -58,15 +56,6 @@ package enum SignalWatch {
     guard let current else { exitNow(128 + Int(signal)) }
     let names = [SIGINT: "Ctrl-C", SIGTERM: "SIGTERM", SIGHUP: "SIGHUP"]
     current.call(names[signal] ?? "signal \(signal)", current.count)
-  }
-}
-
-@Sendable private func watchSignals() {
-  var signals = SignalWatch.watched
-  while true {
-    var signal: Int32 = 0
-    guard unsafe sigwait(&signals, &signal) == 0 else { return }
-    SignalWatch.received(signal)
   }
 }
 

@@ -19,14 +19,9 @@ extension Subprocess {
     unsafe posix_spawn_file_actions_adddup2(&actions, stdout, 1)
     unsafe posix_spawn_file_actions_adddup2(&actions, stderr, 2)
     #if os(Linux)
-      guard let closeFrom = unsafe GlibcExtension.closeFrom,
-        let changeDirectory = unsafe GlibcExtension.changeDirectory
-      else { throw failure(ENOSYS, "start it: glibc 2.34 or newer is needed") }
-      _ = unsafe closeFrom(&actions, 3)
-      if let directory { _ = unsafe changeDirectory(&actions, directory) }
-    #else
-      if let directory { _ = unsafe posix_spawn_file_actions_addchdir_np(&actions, directory) }
+      unsafe posix_spawn_file_actions_addclosefrom_np(&actions, 3)
     #endif
+    if let directory { unsafe posix_spawn_file_actions_addchdir_np(&actions, directory) }
 
     unsafe posix_spawnattr_init(&attributes)
     defer { unsafe posix_spawnattr_destroy(&attributes) }
@@ -43,14 +38,13 @@ extension Subprocess {
     )
 
     var pid: Int32 = 0
-    var argv = unsafe cStrings([program] + arguments)
-    defer { unsafe freeAll(argv) }
-    var envp = unsafe cStrings((environment ?? [:]).map { "\($0)=\($1)" })
-    defer { unsafe freeAll(envp) }
+    let argv = unsafe ([program] + arguments).map { unsafe strdup($0) } + [nil]
+    let envp = unsafe (environment ?? [:]).map { unsafe strdup("\($0)=\($1)") } + [nil]
+    defer { unsafe (argv + envp).forEach { unsafe free($0) } }
     let code =
       environment == nil
-      ? unsafe posix_spawnp(&pid, program, &actions, &attributes, &argv, environ)
-      : unsafe posix_spawnp(&pid, program, &actions, &attributes, &argv, &envp)
+      ? unsafe posix_spawnp(&pid, program, &actions, &attributes, argv, environ)
+      : unsafe posix_spawnp(&pid, program, &actions, &attributes, argv, envp)
     guard code == 0 else {
       let place = directory.map { " in \($0)" } ?? ""
       throw failure(code, "start it\(place)")
@@ -67,30 +61,4 @@ extension Subprocess {
     private static var setSession: Int32 { POSIX_SPAWN_SETSID }
     private static var closeOthers: Int32 { POSIX_SPAWN_CLOEXEC_DEFAULT }
   #endif
-}
-
-#if os(Linux)
-  /// Functions of glibc that its header hides from Swift, because they are not in POSIX.
-  private enum GlibcExtension {
-    typealias CloseFrom = @convention(c) (UnsafeMutablePointer<posix_spawn_file_actions_t>, Int32) -> Int32
-    typealias ChangeDirectory =
-      @convention(c) (UnsafeMutablePointer<posix_spawn_file_actions_t>, UnsafePointer<CChar>) -> Int32
-
-    static let closeFrom = unsafe lookUp("posix_spawn_file_actions_addclosefrom_np", as: CloseFrom.self)
-    static let changeDirectory = unsafe lookUp(
-      "posix_spawn_file_actions_addchdir_np", as: ChangeDirectory.self)
-
-    private static func lookUp<F>(_ name: String, as type: F.Type) -> F? {
-      unsafe dlsym(nil, name).map { unsafe unsafeBitCast($0, to: type) }
-    }
-  }
-#endif
-
-/// A null-terminated array of C strings. Texts are cut at a null byte, as `exec` would.
-private func cStrings(_ texts: [String]) -> [UnsafeMutablePointer<CChar>?] {
-  unsafe texts.map { unsafe strdup($0) } + [nil]
-}
-
-private func freeAll(_ pointers: [UnsafeMutablePointer<CChar>?]) {
-  unsafe pointers.forEach { unsafe free($0) }
 }

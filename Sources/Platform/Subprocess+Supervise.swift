@@ -1,3 +1,4 @@
+import Model
 internal import Glibc
 
 extension Subprocess {
@@ -7,32 +8,24 @@ extension Subprocess {
   private static var drainGrace: Duration { .milliseconds(100) }
 
   /// Blocks until the program has ended.
-  func superviseToItsEnd(_ cancellation: Cancellation) throws(SubprocessFailure) -> SubprocessResult {
-    let input = try makePipe()
-    let output = try makePipe(closingOnFailure: [input])
-    let errors = try makePipe(closingOnFailure: [input, output])
-    let pid: Int32
-    do {
-      pid = try spawn(stdin: input.reader, stdout: output.writer, stderr: errors.writer, ownSession: false)
-    } catch {
-      for pipe in [input, output, errors] { pipe.closeBoth() }
-      throw error
-    }
-    close(input.reader)
-    close(output.writer)
-    close(errors.writer)
+  func supervise(isCancelled: () -> Bool) throws(SubprocessFailure) -> SubprocessResult {
+    let (input, output, errors) = try (makePipe(), makePipe(), makePipe())
+    let pid = try spawn(
+      stdin: input.reader.descriptor, stdout: output.writer.descriptor, stderr: errors.writer.descriptor,
+      ownSession: false)
+    for end in [input.reader, output.writer, errors.writer] { end.close() }
+    for end in [input.writer, output.reader, errors.reader] { _ = fcntl(end.descriptor, F_SETFL, O_NONBLOCK) }
     var supervision = Supervision(
-      pid: pid, feed: Feed(input.writer, stdin), output: Drain(output.reader, outputLimit),
-      errors: Drain(errors.reader, outputLimit))
-    defer { supervision.close() }
+      pid: pid, input: input.writer, output: output.reader, errors: errors.reader, limit: outputLimit,
+      unsent: stdin[...])
     let start = ContinuousClock.now
     var verdict: SubprocessExit?
     var killAt: ContinuousClock.Instant?
     var tick = Duration.milliseconds(1)
     while !supervision.hasExited() {
       let now = ContinuousClock.now
-      if verdict == nil, cancellation.isRequested || now - start >= timeout {
-        verdict = cancellation.isRequested ? .cancelled : .timedOut
+      if verdict == nil, isCancelled() || now - start >= timeout {
+        verdict = isCancelled() ? .cancelled : .timedOut
         kill(-pid, SIGTERM)
         killAt = now + Self.killGrace
       }
@@ -53,151 +46,87 @@ extension Subprocess {
     while supervision.isReading, ContinuousClock.now - end < Self.drainGrace {
       supervision.pump(waitingAtMost: .milliseconds(10))
     }
-    return SubprocessResult(
-      exit: verdict ?? supervision.exit, stdout: supervision.output.captured,
-      stderr: supervision.errors.captured)
+    if let verdict { supervision.result.exit = verdict }
+    return supervision.result
   }
 
-  private func makePipe(closingOnFailure others: [Pipe] = []) throws(SubprocessFailure) -> Pipe {
+  /// `spawn` closes everything above 2 in the child, so two children cannot hold each other's pipes.
+  private func makePipe() throws(SubprocessFailure) -> (reader: PipeEnd, writer: PipeEnd) {
     var ends: [Int32] = [-1, -1]
-    guard unsafe pipe(&ends) == 0 else {
-      let code = errno
-      for other in others { other.closeBoth() }
-      throw failure(code, "make a pipe")
-    }
-    // `spawn` closes everything above 2 in the child, so two children cannot hold each other's pipes.
-    return Pipe(reader: privateEnd(ends[0]), writer: privateEnd(ends[1]))
+    guard unsafe pipe(&ends) == 0 else { throw failure(errno, "make a pipe") }
+    return (PipeEnd(ends[0]), PipeEnd(ends[1]))
   }
 }
 
-/// Makes the descriptor close-on-exec and higher than 2. belay may run with stdin closed, and a pipe numbered 0 to 2
-/// would be overwritten in the child.
-private func privateEnd(_ descriptor: Int32) -> Int32 {
-  guard descriptor < 3 else {
+private final class PipeEnd {
+  /// Negative once it is closed. `poll` ignores it then.
+  private(set) var descriptor: Int32
+
+  /// belay may run with stdin closed. A pipe numbered 0 to 2 gets a higher number, or the child would overwrite it.
+  init(_ given: Int32) {
+    descriptor = given < 3 ? max(given, fcntl(given, F_DUPFD, 3)) : given
+    if descriptor != given { Glibc.close(given) }
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
-    return descriptor
-  }
-  let higher = fcntl(descriptor, F_DUPFD_CLOEXEC, 3)
-  guard higher >= 0 else { return descriptor }
-  close(descriptor)
-  return higher
-}
-
-private struct Pipe {
-  var reader: Int32
-  var writer: Int32
-  func closeBoth() {
-    close(reader)
-    close(writer)
-  }
-}
-
-private func setNonBlocking(_ descriptor: Int32) { _ = fcntl(descriptor, F_SETFL, O_NONBLOCK) }
-
-/// The input that is still to be written to the program.
-private struct Feed {
-  var descriptor: Int32
-  private let bytes: [UInt8]
-  private var sent = 0
-
-  init(_ descriptor: Int32, _ bytes: [UInt8]) {
-    self.descriptor = descriptor
-    self.bytes = bytes
-    setNonBlocking(descriptor)
-    if bytes.isEmpty { end() }
   }
 
-  mutating func end() {
-    if descriptor >= 0 { close(descriptor) }
+  deinit { close() }
+
+  func close() {
+    if descriptor >= 0 { Glibc.close(descriptor) }
     descriptor = -1
   }
 
-  mutating func push() {
-    let count = unsafe bytes.withUnsafeBytes { buffer in
-      unsafe write(descriptor, buffer.baseAddress?.advanced(by: sent), buffer.count - sent)
+  func write(from bytes: inout ArraySlice<UInt8>) {
+    let count = unsafe bytes.withUnsafeBytes {
+      transferred(unsafe Glibc.write(descriptor, $0.baseAddress, $0.count))
     }
-    if count > 0 {
-      sent += count
-    } else if count == 0 || (errno != EAGAIN && errno != EINTR) {
-      // The program stopped reading. Its exit status tells whether that matters.
-      return end()
-    }
-    if sent == bytes.count { end() }
-  }
-}
-
-/// The output that the program has written.
-private struct Drain {
-  var descriptor: Int32
-  private(set) var captured = SubprocessOutput()
-  private let limit: Int
-
-  init(_ descriptor: Int32, _ limit: Int) {
-    self.descriptor = descriptor
-    self.limit = limit
-    setNonBlocking(descriptor)
+    bytes.removeFirst(count)
   }
 
-  mutating func end() {
-    if descriptor >= 0 { close(descriptor) }
-    descriptor = -1
+  func read(into output: inout CapturedOutput, limit: Int) {
+    unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65536) { buffer in
+      let count = transferred(unsafe Glibc.read(descriptor, buffer.baseAddress, buffer.count))
+      unsafe output.append(buffer.prefix(count), limit: limit)
+    }
   }
 
-  mutating func pull(_ buffer: inout [UInt8]) {
-    let count = unsafe buffer.withUnsafeMutableBytes { unsafe read(descriptor, $0.baseAddress, $0.count) }
-    if count > 0 {
-      captured.total += count
-      captured.bytes += buffer[..<min(count, max(0, limit - captured.bytes.count))]
-    } else if count == 0 || (errno != EAGAIN && errno != EINTR) {
-      end()
-    }
+  /// Closes this end if the program has closed the other one. Its exit status tells whether that matters.
+  private func transferred(_ count: Int) -> Int {
+    if count == 0 || count < 0 && errno != EAGAIN && errno != EINTR { close() }
+    return max(0, count)
   }
 }
 
 /// A started program and the three pipes to it.
 private struct Supervision {
   let pid: Int32
-  var feed: Feed
-  var output: Drain
-  var errors: Drain
-  private(set) var exit = SubprocessExit.status(0)
-  private var buffer = [UInt8](repeating: 0, count: 65536)
-
-  init(pid: Int32, feed: Feed, output: Drain, errors: Drain) {
-    self.pid = pid
-    self.feed = feed
-    self.output = output
-    self.errors = errors
-  }
+  let input: PipeEnd
+  let output: PipeEnd
+  let errors: PipeEnd
+  let limit: Int
+  var unsent: ArraySlice<UInt8>
+  var result = SubprocessResult(exit: .status(0), stdout: CapturedOutput(), stderr: CapturedOutput())
 
   var isReading: Bool { output.descriptor >= 0 || errors.descriptor >= 0 }
-
-  mutating func close() {
-    feed.end()
-    output.end()
-    errors.end()
-  }
 
   mutating func hasExited() -> Bool {
     var status: Int32 = 0
     let ended = unsafe waitpid(pid, &status, WNOHANG)
     guard ended == pid else { return ended < 0 && errno == ECHILD }
     let signal = status & 0x7F
-    exit = signal == 0 ? .status((status >> 8) & 0xFF) : .signal(signal)
+    result.exit = signal == 0 ? .status((status >> 8) & 0xFF) : .signal(signal)
     return true
   }
 
-  /// Reads and writes what it can. If nothing is ready, it waits, at most for `limit`.
-  mutating func pump(waitingAtMost limit: Duration) {
-    // poll ignores negative descriptors.
-    var polled = [
-      pollfd(fd: feed.descriptor, events: Int16(POLLOUT), revents: 0),
-      pollfd(fd: output.descriptor, events: Int16(POLLIN), revents: 0),
-      pollfd(fd: errors.descriptor, events: Int16(POLLIN), revents: 0),
-    ]
-    guard unsafe poll(&polled, 3, Int32(limit / .milliseconds(1))) > 0 else { return }
-    if polled[0].revents != 0 { feed.push() }
-    if polled[1].revents != 0 { output.pull(&buffer) }
-    if polled[2].revents != 0 { errors.pull(&buffer) }
+  /// Reads and writes what it can. If nothing is ready, it waits.
+  mutating func pump(waitingAtMost time: Duration) {
+    if unsent.isEmpty { input.close() }
+    var polled = [(input, POLLOUT), (output, POLLIN), (errors, POLLIN)].map {
+      pollfd(fd: $0.descriptor, events: Int16($1), revents: 0)
+    }
+    guard unsafe poll(&polled, 3, Int32(time / .milliseconds(1))) > 0 else { return }
+    if polled[0].revents != 0 { input.write(from: &unsent) }
+    if polled[1].revents != 0 { output.read(into: &result.stdout, limit: limit) }
+    if polled[2].revents != 0 { errors.read(into: &result.stderr, limit: limit) }
   }
 }

@@ -1,3 +1,4 @@
+package import Model
 internal import Glibc
 internal import Synchronization
 
@@ -36,20 +37,20 @@ package struct Subprocess: Sendable {
   /// Runs the program in a process group of its own, and collects its output. Throws only if the program did not start.
   /// Cancelling the task ends the group and returns `.cancelled`.
   package func run() async throws(SubprocessFailure) -> SubprocessResult {
-    let cancellation = Cancellation()
+    let isCancelled = Atomic(false)
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { (continuation: CheckedContinuation<Outcome, Never>) in
         // Waiting for a process blocks a thread, and Swift's pool has too few threads for that.
-        let started = onOwnThread {
+        let code = onOwnThread {
           continuation.resume(
             returning: Outcome { () throws(SubprocessFailure) in
-              try superviseToItsEnd(cancellation)
+              try supervise { isCancelled.load(ordering: .acquiring) }
             })
         }
-        if let failure = started { continuation.resume(returning: .failure(threadFailure(failure))) }
+        if let code { continuation.resume(returning: .failure(failure(code, "start a thread for it"))) }
       }
     } onCancel: {
-      cancellation.request()
+      isCancelled.store(true, ordering: .releasing)
     }
     return try outcome.get()
   }
@@ -75,16 +76,14 @@ package struct Subprocess: Sendable {
   func failure(_ code: Int32, _ act: String) -> SubprocessFailure {
     SubprocessFailure(program: program, act: act, code: code)
   }
-
-  private func threadFailure(_ code: Int32) -> SubprocessFailure { failure(code, "start a thread for it") }
 }
 
 private typealias Outcome = Result<SubprocessResult, SubprocessFailure>
 
 package struct SubprocessResult: Sendable, Equatable {
   package var exit: SubprocessExit
-  package var stdout: SubprocessOutput
-  package var stderr: SubprocessOutput
+  package var stdout: CapturedOutput
+  package var stderr: CapturedOutput
 
   package var isSuccess: Bool { exit == .status(0) }
 }
@@ -107,16 +106,6 @@ package enum SubprocessExit: Sendable, Equatable, CustomStringConvertible {
   }
 }
 
-package struct SubprocessOutput: Sendable, Equatable {
-  /// The first bytes, up to the limit.
-  package var bytes: [UInt8] = []
-  /// How many bytes there were in all.
-  package var total = 0
-
-  package var isTruncated: Bool { total > bytes.count }
-  package var text: String { String(decoding: bytes, as: UTF8.self) }
-}
-
 /// Why a program was never started.
 package struct SubprocessFailure: Error, Sendable, Equatable, CustomStringConvertible {
   package var program: String
@@ -125,22 +114,9 @@ package struct SubprocessFailure: Error, Sendable, Equatable, CustomStringConver
   /// The errno value.
   package var code: Int32
 
-  package init(program: String, act: String, code: Int32) {
-    self.program = program
-    self.act = act
-    self.code = code
-  }
-
   package var isNotFound: Bool { code == ENOENT }
   package var description: String {
-    "cannot run \(program): could not \(act): \(unsafe String(cString: strerror(code)))"
+    "cannot run \(program): could not \(act): \(errnoText(code))"
       + (code == ENOEXEC ? " (a script must begin with a line such as #!/bin/sh)" : "")
   }
-}
-
-/// A request to stop, made on one thread and seen on another.
-final class Cancellation: Sendable {
-  private let flag = Mutex(false)
-  func request() { flag.withLock { $0 = true } }
-  var isRequested: Bool { flag.withLock { $0 } }
 }

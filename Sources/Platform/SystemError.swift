@@ -14,7 +14,7 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
     self.operation = operation
     self.path = path
     self.code = code
-    self.reason = reason ?? Self.words(for: code)
+    self.reason = reason ?? errnoText(code)
   }
 
   /// From the calling thread's `errno`.
@@ -31,15 +31,6 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
     path.map { "cannot \(operation) \($0): \(reason)" } ?? "cannot \(operation): \(reason)"
   }
 
-  package static func words(for code: Int32) -> String {
-    unsafe withUnsafeTemporaryAllocation(of: CChar.self, capacity: 256) { buffer in
-      guard let start = buffer.baseAddress, unsafe strerror_r(code, start, buffer.count) == 0 else {
-        return "error \(code)"
-      }
-      return unsafe String(cString: start)
-    }
-  }
-
   package var isNotFound: Bool { code == ENOENT }
   package var alreadyExists: Bool { code == EEXIST }
   package var isOutOfSpace: Bool { code == ENOSPC || code == EDQUOT }
@@ -52,3 +43,5 @@ func retryingInterrupts<Result: SignedInteger>(_ call: () -> Result) -> Result {
     if result != -1 || errno != EINTR { return result }
   }
 }
+
+package func errnoText(_ code: Int32) -> String { unsafe String(cString: strerror(code)) }

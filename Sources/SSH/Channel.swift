@@ -1,3 +1,4 @@
+import Model
 internal import CSSH
 import Glibc
 import Transport
@@ -81,13 +82,6 @@ import Transport
     } else {
       unsafe stdout.append(bytes, limit: outputLimit)
     }
-  }
-}
-
-extension CapturedOutput {
-  fileprivate mutating func append(_ new: UnsafeRawBufferPointer, limit: Int) {
-    total += new.count
-    if bytes.count < limit { unsafe bytes.append(contentsOf: new.prefix(limit - bytes.count)) }
   }
 }
 

@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// The settings of the OpenSSH client for one host, as `ssh -G` prints them: with all defaults, and with `Include` and

@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// Tells which hosts have the same settings in ssh_config. `ssh` is then asked once for all of them: each question is a

@@ -245,9 +245,7 @@ actor OpenSSHClient {
     case .timedOut: exit = .unknown(reason: "no exit within \(durationText(request.timeout))")
     case .cancelled: exit = .unknown(reason: "cancelled while the command ran")
     }
-    return CommandResult(
-      exit: exit, stdout: CapturedOutput(bytes: result.stdout.bytes, total: result.stdout.total),
-      stderr: CapturedOutput(bytes: result.stderr.bytes, total: result.stderr.total))
+    return CommandResult(exit: exit, stdout: result.stdout, stderr: result.stderr)
   }
 }
 

@@ -23,10 +23,6 @@ func expandingHome(_ path: String) -> String {
   return unsafe String(cString: home) + path.dropFirst()
 }
 
-func errnoText(_ code: Int32) -> String {
-  unsafe String(cString: strerror(code))
-}
-
 /// `10 s` or `1500 ms`, for messages.
 func durationText(_ duration: Duration) -> String {
   let milliseconds = duration.milliseconds

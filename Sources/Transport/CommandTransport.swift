@@ -68,25 +68,6 @@ package enum CommandExit: Sendable, Equatable {
   package var isSuccess: Bool { self == .status(0) }
 }
 
-package struct CapturedOutput: Sendable, Equatable {
-  /// The first bytes, up to the request's limit.
-  package var bytes: [UInt8]
-  /// How many bytes there were in all.
-  package var total: Int
-
-  package init(bytes: [UInt8] = [], total: Int? = nil) {
-    self.bytes = bytes
-    self.total = total ?? bytes.count
-  }
-
-  package var isTruncated: Bool { total > bytes.count }
-  /// Why this output must not be judged; nil if it is complete.
-  package var truncation: String? {
-    isTruncated ? "the output was cut off after \(bytes.count) bytes" : nil
-  }
-  package var text: String { String(decoding: bytes, as: UTF8.self) }
-}
-
 /// Why a command was never started on a node.
 package struct TransportFailure: Error, Sendable, Equatable {
   package enum Kind: String, Sendable, Codable {

@@ -15,7 +15,7 @@ import Testing
     #expect(
       error?.description
         == "\(path) is locked by run r1 (process 42 on ops-1, since 1970-01-01T00:00:00.000Z)")
-    #expect(lock.abandonedBy == nil)
+    withExtendedLifetime(lock) { #expect(FileLock.holder(of: path) == first) }
     #expect(mode(of: path) == 0o600)
   }
 
@@ -24,7 +24,7 @@ import Testing
     do { _ = try FileLock(path, holder: LockHolder(run: "r1")) }
     #expect(FileLock.holder(of: path) == nil)
     let second = try FileLock(path, holder: LockHolder(run: "r2"))
-    #expect(second.abandonedBy == nil)
+    defer { withExtendedLifetime(second) {} }
     #expect(FileLock.holder(of: path)?.run == "r2")
   }
 
@@ -38,7 +38,7 @@ import Testing
       withExtendedLifetime(lock) {}
     }
     defer { close(copy) }
-    #expect(try FileLock(path, holder: LockHolder(run: "r2")).abandonedBy == nil)
+    #expect(throws: Never.self) { try FileLock(path, holder: LockHolder(run: "r2")) }
   }
 
   private func descriptors(of path: String) throws -> [Int32] {
@@ -50,11 +50,10 @@ import Testing
     }
   }
 
-  @Test func namesTheHolderThatDied() throws {
+  @Test func replacesAHolderThatDied() throws {
     let path = try directory.write("pid=42\nhost=ops-1\nrun=r1\nsince=2026-01-01T00:00:00.000Z\n", to: "lock")
     let lock = try FileLock(path, holder: LockHolder(run: "r2"))
-    #expect(lock.abandonedBy?.run == "r1")
-    #expect(lock.abandonedBy?.processID == 42)
+    withExtendedLifetime(lock) { #expect(FileLock.holder(of: path)?.run == "r2") }
   }
 
   @Test func aLineBreakForgesNoField() throws {

@@ -1,5 +1,6 @@
+import Model
 import Glibc
-import Platform
+@testable import Platform
 import Testing
 
 @Suite struct SubprocessTests {

@@ -1,3 +1,4 @@
+import Model
 import Platform
 
 /// Nodes that are loopback addresses of this machine, each with its own sshd and etcd. They need no root.
