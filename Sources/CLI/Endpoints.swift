@@ -97,16 +97,18 @@ extension SSHEndpoint {
       port: ssh.port ?? config["port"].flatMap(Int.init) ?? 22,
       user: ssh.user ?? config["user"] ?? Host.userName,
       identityFiles: identities, useAgent: ssh.useAgent ?? !config.isNone("identityagent"),
-      identitiesOnly: ssh.identityFiles == nil && config["identitiesonly"] == "yes",
-      agentSocket: agent == "SSH_AUTH_SOCK" ? nil : agent.map(atHome),
       knownHostsFiles: ssh.knownHostsFiles
         ?? (hasKnownHosts ? knownHosts : ["~/.ssh/known_hosts", "/etc/ssh/ssh_known_hosts"]).map(atHome),
-      hostKeyAlias: config["hostkeyalias"],
-      connectTimeout: timeout ?? .seconds(written ?? 10),
-      keepalive: .seconds(
-        config["serveraliveinterval"].flatMap(Int.init).flatMap { $0 > 0 ? $0 : nil } ?? 15),
-      client: ssh.client ?? (isForClient ? .openssh : nil), clientArguments: ssh.clientArguments,
-      clientConfig: ssh.configFile, clientHost: host, become: ssh.become)
+      connectTimeout: timeout ?? .seconds(written ?? 10))
+    identitiesOnly = ssh.identityFiles == nil && config["identitiesonly"] == "yes"
+    agentSocket = agent == "SSH_AUTH_SOCK" ? nil : agent.map(atHome)
+    hostKeyAlias = config["hostkeyalias"]
+    become = ssh.become
+    client = ssh.client ?? (isForClient ? .openssh : nil)
+    (clientArguments, clientConfig, clientHost) = (ssh.clientArguments, ssh.configFile, host)
+    if let seconds = config["serveraliveinterval"].flatMap(Int.init), seconds > 0 {
+      keepalive = .seconds(seconds)
+    }
     keepaliveCount = min(max(config["serveralivecountmax"].flatMap(Int.init) ?? 3, 1), 127)
     clientSettings = ssh.bastionSettings
     let way = ssh.jump ?? config["proxyjump"]?.split(separator: ",").map(String.init) ?? []

@@ -1,4 +1,3 @@
 #include <libssh/libssh.h>
 #include <libssh/callbacks.h>
 #include <libssh/server.h>
-#include <libssh/server.h>

@@ -10,7 +10,7 @@ final class Agent: Sendable {
   typealias Answer = Result<[UInt8], AgentProblem>
   private struct Question {
     var message: [UInt8]
-    var patience: Duration
+    var timeout: Duration
     var answer: @Sendable (Answer) -> Void
   }
 
@@ -20,14 +20,14 @@ final class Agent: Sendable {
   init(path: String) { self.path = path }
 
   /// `message` and the answer are complete messages of the agent's protocol, each with its length first.
-  func ask(_ message: [UInt8], patience: Duration, answer: @escaping @Sendable (Answer) -> Void) {
+  func ask(_ message: [UInt8], timeout: Duration, answer: @escaping @Sendable (Answer) -> Void) {
     let isFirst = waiting.withLock { waiting in
-      waiting.append(Question(message: message, patience: patience, answer: answer))
+      waiting.append(Question(message: message, timeout: timeout, answer: answer))
       return waiting.count == 1
     }
     if isFirst, let code = onOwnThread({ self.serve() }) {
       tellAll(
-        AgentProblem(text: "the agent cannot be asked: no thread for it (\(errnoText(code)))", isSilent: true)
+        AgentProblem(text: "the agent cannot be asked: no thread for it (\(errnoText(code)))", timedOut: true)
       )
     }
   }
@@ -35,8 +35,8 @@ final class Agent: Sendable {
   private func serve() {
     var next = waiting.withLock { $0.first }
     while let question = next {
-      let answer = exchange(question)
-      if case .failure(let problem) = answer, problem.isSilent { return tellAll(problem) }
+      let answer = answer(to: question)
+      if case .failure(let problem) = answer, problem.timedOut { return tellAll(problem) }
       question.answer(answer)
       next = waiting.withLock { waiting in
         waiting.removeFirst()
@@ -46,25 +46,21 @@ final class Agent: Sendable {
   }
 
   private func tellAll(_ problem: AgentProblem) {
-    let questions = waiting.withLock { waiting in
-      let questions = waiting
-      waiting = []
-      return questions
-    }
+    let questions = waiting.withLock { exchange(&$0, with: []) }
     for question in questions { question.answer(.failure(problem)) }
   }
 
-  private func exchange(_ question: Question) -> Answer {
-    func problem(_ text: String) -> Answer { .failure(AgentProblem(text: text, isSilent: false)) }
-    let silence = AgentProblem(
-      text: "the agent at \(path) does not answer within \(durationText(question.patience))", isSilent: true)
-    let deadline = ContinuousClock.now + question.patience
+  private func answer(to question: Question) -> Answer {
+    func problem(_ text: String) -> Answer { .failure(AgentProblem(text: text, timedOut: false)) }
+    let noAnswer = AgentProblem(
+      text: "the agent at \(path) does not answer within \(durationText(question.timeout))", timedOut: true)
+    let deadline = ContinuousClock.now + question.timeout
     let descriptor = Socket.open(family: AF_UNIX)
     guard descriptor >= 0 else { return problem("the agent cannot be asked (\(errnoText(errno)))") }
     defer { close(descriptor) }
     guard connect(descriptor, to: path) else {
       return errno == EAGAIN
-        ? .failure(silence) : problem("no agent answers at \(path) (\(errnoText(errno)))")
+        ? .failure(noAnswer) : problem("no agent answers at \(path) (\(errnoText(errno)))")
     }
     let count = Socket.send(question.message, to: descriptor)
     guard count == question.message.count else {
@@ -84,7 +80,7 @@ final class Agent: Sendable {
       let left = max((deadline - .now).milliseconds, 0)
       guard unsafe poll(&waiting, 1, Int32(clamping: left)) == 1 else {
         if errno == EINTR, left > 0 { continue }
-        return .failure(silence)
+        return .failure(noAnswer)
       }
       let count = unsafe read(descriptor, &buffer, buffer.count)
       guard count > 0 else { return problem("the agent at \(path) hung up") }
@@ -105,15 +101,11 @@ final class Agent: Sendable {
       errno = ENAMETOOLONG
       return false
     }
-    return unsafe withUnsafeBytes(of: address) { raw in
-      guard let generic = unsafe raw.baseAddress?.assumingMemoryBound(to: sockaddr.self) else { return false }
-      return unsafe Glibc.connect(descriptor, generic, socklen_t(raw.count)) == 0
-    }
+    return SSH.connect(descriptor, to: address, length: socklen_t(MemoryLayout<sockaddr_un>.size))
   }
 }
 
 struct AgentProblem: Error {
   var text: String
-  /// The agent did not answer in time.
-  var isSilent: Bool
+  var timedOut: Bool
 }

@@ -14,10 +14,10 @@ import Transport
 
   private(set) var stdout = CapturedOutput()
   private(set) var stderr = CapturedOutput()
-  fileprivate(set) var exit: CommandExit?
-  fileprivate(set) var isClosed = false
+  private(set) var exit: CommandExit?
+  private(set) var isClosed = false
   /// Whether the server will send no more output.
-  fileprivate(set) var isAtEnd = false
+  private(set) var isAtEnd = false
 
   init?(session: Session) {
     guard let raw = unsafe ssh_channel_new(session.raw) else { return nil }
@@ -27,11 +27,25 @@ import Transport
     unsafe callbacks.initialize(to: ssh_channel_callbacks_struct())
     unsafe callbacks.pointee.size = MemoryLayout<ssh_channel_callbacks_struct>.size
     unsafe callbacks.pointee.userdata = Unmanaged.passUnretained(self).toOpaque()
-    unsafe callbacks.pointee.channel_data_function = dataArrived
-    unsafe callbacks.pointee.channel_exit_status_function = exitStatusArrived
-    unsafe callbacks.pointee.channel_exit_signal_function = exitSignalArrived
-    unsafe callbacks.pointee.channel_eof_function = endArrived
-    unsafe callbacks.pointee.channel_close_function = closeArrived
+    // libssh calls these on the loop thread, inside `pump` or any other call on the session.
+    unsafe callbacks.pointee.channel_data_function = { _, _, data, count, isError, context in
+      let bytes = unsafe UnsafeRawBufferPointer(start: data, count: data == nil ? 0 : Int(count))
+      unsafe channel(context)?.take(bytes, isError: isError != 0)
+      return Int32(clamping: count)
+    }
+    unsafe callbacks.pointee.channel_exit_status_function = { _, _, status, context in
+      unsafe channel(context)?.exit = .status(Int(status))
+    }
+    unsafe callbacks.pointee.channel_exit_signal_function = { _, _, signal, _, _, _, context in
+      guard let signal = unsafe signal else { return }
+      unsafe channel(context)?.exit = .signal(printable(String(cString: signal), limit: 32))
+    }
+    unsafe callbacks.pointee.channel_eof_function = { _, _, context in unsafe channel(context)?.isAtEnd = true
+    }
+    unsafe callbacks.pointee.channel_close_function = { _, _, context in
+      unsafe channel(context)?.isClosed = true
+      unsafe channel(context)?.isAtEnd = true
+    }
     unsafe ssh_set_channel_callbacks(raw, callbacks)
   }
 
@@ -76,7 +90,7 @@ import Transport
     unsafe ssh_channel_send_eof(raw)
   }
 
-  fileprivate func take(_ bytes: UnsafeRawBufferPointer, isError: Bool) {
+  private func take(_ bytes: UnsafeRawBufferPointer, isError: Bool) {
     if isError {
       unsafe stderr.append(bytes, limit: outputLimit)
     } else {
@@ -85,41 +99,7 @@ import Transport
   }
 }
 
-// libssh calls these functions on the loop thread, inside `pump` or any other call on the session.
-
 private func channel(_ context: UnsafeMutableRawPointer?) -> Channel? {
   guard let context = unsafe context else { return nil }
   return unsafe Unmanaged<Channel>.fromOpaque(context).takeUnretainedValue()
-}
-
-private func dataArrived(
-  session: ssh_session?, raw: ssh_channel?, data: UnsafeMutableRawPointer?, count: UInt32, isError: Int32,
-  context: UnsafeMutableRawPointer?
-) -> Int32 {
-  let bytes = unsafe UnsafeRawBufferPointer(start: data, count: data == nil ? 0 : Int(count))
-  unsafe channel(context)?.take(bytes, isError: isError != 0)
-  return Int32(clamping: count)
-}
-
-private func exitStatusArrived(
-  session: ssh_session?, raw: ssh_channel?, status: Int32, context: UnsafeMutableRawPointer?
-) {
-  unsafe channel(context)?.exit = .status(Int(status))
-}
-
-private func exitSignalArrived(
-  session: ssh_session?, raw: ssh_channel?, signal: UnsafePointer<CChar>?, coreDumped: Int32,
-  message: UnsafePointer<CChar>?, language: UnsafePointer<CChar>?, context: UnsafeMutableRawPointer?
-) {
-  guard let signal = unsafe signal else { return }
-  unsafe channel(context)?.exit = .signal(printable(String(cString: signal), limit: 32))
-}
-
-private func closeArrived(session: ssh_session?, raw: ssh_channel?, context: UnsafeMutableRawPointer?) {
-  unsafe channel(context)?.isClosed = true
-  unsafe channel(context)?.isAtEnd = true
-}
-
-private func endArrived(session: ssh_session?, raw: ssh_channel?, context: UnsafeMutableRawPointer?) {
-  unsafe channel(context)?.isAtEnd = true
 }

@@ -2,8 +2,7 @@
 /// node the extra packets would cost more than they save.
 struct ChannelsAhead {
   var channels: [Channel] = []
-  /// Whether the node is far away.
-  var isWorthIt = false
+  var isFarAway = false
   private var slowOnes = 0
   /// As many commands have run at once. The next observation of the cluster asks as many questions again.
   private var wanted = 1
@@ -14,11 +13,11 @@ struct ChannelsAhead {
   /// may only mean that this machine is busy.
   mutating func noteWait(_ wait: Duration, far: Duration) {
     if wait >= far { slowOnes += 1 }
-    if slowOnes > 1 { isWorthIt = true }
+    if slowOnes > 1 { isFarAway = true }
   }
 
   /// For a connection that opens before its first command: it has time to open channels too.
-  mutating func expectCommands() { (isWorthIt, wanted) = (true, max(wanted, 6)) }
+  mutating func expectCommands() { (isFarAway, wanted) = (true, max(wanted, 6)) }
 
   /// The oldest one, because it is the first to be open.
   mutating func take() -> Channel? {
@@ -34,7 +33,7 @@ struct ChannelsAhead {
   ///     moment to free them.
   ///   - limit: How many channels the server allows, as far as the commands have found out.
   mutating func fill(_ session: Session, besides used: Int, limit: Int) {
-    guard isWorthIt else { return }
+    guard isFarAway else { return }
     wanted = max(wanted, used)
     let count = channels.count
     channels.removeAll { $0.isClosed || $0.open() == .failed }

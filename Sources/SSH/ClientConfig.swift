@@ -12,10 +12,11 @@ package struct ClientConfig: Sendable, Equatable {
   /// Replaces the settings that the lines name. A line without a value removes its setting.
   package mutating func apply(_ text: String) {
     var changes: [String: [String]] = [:]
-    for line in text.split(separator: "\n") {
-      let parts = line.split(separator: " ", maxSplits: 1)
-      guard let key = parts.first?.lowercased() else { continue }
-      changes[key, default: []] += parts.dropFirst().map(String.init)
+    for line in Array(text.utf8).split(separator: UInt8(ascii: "\n")) {
+      let parts = line.split(separator: UInt8(ascii: " "), maxSplits: 1).map {
+        String(decoding: $0, as: UTF8.self)
+      }
+      if let key = parts.first { changes[key.lowercased(), default: []] += parts.dropFirst() }
     }
     for (key, new) in changes { values[key] = new.isEmpty ? nil : new }
   }
@@ -60,9 +61,7 @@ package struct ClientConfig: Sendable, Equatable {
     let options = ["-G"] + (file.map { ["-F", $0] } ?? [])
     let result = try await Subprocess("ssh", options + arguments + ["--", host], timeout: .seconds(20)).run()
     guard result.isSuccess else {
-      let why =
-        result.stderr.text.split(separator: "\n").last.map { printable(String($0)) } ?? "\(result.exit)"
-      throw ClientConfigError(host: host, why: why)
+      throw ClientConfigError(host: host, why: lastLine(of: result.stderr.text) ?? "\(result.exit)")
     }
     return ClientConfig(result.stdout.text)
   }

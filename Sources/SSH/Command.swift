@@ -24,7 +24,7 @@ final class Command {
   var inputFinished = false
   /// How often the server refused it a channel, and when to ask again.
   var refusals = 0
-  var askAgain: ContinuousClock.Instant?
+  var retryAt: ContinuousClock.Instant?
   /// Whether it was already moved to a new session once.
   var wasMoved = false
 

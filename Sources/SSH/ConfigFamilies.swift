@@ -32,8 +32,7 @@ package struct ConfigFamilies: Sendable {
     answer = ClientConfig(result.stdout.text)
     basis += [result.stdout.text, Host.name, Host.userName]
     for line in result.stderr.text.split(whereSeparator: \.isNewline) where line.hasPrefix(label) {
-      guard let bytes = try? readFile(String(line.dropFirst(label.count)), limit: 1 << 20),
-        read(String(decoding: bytes, as: UTF8.self))
+      guard let text = try? readText(String(line.dropFirst(label.count)), limit: 1 << 20), read(text)
       else { return nil }
     }
   }

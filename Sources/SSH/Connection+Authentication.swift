@@ -94,7 +94,7 @@ extension Connection {
       case .locked, .otherKeysOfAgent:
         guard authentication.agentKeys != nil else {
           return askAgent(
-            AgentKey.question, patience: min(endpoint.connectTimeout, .seconds(3)), session, authentication)
+            AgentKey.question, timeout: min(endpoint.connectTimeout, .seconds(3)), session, authentication)
         }
         authentication.findInAgent()
         continue
@@ -113,13 +113,13 @@ extension Connection {
         releaseSlot()
         phase = .ready(session)
         probe(session, .now)
-        for node in takeWaitingNodes() { reactor.requestSlot(node.index) }
+        for node in exchange(&waitingNodes, with: []) { reactor.slotQueue.append(node.index) }
         return advanceCommands()
       case .pending:
         phase = .authenticating(session, authentication)
         return settle(session)
       case .needsSignature(let request):
-        return askAgent(request, patience: endpoint.connectTimeout, session, authentication)
+        return askAgent(request, timeout: endpoint.connectTimeout, session, authentication)
       case .partial:
         return failHandshake(endpoint.needsMoreThanAKey(), remedy: .openSSHClient)
       case .denied, .failed:
@@ -140,7 +140,7 @@ extension Connection {
 
   /// Frees the handshake slot, so that other nodes can log in while the agent answers.
   private func askAgent(
-    _ question: [UInt8], patience: Duration, _ session: Session, _ current: Authentication
+    _ question: [UInt8], timeout: Duration, _ session: Session, _ current: Authentication
   ) {
     guard let path = endpoint.agentPath else { return failHandshake(endpoint.noKeys(current)) }
     var authentication = current
@@ -149,7 +149,7 @@ extension Connection {
     releaseSlot()
     settle(session)
     let (mailbox, index, attempt) = (reactor.mailbox, index, attempt)
-    reactor.credentials.agent(path).ask(question, patience: patience) { answer in
+    reactor.credentials.agent(path).ask(question, timeout: timeout) { answer in
       mailbox.post(.agentAnswered(connection: index, attempt: attempt, answer))
     }
   }

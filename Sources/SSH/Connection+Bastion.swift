@@ -18,7 +18,7 @@ extension Connection {
       case .busy: tunnels.append(tunnel)
       case .opened(let socket):
         tunnels.append(tunnel)
-        tunnel.node?.isSilent = false
+        tunnel.node?.isUnreachable = false
         tunnel.node?.beginSession(on: socket)
       case .refused:
         if let node = tunnel.node {
@@ -33,12 +33,6 @@ extension Connection {
     }
     return isBusy
   }
-
-  /// The nodes that waited for the login to this bastion.
-  func takeWaitingNodes() -> [Connection] {
-    defer { waitingNodes = [] }
-    return waitingNodes
-  }
 }
 
 /// A connection behind a bastion.
@@ -51,9 +45,9 @@ extension Connection {
     bastion.tunnels.append(tunnel)
     self.tunnel = tunnel
     phase = .tunnelling(until: .now + dialLimit)
-    isSilent = true
-    if bastion.ahead.isWorthIt { ahead.isWorthIt = true }
-    reactor.lookAgain(bastion.index)
+    isUnreachable = true
+    if bastion.ahead.isFarAway { ahead.isFarAway = true }
+    reactor.wakeAgain(bastion.index)
   }
 
   /// A handshake begins once more, on a new connection to the bastion.
@@ -63,7 +57,7 @@ extension Connection {
       _ = session.pump()
       return lose(session, because: "through a bastion: \(reason)")
     }
-    isSilent = false
+    isUnreachable = false
     if wasRerouted {
       return failHandshake(
         endpoint.failure(.unreachable, "through a bastion: \(reason)", help: "read the log of its sshd"))
@@ -90,7 +84,7 @@ extension Connection {
     guard state.unanswered <= endpoint.keepaliveCount else {
       return lose(session, because: "no answer for \(durationText(interval * endpoint.keepaliveCount))")
     }
-    session.askForSignOfLife()
+    session.sendKeepalive()
     advanceCommands()
   }
 }

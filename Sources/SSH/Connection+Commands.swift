@@ -27,18 +27,18 @@ extension Connection {
       if session.bytesRead == before && !canStartQueued && !mayCarryMore { return settle(session) }
     }
     settle(session)
-    reactor.lookAgain(index)
+    reactor.wakeAgain(index)
   }
 
   private var channelCount: Int { commands.count(where: \.hasChannel) }
 
   private var canStartQueued: Bool {
-    channelCount < channelLimit && commands.contains(where: { $0.isQueued && $0.askAgain == nil })
+    channelCount < channelLimit && commands.contains(where: { $0.isQueued && $0.retryAt == nil })
   }
 
   private func startQueued(_ session: Session) {
     var free = channelLimit - channelCount
-    for command in commands where command.isQueued && command.askAgain == nil && free > 0 {
+    for command in commands where command.isQueued && command.retryAt == nil && free > 0 {
       guard let channel = ahead.take() ?? Channel(session: session) else {
         command.finish(.failure(endpoint.failure(.broken, "libssh cannot open a channel: out of memory")))
         continue
@@ -79,8 +79,7 @@ extension Connection {
             endpoint.failure(
               .broken, "\(endpoint.place) refuses to run commands: \(session.errorText)",
               help: "check ForceCommand and `command=` in authorized_keys on the node")))
-      case .failed: command.stage = .running(channel)
-      case .done: command.stage = .running(channel)
+      case .failed, .done: command.stage = .running(channel)
       }
     }
     if case .running(let channel) = command.stage {
@@ -102,7 +101,7 @@ extension Connection {
     if command.refusals > 1 && others > 0 { channelLimit = others }
     if others > 0 || command.refusals < 8 {
       let next = Instant.now + .milliseconds(min(5 << command.refusals, 200))
-      command.askAgain = next
+      command.retryAt = next
       return reactor.note(next)
     }
     if !command.wasMoved {
@@ -161,7 +160,7 @@ extension Connection {
   func cancel(_ ticket: Ticket) {
     guard let command = commands.first(where: { $0.ticket === ticket }) else { return }
     command.abandon(
-      unstarted: endpoint.failure(.cancelled, "cancelled before the command started"),
+      unstarted: endpoint.cancelled,
       reason: "cancelled while the command ran")
     commands.removeAll(where: \.isDone)
     // The end of one command may let another begin.
@@ -180,8 +179,8 @@ extension Connection {
         acted = true
       }
       if let quiet = command.quiet, quiet.until <= now { acted = true }
-      if let askAgain = command.askAgain, askAgain <= now {
-        command.askAgain = nil
+      if let retryAt = command.retryAt, retryAt <= now {
+        command.retryAt = nil
         acted = true
       }
     }
@@ -190,7 +189,7 @@ extension Connection {
     for command in commands {
       if let deadline = command.deadline { reactor.note(deadline) }
       if let quiet = command.quiet { reactor.note(quiet.until) }
-      if let askAgain = command.askAgain { reactor.note(askAgain) }
+      if let retryAt = command.retryAt { reactor.note(retryAt) }
     }
   }
 

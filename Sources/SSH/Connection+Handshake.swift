@@ -6,10 +6,10 @@ import Transport
 extension Connection {
   /// Needs a free handshake slot. Every end of the handshake releases it.
   func beginHandshake() {
-    takeSlot()
+    holdsSlot = true
     handshakeDeadline = .now + endpoint.connectTimeout
     dialLimit = endpoint.connectTimeout
-    if isSilent { dialLimit = min(dialLimit, SSHEndpoint.silentNodeTimeout) }
+    if isUnreachable { dialLimit = min(dialLimit, SSHEndpoint.unreachableTimeout) }
     dialErrors = []
     phase = .resolving
     if let bastion {
@@ -20,15 +20,17 @@ extension Connection {
       // A numeric address needs no name server, and so no thread.
       dial(addresses[...])
     } else {
-      let (mailbox, index, attempt) = (reactor.mailbox, index, attempt)
-      Resolver.resolve(host: endpoint.host, port: endpoint.port) { answer in
+      // getaddrinfo may block for long. Neither the loop nor Swift's few pool threads may wait for it.
+      let code = onOwnThread { [mailbox = reactor.mailbox, endpoint, index, attempt] in
+        let answer = SocketAddress.resolve(host: endpoint.host, port: endpoint.port, numericOnly: false)
         mailbox.post(.resolved(connection: index, attempt: attempt, answer))
       }
+      if let code { resolved(.failure(SystemError("start a thread", nil, code: code)), attempt: attempt) }
     }
     noteHandshakeDeadline()
   }
 
-  func resolved(_ answer: Result<[SocketAddress], ResolveError>, attempt: Int) {
+  func resolved(_ answer: Result<[SocketAddress], SystemError>, attempt: Int) {
     guard attempt == self.attempt, case .resolving = phase else { return }
     switch answer {
     case .success(let addresses):
@@ -37,7 +39,7 @@ extension Connection {
     case .failure(let error):
       failHandshake(
         endpoint.failure(
-          .unreachable, "the host name \(endpoint.host) cannot be resolved: \(error.text)",
+          .unreachable, "the host name \(endpoint.host) cannot be resolved: \(error.reason)",
           help: "check `host:` of node \(endpoint.node), or `getent hosts \(shellWord(endpoint.host))`"))
     }
   }
@@ -46,18 +48,18 @@ extension Connection {
   func dial(_ addresses: ArraySlice<SocketAddress>) {
     var remaining = addresses
     while let address = remaining.popFirst() {
-      switch address.dial(keepalive: endpoint.keepalive, count: endpoint.keepaliveCount) {
-      case .failure(let error):
-        dialErrors.append(errnoText(error.code))
-      case .success(let socket):
+      do {
+        let socket = try address.dial(keepalive: endpoint.keepalive, count: endpoint.keepaliveCount)
         let now = Instant.now
         let share = min(max(handshakeDeadline - now, .zero) / (remaining.count + 1), dialLimit)
         phase = .dialling(socket, remaining: remaining, until: now + share)
-        isSilent = true
+        isUnreachable = true
         guard watch(socket, writing: true) else {
           return failHandshake(endpoint.failure(.broken, "cannot watch a socket: \(errnoText(errno))"))
         }
         return
+      } catch {
+        dialErrors.append(error.reason)
       }
     }
     phase = .resolving
@@ -66,18 +68,20 @@ extension Connection {
 
   func finishDial(_ socket: Int32, _ remaining: ArraySlice<SocketAddress>) {
     let code = connectionError(socket)
-    // `lookAgain` may wake a connection whose socket is not ready.
+    // `wakeAgain` may wake a connection whose socket is not ready.
     guard code != EINPROGRESS else { return }
-    isSilent = code == EHOSTUNREACH || code == ETIMEDOUT
-    guard code == 0 else {
-      dialErrors.append(errnoText(code))
-      unwatch()
-      Glibc.close(socket)
-      dial(remaining)
-      return noteHandshakeDeadline()
-    }
-    if Socket.roundTripTime(socket) >= endpoint.farAway { ahead.isWorthIt = true }
+    isUnreachable = code == EHOSTUNREACH || code == ETIMEDOUT
+    guard code == 0 else { return dialNext(remaining, closing: socket, because: errnoText(code)) }
+    if Socket.roundTripTime(socket) >= endpoint.farAway { ahead.isFarAway = true }
     beginSession(on: socket)
+  }
+
+  func dialNext(_ remaining: ArraySlice<SocketAddress>, closing socket: Int32, because reason: String) {
+    dialErrors.append(reason)
+    unwatch()
+    Glibc.close(socket)
+    dial(remaining)
+    noteHandshakeDeadline()
   }
 
   /// Takes over the connected socket.
@@ -85,8 +89,8 @@ extension Connection {
     // A failure closes the socket of this phase.
     phase = .dialling(socket, remaining: [], until: handshakeDeadline)
     do throws(TransportFailure) {
-      let known = try reactor.credentials.hostKeys(for: endpoint)
-      let algorithms = try endpoint.algorithms(for: known)
+      knownKeys = try reactor.credentials.hostKeys(for: endpoint)
+      let algorithms = try endpoint.algorithms(for: knownKeys)
       guard let session = Session(descriptor: socket, endpoint: endpoint, hostKeyAlgorithms: algorithms)
       else {
         unwatch()
@@ -108,7 +112,10 @@ extension Connection {
       failHandshake(failure, remedy: failure.kind == .broken ? .openSSHClient : nil)
     case .done:
       do throws(TransportFailure) {
-        try verifyHostKey(session)
+        guard let key = session.serverKey() else {
+          throw endpoint.failure(.broken, "\(endpoint.place) showed no host key")
+        }
+        try endpoint.verify(key, among: knownKeys)
         authenticate(session, prepareAuthentication())
       } catch {
         failHandshake(error)
@@ -116,25 +123,16 @@ extension Connection {
     }
   }
 
-  private func verifyHostKey(_ session: Session) throws(TransportFailure) {
-    guard let key = session.serverKey() else {
-      throw endpoint.failure(.broken, "\(endpoint.place) showed no host key")
-    }
-    try endpoint.verify(key, among: reactor.credentials.hostKeys(for: endpoint))
-  }
-
   /// Fails the commands that waited for this session. The next command tries again.
   func failHandshake(_ failure: TransportFailure, remedy: Remedy? = nil) {
     releaseSlot()
     reactor.credentials.forget()
     drop()
-    let waiting = commands
-    commands = []
-    for command in waiting {
+    for command in exchange(&commands, with: []) {
       command.ticket.remedy = remedy
       command.ticket.answer(.failure(failure))
     }
-    for node in takeWaitingNodes() {
+    for node in exchange(&waitingNodes, with: []) {
       node.failHandshake(node.endpoint.failure(of: endpoint, failure), remedy: remedy)
     }
   }

@@ -18,9 +18,9 @@ final class Connection {
     case dialling(Int32, remaining: ArraySlice<SocketAddress>, until: Instant)
     case tunnelling(until: Instant)
     case exchangingKeys(Session)
-    case authenticating(Session, Authentication)
+    indirect case authenticating(Session, Authentication)
     /// The agent has a timeout of its own: an operator may have to touch a key.
-    case askingAgent(Session, Authentication)
+    indirect case askingAgent(Session, Authentication)
     case ready(Session)
   }
 
@@ -31,14 +31,15 @@ final class Connection {
   /// Tells the awaited answer of the resolver from a late one.
   var attempt = 0
   var handshakeDeadline = Instant.now
+  var knownKeys: [KnownHostKey] = []
   var dialErrors: [String] = []
-  /// The node has not answered since belay last dialled it. Next time it has only `silentNodeTimeout` to answer, in which
+  /// The node has not answered since belay last dialled it. Next time it has only `unreachableTimeout` to answer, in which
   /// the kernel sends two packets. If it answers one of them, it has the rest of the normal timeout to log belay in.
-  var isSilent = false
+  var isUnreachable = false
   /// How long one address may take to answer.
   var dialLimit = Duration.zero
   private var watched: (descriptor: Int32, writing: Bool)?
-  private var holdsSlot = false
+  var holdsSlot = false
   private(set) var lastUse = Instant.now
 
   var commands: [Command] = []
@@ -79,13 +80,10 @@ final class Connection {
   // MARK: Called by the loop
 
   func submit(_ ticket: Ticket) {
+    if ticket.wasCancelled { return ticket.answer(.failure(endpoint.cancelled)) }
     commands.append(Command(ticket))
-    lastUse = .now
-    switch phase {
-    case .idle: queueHandshake()
-    case .ready: advanceCommands()
-    default: break
-    }
+    open()
+    advanceCommands()
   }
 
   /// Connects before there is a command.
@@ -111,17 +109,15 @@ final class Connection {
     }
   }
 
-  func takeSlot() { holdsSlot = true }
-
   func releaseSlot() {
-    if holdsSlot { reactor.releaseSlot() }
+    if holdsSlot { reactor.freeSlots += 1 }
     holdsSlot = false
   }
 
   func queueHandshake() {
     phase = .waiting
     attempt += 1
-    guard let bastion, !bastion.isReady else { return reactor.requestSlot(index) }
+    guard let bastion, !bastion.isReady else { return reactor.slotQueue.append(index) }
     bastion.waitingNodes.append(self)
     bastion.open()
   }
@@ -131,14 +127,11 @@ final class Connection {
     switch phase {
     case .idle, .waiting, .askingAgent: break
     case .ready(let session): probe(session, now)
-    case .tunnelling(let until): if until <= now { failHandshake(lateness()) }
+    case .tunnelling(let until): if until <= now { failHandshake(handshakeTimeout()) }
     case .dialling(let socket, let remaining, let until) where until <= now && handshakeDeadline > now:
-      dialErrors.append("no answer")
-      unwatch()
-      Glibc.close(socket)
-      dial(remaining)
+      dialNext(remaining, closing: socket, because: "no answer")
     default:
-      if handshakeDeadline <= now { failHandshake(lateness()) }
+      if handshakeDeadline <= now { failHandshake(handshakeTimeout()) }
     }
     noteHandshakeDeadline()
     expireCommands(now)
@@ -157,14 +150,12 @@ final class Connection {
   func close(reason: String) {
     switch phase {
     case .idle, .ready: break
-    case .waiting: reactor.withdrawRequest(index)
+    case .waiting: reactor.slotQueue.removeAll { $0 == index }
     default: releaseSlot()
     }
     drop()
     waitingNodes = []
-    let ended = commands
-    commands = []
-    for command in ended {
+    for command in exchange(&commands, with: []) {
       command.abandon(
         unstarted: endpoint.failure(.cancelled, "the command was not started: \(reason)"), reason: reason)
     }
@@ -174,8 +165,8 @@ final class Connection {
 
   func watch(_ descriptor: Int32, writing: Bool) -> Bool {
     if let watched, watched.descriptor == descriptor {
-      if watched.writing != writing { reactor.change(descriptor, for: index, writing: writing) }
-    } else if !reactor.watch(descriptor, for: index, writing: writing) {
+      if watched.writing != writing { reactor.poller.change(descriptor, token: index, writing: writing) }
+    } else if !reactor.poller.add(descriptor, token: index, writing: writing) {
       return false
     }
     watched = (descriptor, writing)
@@ -184,7 +175,7 @@ final class Connection {
 
   /// Call this before belay closes the descriptor.
   func unwatch() {
-    if let watched { reactor.forget(watched.descriptor) }
+    if let watched { reactor.poller.remove(watched.descriptor) }
     watched = nil
   }
 
@@ -217,6 +208,6 @@ final class Connection {
   private func wakeTunnel() {
     guard let bastion, let tunnel else { return }
     tunnel.isDue = true
-    reactor.lookAgain(bastion.index)
+    reactor.wakeAgain(bastion.index)
   }
 }

@@ -10,7 +10,7 @@ import Transport
   let raw: ssh_key
   /// The same key with the certificate that lies beside it, as `ssh` looks for it.
   let certified: PrivateKey?
-  var publicHalf: String? { unsafe base64PublicHalf(raw) }
+  private(set) lazy var publicHalf = unsafe base64PublicHalf(raw)
 
   init(path: String, owning raw: ssh_key) {
     self.path = path
@@ -20,7 +20,7 @@ import Transport
 
   private init?(certifying key: ssh_key, with file: String) {
     var certificate: ssh_key?
-    guard isRegularFile(expandingHome(file)),
+    guard fileKind(expandingHome(file)) == .file,
       unsafe ssh_pki_import_cert_file(expandingHome(file), &certificate) == SSH_OK,
       let certificate = unsafe certificate
     else { return nil }
@@ -42,15 +42,10 @@ import Transport
 
 private let certificateSuffix = "-cert.pub"
 
-private func isRegularFile(_ path: String) -> Bool {
-  var information = stat()
-  return unsafe stat(path, &information) == 0 && information.st_mode & S_IFMT == S_IFREG
-}
-
 /// Whether a certificate lies beside this key file, and only the OpenSSH client can log in with it: an agent may hold
 /// the key.
 package func certificateNeedsClient(_ path: String) -> Bool {
-  guard isRegularFile(expandingHome(path + certificateSuffix)) else { return false }
+  guard fileKind(expandingHome(path + certificateSuffix)) == .file else { return false }
   if case .key(let key) = Identity.read(path) { return key.certified == nil }
   return true
 }
@@ -80,15 +75,11 @@ enum Identity {
 
   static func read(_ path: String) -> Identity {
     let file = expandingHome(path)
-    var information = stat()
-    guard unsafe stat(file, &information) == 0 else {
-      return .unusable("\(path) cannot be read (\(errnoText(errno)))")
-    }
-    // Opening a pipe would block the loop until a program writes to it, and with it every node.
-    guard information.st_mode & S_IFMT == S_IFREG else { return .unusable("\(path) is not a file") }
     guard unsafe access(file, R_OK) == 0 else {
       return .unusable("\(path) cannot be read (\(errnoText(errno)))")
     }
+    // Opening a pipe would block the loop until a program writes to it, and with it every node.
+    guard fileKind(file) == .file else { return .unusable("\(path) is not a file") }
     var key: ssh_key?
     var askedForPassphrase = false
     let status = unsafe withUnsafeMutablePointer(to: &askedForPassphrase) { asked in
@@ -120,7 +111,7 @@ enum Identity {
   }
 
   private static func readPublicHalf(_ file: String) -> (type: String, base64: String)? {
-    guard isRegularFile(file) else { return nil }
+    guard fileKind(file) == .file else { return nil }
     var key: ssh_key?
     guard unsafe ssh_pki_import_pubkey_file(file, &key) == SSH_OK, let key = unsafe key else { return nil }
     defer { unsafe ssh_key_free(key) }
@@ -167,9 +158,20 @@ final class Credentials {
     try hosts(of: endpoint).keys(for: endpoint.knownHostsName)
   }
 
+  /// A missing file counts as empty.
   func hosts(of endpoint: SSHEndpoint) throws(TransportFailure) -> KnownHosts {
     if let known = knownHosts[endpoint.knownHostsFiles] { return known }
-    let read = try KnownHosts(reading: endpoint)
+    var read = KnownHosts()
+    for file in endpoint.knownHostsFiles where file != "/dev/null" {
+      do {
+        read.add(try readFile(expandingHome(file), limit: 64 << 20), file: file)
+      } catch {
+        if error.isNotFound || error.code == ENOTDIR { continue }
+        throw endpoint.failure(
+          .configuration, "cannot read the known_hosts file \(file): \(error.reason)",
+          help: "without it no host key can be trusted; make it a readable file")
+      }
+    }
     knownHosts[endpoint.knownHostsFiles] = read
     return read
   }
@@ -178,24 +180,5 @@ final class Credentials {
   func forget() {
     identities = [:]
     knownHosts = [:]
-  }
-}
-
-extension KnownHosts {
-  /// A missing file counts as empty. An unreadable file is an error.
-  init(reading endpoint: SSHEndpoint) throws(TransportFailure) {
-    var texts: [(file: String, text: String)] = []
-    for file in endpoint.knownHostsFiles where file != "/dev/null" {
-      do {
-        texts.append(
-          (file, String(decoding: try readFile(expandingHome(file), limit: 64 << 20), as: UTF8.self)))
-      } catch {
-        if error.isNotFound || error.code == ENOTDIR { continue }
-        throw endpoint.failure(
-          .configuration, "cannot read the known_hosts file \(file): \(error.reason)",
-          help: "without it no host key can be trusted; make it a readable file")
-      }
-    }
-    self.init(texts: texts)
   }
 }

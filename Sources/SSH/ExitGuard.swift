@@ -15,7 +15,7 @@ enum ExitGuard {
     unsafe pthread_rwlock_init(lock, nil)
     var byte: UInt8 = 0
     unsafe ssh_get_random(&byte, 1, 0)
-    atexit(waitForLoops)
+    atexit { unsafe pthread_rwlock_wrlock(ExitGuard.lock) }
     return unsafe lock
   }()
 
@@ -26,12 +26,4 @@ enum ExitGuard {
   static func leave() {
     unsafe pthread_rwlock_unlock(lock)
   }
-
-  fileprivate static func close() {
-    unsafe pthread_rwlock_wrlock(lock)
-  }
-}
-
-private func waitForLoops() {
-  ExitGuard.close()
 }

@@ -40,14 +40,14 @@ extension SSHEndpoint {
       standing = error.kind == .hostKeyUnknown ? .new : .refused(error.message)
     }
     return ShownHostKey(
-      node: node, place: place, fingerprint: "\(key.type) \(key.fingerprint)", standing: standing,
+      node: node, place: place, fingerprint: key.shown, standing: standing,
       line: "\(knownHostsName) \(fields[1]) \(fields[2])",
       file: expandingHome(knownHostsFiles.first ?? "~/.ssh/known_hosts"))
   }
 
   /// The client records the key in an empty file of its own. Bastions on the way must be known.
   private func keyFromClient(_ algorithms: [String]) async throws(TransportFailure) -> String {
-    let directory = "/tmp/belay-ssh-\(String(UInt64.random(in: 0...UInt64.max), radix: 36))"
+    let directory = "/tmp/belay-ssh-\(randomHex(digits: 16))"
     let (config, hosts) = (Path.join(directory, "config"), Path.join(directory, "hosts"))
     defer {
       for file in [config, hosts] { try? removeFile(file) }
@@ -70,9 +70,7 @@ extension SSHEndpoint {
     } catch {
       throw failure(.broken, "cannot ask for the host key: \(error)")
     }
-    if let bytes = try? readFile(hosts, limit: 1 << 16), !bytes.isEmpty {
-      return String(decoding: bytes, as: UTF8.self)
-    }
+    if let text = try? readText(hosts, limit: 1 << 16), !text.isEmpty { return text }
     throw clientFailure(result.stderr.text)
   }
 }

@@ -7,7 +7,7 @@ final class Hub {
   private let connections: [Connection]
   /// Without the bastions, which stay open.
   private let nodes: [Connection]
-  private let indexes: [NodeName: Int]
+  private let byName: [NodeName: Connection]
   private let connectionLimit: Int
 
   init(endpoints: [SSHEndpoint], reactor: Reactor, connectionLimit: Int) {
@@ -29,7 +29,7 @@ final class Hub {
     }
     nodes = endpoints.map { add($0, behind: end(of: $0.route)) }
     connections = all
-    indexes = Dictionary(nodes.map { ($0.endpoint.node, $0.index) }, uniquingKeysWith: { first, _ in first })
+    byName = Dictionary(nodes.map { ($0.endpoint.node, $0) }, uniquingKeysWith: { first, _ in first })
   }
 
   func run() {
@@ -39,16 +39,15 @@ final class Hub {
         handle(message)
       }
       // A handshake that fails at once frees its slot for the next, so this is a loop and not a recursive call.
-      while reactor.hasRequests, hasRoom(), let next = reactor.grantSlot() {
-        connections[next].beginHandshake()
+      while reactor.freeSlots > 0, !reactor.slotQueue.isEmpty, hasRoom() {
+        reactor.freeSlots -= 1
+        connections[reactor.slotQueue.removeFirst()].beginHandshake()
       }
-      if let deadline = reactor.earliestDeadline {
-        let now = ContinuousClock.now
-        if deadline <= now {
-          reactor.restartDeadlines()
-          for connection in connections { connection.expire(now) }
-          continue
-        }
+      let now = ContinuousClock.now
+      if let deadline = reactor.earliestDeadline, deadline <= now {
+        reactor.earliestDeadline = nil
+        for connection in connections { connection.expire(now) }
+        continue
       }
       reactor.wait { connections[$0].wake() }
     }
@@ -65,20 +64,11 @@ final class Hub {
 
   private func handle(_ message: Message) {
     switch message {
-    case .run(let ticket):
-      guard let index = indexes[ticket.request.node] else { return }
-      if ticket.wasCancelled {
-        let failure = connections[index].endpoint.failure(.cancelled, "cancelled before the command started")
-        return ticket.answer(.failure(failure))
-      }
-      connections[index].submit(ticket)
-    case .cancel(let ticket):
-      guard let index = indexes[ticket.request.node] else { return }
-      connections[index].cancel(ticket)
+    case .run(let ticket): byName[ticket.request.node]?.submit(ticket)
+    case .cancel(let ticket): byName[ticket.request.node]?.cancel(ticket)
     case .connect(let node):
-      guard let index = indexes[node] else { return }
-      connections[index].ahead.expectCommands()
-      connections[index].open()
+      byName[node]?.ahead.expectCommands()
+      byName[node]?.open()
     case .resolved(let connection, let attempt, let answer):
       connections[connection].resolved(answer, attempt: attempt)
     case .agentAnswered(let connection, let attempt, let answer):

@@ -29,7 +29,7 @@ struct KnownHostKey: Equatable {
 /// accepts `*,!name` for `name`.
 struct KnownHosts {
   private struct Line {
-    var hosts: Substring
+    var hosts: String
     var key: KnownHostKey
   }
   /// Keys by host name. Lines with wildcards are in `patterns`, and must be tried one by one.
@@ -37,35 +37,27 @@ struct KnownHosts {
   private var patterns: [Line] = []
   private var authorities: [Line] = []
 
-  init(texts: [(file: String, text: String)]) {
-    for (file, text) in texts {
-      var number = 0
-      for line in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
-        number += 1
-        add(Substring(line), file: file, number: number)
-      }
-    }
-  }
-
   /// Skips invalid lines, as ssh does. The host of such a line stays unknown, so belay refuses to connect.
-  private mutating func add(_ line: Substring, file: String, number: Int) {
-    var fields = line.utf8.split { $0 <= UInt8(ascii: " ") }.map { Substring($0) }[...]
-    guard let first = fields.first, !first.hasPrefix("#") else { return }
-    let marker = first.hasPrefix("@") ? first : nil
-    if marker != nil { fields = fields.dropFirst() }
-    guard marker == nil || marker == "@revoked" || marker == "@cert-authority" else { return }
-    guard fields.count >= 3 else { return }
-    let hosts = fields[fields.startIndex]
-    let key = KnownHostKey(
-      type: String(fields[fields.startIndex + 1]), base64: String(fields[fields.startIndex + 2]),
-      isRevoked: marker == "@revoked", file: file, line: number)
-    // The key of an authority signs the keys of hosts. It is not the key of a host.
-    if marker == "@cert-authority" {
-      authorities.append(Line(hosts: hosts, key: key))
-    } else if hosts.utf8.contains(where: "|*?!".utf8.contains) {
-      patterns.append(Line(hosts: hosts, key: key))
-    } else {
-      for name in hosts.split(separator: ",") { named[name.lowercased(), default: []].append(key) }
+  mutating func add(_ text: [UInt8], file: String) {
+    for (number, line) in zip(
+      1..., text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false))
+    {
+      var fields = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
+      let marker = fields.first?.hasPrefix("@") == true ? fields.removeFirst() : nil
+      guard fields.count >= 3, !fields[0].hasPrefix("#"),
+        [nil, "@revoked", "@cert-authority"].contains(marker)
+      else { continue }
+      let hosts = fields[0]
+      let key = KnownHostKey(
+        type: fields[1], base64: fields[2], isRevoked: marker == "@revoked", file: file, line: number)
+      // The key of an authority signs the keys of hosts. It is not the key of a host.
+      if marker == "@cert-authority" {
+        authorities.append(Line(hosts: hosts, key: key))
+      } else if hosts.utf8.contains(where: "|*?!".utf8.contains) {
+        patterns.append(Line(hosts: hosts, key: key))
+      } else {
+        for name in hosts.split(separator: ",") { named[name.lowercased(), default: []].append(key) }
+      }
     }
   }
 
@@ -80,7 +72,7 @@ struct KnownHosts {
     authorities.contains { matches($0.hosts, name, $0.key) } && keys(for: name).allSatisfy(\.isRevoked)
   }
 
-  private func matches(_ hosts: Substring, _ name: String, _ key: KnownHostKey) -> Bool {
+  private func matches(_ hosts: String, _ name: String, _ key: KnownHostKey) -> Bool {
     if hosts.hasPrefix("|") {
       var entry: UnsafeMutablePointer<ssh_knownhosts_entry>?
       let status = unsafe ssh_known_hosts_parse_line(name, "\(hosts) \(key.type) \(key.base64)", &entry)
@@ -99,27 +91,7 @@ struct KnownHosts {
   }
 }
 
-/// Knows only `*` and `?`. It backtracks only to the last `*`, which avoids exponential time.
+/// A pattern of OpenSSH. Only `*` and `?` are special: brackets enclose a host that has a port.
 func glob(_ pattern: String, _ name: String) -> Bool {
-  let pattern = Array(pattern.utf8)
-  let name = Array(name.utf8)
-  var p = 0
-  var n = 0
-  var retry: (p: Int, n: Int)?
-  while n < name.count {
-    if p < pattern.count, pattern[p] == UInt8(ascii: "*") {
-      retry = (p, n)
-      p += 1
-    } else if p < pattern.count, pattern[p] == UInt8(ascii: "?") || pattern[p] == name[n] {
-      p += 1
-      n += 1
-    } else if let last = retry {
-      retry = (last.p, last.n + 1)
-      p = last.p + 1
-      n = last.n + 1
-    } else {
-      return false
-    }
-  }
-  return pattern[p...].allSatisfy { $0 == UInt8(ascii: "*") }
+  unsafe fnmatch(pattern.reduce(into: "") { $0 += $1 == "[" ? "[[]" : String($1) }, name, FNM_NOESCAPE) == 0
 }

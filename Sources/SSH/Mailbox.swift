@@ -8,7 +8,7 @@ enum Message: Sendable {
   case run(Ticket)
   case cancel(Ticket)
   case connect(NodeName)
-  case resolved(connection: Int, attempt: Int, Result<[SocketAddress], ResolveError>)
+  case resolved(connection: Int, attempt: Int, Result<[SocketAddress], SystemError>)
   case agentAnswered(connection: Int, attempt: Int, Agent.Answer)
   case unlocked(PrivateKey)
   case close(CheckedContinuation<Void, Never>)
@@ -33,13 +33,7 @@ final class Mailbox: Sendable {
     if wasEmpty { wakeUp.call() }
   }
 
-  func take() -> [Message] {
-    messages.withLock { messages in
-      let taken = messages
-      messages = []
-      return taken
-    }
-  }
+  func take() -> [Message] { messages.withLock { exchange(&$0, with: []) } }
 }
 
 /// What may still let belay in after libssh could not log in.
@@ -77,11 +71,6 @@ final class Ticket: Sendable {
 
   /// Only the first answer counts.
   func answer(_ answer: Answer) {
-    let continuation = waiter.withLock { waiter in
-      let taken = waiter
-      waiter = nil
-      return taken
-    }
-    continuation?.resume(returning: answer)
+    waiter.withLock { $0.take() }?.resume(returning: answer)
   }
 }

@@ -12,7 +12,7 @@ actor OpenSSHClient {
   private var connections: [NodeName: Connection] = [:]
   private var directory: String?
   /// Nodes that did not answer when belay last tried to log in.
-  private var silent: Set<NodeName> = []
+  private var unreachable: Set<NodeName> = []
   private var longestLogin = Duration.zero
   private var free = 8
   private var waiting: [CheckedContinuation<Void, Never>] = []
@@ -40,7 +40,6 @@ actor OpenSSHClient {
 
     """
 
-  private static let ssh = "ssh"
   /// `ssh` prints this instead of opening a connection of its own. A shell of its own prints it: with a plain `echo`,
   /// ssh could see the end of the output first, and end the program before it has printed.
   private static let noConnection = "belay: the shared connection is gone"
@@ -49,7 +48,7 @@ actor OpenSSHClient {
     -> CommandResult
   {
     for attempt in 1...12 {
-      if Task.isCancelled { throw endpoint.failure(.cancelled, "cancelled before the command started") }
+      if Task.isCancelled { throw endpoint.cancelled }
       let connection = try await connect(endpoint)
       if let limit = request.startBefore, limit < ContinuousClock.now {
         throw endpoint.failure(.timeout, "not sent: it had to wait for \(endpoint.place) too long")
@@ -57,7 +56,7 @@ actor OpenSSHClient {
       if let result = try await send(request, endpoint, over: connection) { return result }
       // The server takes only so many commands at once, or the connection has ended.
       try? await Task.sleep(for: .milliseconds(min(20 << attempt, 1000)))
-      if await !control("check", endpoint, connection) { forget(connection, of: endpoint.node) }
+      if await !control("check", connection) { forget(connection, of: endpoint.node) }
     }
     throw endpoint.failure(
       .broken, "\(endpoint.place) opens no channel for a command",
@@ -65,15 +64,11 @@ actor OpenSSHClient {
   }
 
   func close() async {
-    let open = connections
-    connections = [:]
+    let open = exchange(&connections, with: [:])
     for connection in open.values { connection.opening.cancel() }
     for connection in open.values { _ = await connection.opening.value }
     for connection in open.values {
-      // The socket alone says which connection is meant; any host name will do.
-      _ = try? await Subprocess(
-        Self.ssh, ["-F", "none", "-S", connection.socket, "-O", "exit", "node"], timeout: .seconds(5)
-      ).run()
+      _ = await control("exit", connection)
       try? removeFile(connection.config)
     }
     if let directory { try? removeEmptyDirectory(directory) }
@@ -84,14 +79,14 @@ actor OpenSSHClient {
 
   func logIn(to endpoint: SSHEndpoint) async throws(TransportFailure) { _ = try await connect(endpoint) }
 
-  /// A login through a bastion may take longer than a silent node is given. So the login goes on, and a later command
+  /// A login through a bastion may take longer than an unreachable node is given. So the login goes on, and a later command
   /// finds it done.
   private func connect(_ endpoint: SSHEndpoint) async throws(TransportFailure) -> Connection {
-    let limit = max(SSHEndpoint.silentNodeTimeout, longestLogin * 2)
-    let isSilent = silent.contains(endpoint.node)
+    let limit = max(SSHEndpoint.unreachableTimeout, longestLogin * 2)
+    let isUnreachable = unreachable.contains(endpoint.node)
     let connection = if let open = connections[endpoint.node] { open } else { try begin(endpoint) }
-    guard let failure = await value(of: connection.opening, within: isSilent ? limit : nil) else {
-      if Task.isCancelled { throw endpoint.failure(.cancelled, "cancelled before the command started") }
+    guard let failure = await value(of: connection.opening, within: isUnreachable ? limit : nil) else {
+      if Task.isCancelled { throw endpoint.cancelled }
       throw endpoint.noAnswer(within: limit)
     }
     if let failure { throw failure }
@@ -101,10 +96,10 @@ actor OpenSSHClient {
   private func begin(_ endpoint: SSHEndpoint) throws(TransportFailure) -> Connection {
     do {
       // The path of a socket may have 107 characters at most, so this cannot lie in the working directory.
-      let directory = directory ?? "/tmp/belay-ssh-\(String(UInt64.random(in: 0...UInt64.max), radix: 36))"
+      let directory = directory ?? "/tmp/belay-ssh-\(randomHex(digits: 16))"
       if self.directory == nil { try makeDirectory(directory) }
       self.directory = directory
-      let socket = Path.join(directory, String(UInt32.random(in: 0...UInt32.max), radix: 36))
+      let socket = Path.join(directory, randomHex(digits: 8))
       var connection = Connection(socket: socket, opening: Task { nil })
       try replaceFile(connection.config, with: Array(endpoint.clientRules.utf8))
       connection.opening = Task { [connection] in
@@ -114,9 +109,9 @@ actor OpenSSHClient {
           failure?.message.contains($0) == true
         }
         if failure?.kind == .timeout || isDead {
-          silent.insert(endpoint.node)
+          unreachable.insert(endpoint.node)
         } else if failure?.kind != .cancelled {
-          silent.remove(endpoint.node)
+          unreachable.remove(endpoint.node)
         }
         return failure
       }
@@ -146,7 +141,7 @@ actor OpenSSHClient {
       }
       let failure = await open(endpoint, connection, over: shared)
       if failure == nil || isSecondTry || Task.isCancelled { return failure }
-      if await control("check", bastion, shared) { return failure }
+      if await control("check", shared) { return failure }
       forget(shared, of: bastion.node)
     }
     return nil
@@ -163,7 +158,7 @@ actor OpenSSHClient {
     let limit = endpoint.connectTimeout * 2 + .seconds(5)
     // Without the shared connection, this `ssh` must not open one of its own.
     let proxy = bastion.map {
-      let call = "\(Self.ssh) -F none -S \($0.socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"
+      let call = "ssh -F none -S \($0.socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"
       return ["-o", "ProxyCommand=\(call)"]
     }
     let options =
@@ -203,15 +198,14 @@ actor OpenSSHClient {
     let shared = [
       "-F", connection.config, "-o", "ConnectTimeout=\(max(1, endpoint.connectTimeout.milliseconds / 1000))",
     ]
-    return try await Subprocess(Self.ssh, shared + options + endpoint.clientCall + command, timeout: limit)
+    return try await Subprocess("ssh", shared + options + endpoint.clientCall + command, timeout: limit)
       .run()
   }
 
-  private func control(_ act: String, _ endpoint: SSHEndpoint, _ connection: Connection) async -> Bool {
-    let options = ["-F", connection.config, "-S", connection.socket, "-O", act]
-    return (try? await Subprocess(Self.ssh, options + endpoint.clientCall, timeout: .seconds(5)).run())?
-      .isSuccess
-      == true
+  /// The socket alone says which connection is meant; any host name will do.
+  private func control(_ act: String, _ connection: Connection) async -> Bool {
+    let options = ["-F", "none", "-S", connection.socket, "-O", act, "node"]
+    return (try? await Subprocess("ssh", options, timeout: .seconds(5)).run())?.isSuccess == true
   }
 
   // MARK: Command
@@ -225,7 +219,7 @@ actor OpenSSHClient {
       "ProxyCommand=sh -c 'echo \(Self.noConnection) >&2'",
     ]
     let call = Subprocess(
-      Self.ssh, options + endpoint.clientCall + [request.lineForNode], stdin: request.stdin,
+      "ssh", options + endpoint.clientCall + [request.lineForNode], stdin: request.stdin,
       outputLimit: request.outputLimit, timeout: request.timeout)
     let result: SubprocessResult
     do {
@@ -249,7 +243,7 @@ actor OpenSSHClient {
   }
 }
 
-private func lastLine(of text: String) -> String? {
+func lastLine(of text: String) -> String? {
   text.split(whereSeparator: \.isNewline).last { !$0.allSatisfy(\.isWhitespace) }.map {
     printable(String($0))
   }

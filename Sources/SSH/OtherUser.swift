@@ -125,8 +125,7 @@ actor OtherUser {
   private func failure(
     _ refusal: CommandResult, _ user: String, _ endpoint: SSHEndpoint, help: String
   ) -> TransportFailure {
-    let why =
-      refusal.stderr.text.split(separator: "\n").last.map { printable(String($0)) } ?? "\(refusal.exit)"
+    let why = lastLine(of: refusal.stderr.text) ?? "\(refusal.exit)"
     return endpoint.failure(
       .authentication,
       "\(printable(endpoint.user)) may not run commands as \(printable(user)) on \(endpoint.node): \(why)",

@@ -42,6 +42,8 @@ import Glibc
     return unsafe String(cString: text)
   }
 
+  var shown: String { "\(type) \(fingerprint)" }
+
   /// libssh's answer, which may come later.
   func isAccepted(on session: ssh_session) -> Int32 {
     unsafe ssh_userauth_try_publickey(session, nil, raw)

@@ -1,15 +1,14 @@
-import Glibc
+import Platform
 import Model
 import Transport
 
 /// The error messages for everything that can prevent a session.
 extension SSHEndpoint {
   var agentPath: String? {
-    if let agentSocket { return agentSocket }
-    guard let path = unsafe getenv("SSH_AUTH_SOCK") else { return nil }
-    let text = unsafe String(cString: path)
-    return text.isEmpty ? nil : text
+    agentSocket ?? Host.environment("SSH_AUTH_SOCK").flatMap { $0.isEmpty ? nil : $0 }
   }
+
+  var cancelled: TransportFailure { failure(.cancelled, "cancelled before the command started") }
 
   func noKeys(_ authentication: Authentication) -> TransportFailure {
     var problems = authentication.unusable
@@ -59,15 +58,14 @@ extension SSHEndpoint {
 
 extension Connection {
   func unreachable() -> TransportFailure {
-    var seen: [String] = []
-    for error in dialErrors where !seen.contains(error) { seen.append(error) }
+    let seen = dialErrors.withoutRepetitions
     return endpoint.failure(
       .unreachable, "\(endpoint.place) cannot be reached: \(seen.joined(separator: ", "))",
       help: "check that the node is up and its sshd listens there: "
         + "`ssh-keyscan -p \(endpoint.port) \(shellWord(endpoint.host))`")
   }
 
-  func lateness() -> TransportFailure {
+  func handshakeTimeout() -> TransportFailure {
     let limit = durationText(endpoint.connectTimeout)
     let message =
       switch phase {

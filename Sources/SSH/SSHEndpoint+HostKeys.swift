@@ -1,19 +1,15 @@
 package import Model
-package import Transport
+import Transport
 
-/// The host keys that known_hosts has for an endpoint, as `ssh-ed25519 SHA256:…`; empty if the host is unknown. Does
-/// not connect to it. The keys are sorted, so that they can be compared and signed.
-package func recordedHostKeys(for endpoint: SSHEndpoint) throws(TransportFailure) -> [String] {
-  try recordedHostKeys(for: endpoint, in: Credentials())
-}
-
-/// The same for many nodes, reading each file once. A node with unusable settings or files gets an empty list;
-/// connecting to it tells the reason.
+/// The host keys that known_hosts has for each node, as `ssh-ed25519 SHA256:…`. They are sorted, so that they can be
+/// compared and signed. A node with an unreadable file gets an empty list; connecting to it tells the reason.
 package func recordedHostKeys(for endpoints: [SSHEndpoint]) -> [NodeName: [String]] {
   let files = Credentials()
   var recorded: [NodeName: [String]] = [:]
   for endpoint in endpoints {
-    recorded[endpoint.node] = (try? recordedHostKeys(for: endpoint, in: files)) ?? []
+    let keys = ((try? files.hostKeys(for: endpoint)) ?? []).filter { !$0.isRevoked }
+    let lines = keys.compactMap { key in key.fingerprint.map { "\(key.type) \($0)" } }
+    recorded[endpoint.node] = Set(lines).sorted()
   }
   return recorded
 }
@@ -23,17 +19,6 @@ package func nodesWithHostCertificates(_ endpoints: [SSHEndpoint]) -> Set<NodeNa
   let files = Credentials()
   return Set(
     endpoints.filter { (try? files.hosts(of: $0))?.needsCertificate($0.knownHostsName) == true }.map(\.node))
-}
-
-private func recordedHostKeys(
-  for endpoint: SSHEndpoint, in files: Credentials
-) throws(TransportFailure) -> [String] {
-  try endpoint.validate()
-  var lines: Set<String> = []
-  for key in try files.hostKeys(for: endpoint) where !key.isRevoked {
-    if let fingerprint = key.fingerprint { lines.insert("\(key.type) \(fingerprint)") }
-  }
-  return lines.sorted()
 }
 
 /// Strict host key checking: belay trusts only recorded keys, and never asks.
@@ -46,10 +31,7 @@ extension SSHEndpoint {
   /// key.
   func algorithms(for known: [KnownHostKey]) throws(TransportFailure) -> [String] {
     let trusted = known.filter { !$0.isRevoked }
-    var algorithms: [String] = []
-    for algorithm in trusted.flatMap(\.algorithms) where !algorithms.contains(algorithm) {
-      algorithms.append(algorithm)
-    }
+    let algorithms = trusted.flatMap(\.algorithms).withoutRepetitions
     if algorithms.isEmpty, let key = trusted.first {
       throw failure(
         .hostKeyUnknown,
@@ -60,7 +42,6 @@ extension SSHEndpoint {
   }
 
   func verify(_ key: borrowing PublicKey, among known: [KnownHostKey]) throws(TransportFailure) {
-    let shown = "\(key.type) \(key.fingerprint)"
     var isTrusted = false
     for entry in known {
       guard let recorded = PublicKey(type: entry.type, base64: entry.base64), recorded.isSame(as: key) else {
@@ -68,8 +49,8 @@ extension SSHEndpoint {
       }
       if entry.isRevoked {
         throw failure(
-          .hostKeyChanged, "\(place) shows the host key \(shown), which \(entry.place) has revoked",
-          help: "do not log in: someone may hold this key. Give the node a new host key and record it")
+          .hostKeyChanged, "\(place) shows the host key \(key.shown), which \(entry.place) has revoked",
+          help: "do not log in: an attacker may hold this key. Give the node a new host key and record it")
       }
       isTrusted = true
     }
@@ -77,12 +58,12 @@ extension SSHEndpoint {
     guard let first = known.first(where: { !$0.isRevoked }) else {
       throw failure(
         .hostKeyUnknown,
-        "the host key of \(place) is unknown: it shows \(shown), and \(knownHostsList) has no key for "
+        "the host key of \(place) is unknown: it shows \(key.shown), and \(knownHostsList) has no key for "
           + knownHostsName, help: recordKeyHelp)
     }
     throw failure(
       .hostKeyChanged,
-      "the host key of \(place) has changed: it shows \(shown), but \(first.place) has \(printable(first.type)) "
+      "the host key of \(place) has changed: it shows \(key.shown), but \(first.place) has \(printable(first.type)) "
         + (first.fingerprint ?? "an unreadable key"),
       help: "the node was reinstalled, or an attacker intercepts the connection. If you know why, "
         + "`ssh-keygen -R \(shellWord(knownHostsName)) -f \(shellWord(first.file))` and then \(recordKeyHelp)"

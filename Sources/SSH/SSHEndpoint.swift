@@ -12,7 +12,7 @@ package struct SSHEndpoint: Sendable, Hashable {
   package var identityFiles: [String]
   package var useAgent: Bool
   /// Whether the agent may offer only the keys of `identityFiles`.
-  package var identitiesOnly: Bool
+  package var identitiesOnly = false
   /// The agent's socket; `SSH_AUTH_SOCK` when nil.
   package var agentSocket: String?
   package var knownHostsFiles: [String]
@@ -22,16 +22,16 @@ package struct SSHEndpoint: Sendable, Hashable {
   package var connectTimeout: Duration
   /// After this much silence, belay asks whether the node is still there.
   /// If nil, only the timeout of each command notices a dead node.
-  package var keepalive: Duration?
+  package var keepalive: Duration? = .seconds(15)
   /// This many unanswered probes end the connection.
   package var keepaliveCount = 3
   /// From this round-trip time on, belay opens channels before commands need them.
   package var farAway = Duration.milliseconds(5)
-  /// Who logs in: libssh with the settings above, or the OpenSSH client with those below. Nil: libssh, and if it cannot
+  /// libssh with the settings above, or the OpenSSH client with those below. Nil: libssh, and if it cannot
   /// log in, the OpenSSH client.
-  package var client: SSHClient?
+  package var client: SSHClient? = .libssh
   /// The inventory's settings as arguments of `ssh`.
-  package var clientArguments: [String]
+  package var clientArguments: [String] = []
   /// The ssh_config file of the OpenSSH client, or `none`. Nil means the user's own.
   package var clientConfig: String?
   /// Lines of ssh_config that come before that file.
@@ -49,10 +49,7 @@ package struct SSHEndpoint: Sendable, Hashable {
 
   package init(
     node: NodeName, host: String, port: Int = 22, user: String, identityFiles: [String] = [],
-    useAgent: Bool = true, identitiesOnly: Bool = false, agentSocket: String? = nil,
-    knownHostsFiles: [String], hostKeyAlias: String? = nil, connectTimeout: Duration = .seconds(10),
-    keepalive: Duration? = .seconds(15), client: SSHClient? = .libssh, clientArguments: [String] = [],
-    clientConfig: String? = nil, clientHost: String? = nil, become: String? = nil
+    useAgent: Bool = true, knownHostsFiles: [String], connectTimeout: Duration = .seconds(10)
   ) {
     self.node = node
     self.host = host
@@ -60,24 +57,15 @@ package struct SSHEndpoint: Sendable, Hashable {
     self.user = user
     self.identityFiles = identityFiles
     self.useAgent = useAgent
-    self.identitiesOnly = identitiesOnly
-    self.agentSocket = agentSocket
     self.knownHostsFiles = knownHostsFiles
-    self.hostKeyAlias = hostKeyAlias
     self.connectTimeout = connectTimeout
-    self.keepalive = keepalive
-    self.client = client
-    self.clientArguments = clientArguments
-    self.clientConfig = clientConfig
-    self.clientHost = clientHost
-    self.become = become
   }
 }
 
 extension SSHEndpoint {
   /// How long belay waits for a node that did not answer last time. The cluster is observed before each act, and each
   /// observation would otherwise wait for a dead node in full.
-  static let silentNodeTimeout = Duration.milliseconds(1500)
+  static let unreachableTimeout = Duration.milliseconds(1500)
 
   /// The address, as messages show it.
   var place: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
@@ -114,13 +102,17 @@ extension SSHEndpoint {
     }
   }
 
+  private func isInvisible(_ scalar: Unicode.Scalar) -> Bool {
+    !("!"..."~").contains(scalar) && (scalar.properties.isWhitespace || isControl(scalar))
+  }
+
   private func check(_ name: String, is what: String) throws(TransportFailure) {
     let problem: String
     if name.isEmpty {
       problem = "is empty"
     } else if name.hasPrefix("-") {
       problem = "begins with a dash"
-    } else if name.unicodeScalars.contains(where: { $0.properties.isWhitespace || isControl($0) }) {
+    } else if name.unicodeScalars.contains(where: isInvisible) {
       problem = "contains a space or a control character"
     } else {
       return

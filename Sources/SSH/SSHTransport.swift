@@ -19,7 +19,7 @@ package final class SSHTransport: CommandTransport {
   private let openSSH = OpenSSHClient()
   /// Logins of `openSSH` that began without a command.
   private let logins = Mutex<[Task<Void, Never>]>([])
-  /// Who logs in to the nodes that libssh could not log in to.
+  /// The client for each node that libssh could not log in to.
   private let choices = Mutex<[NodeName: SSHClient]>([:])
   private let otherUser: OtherUser
   private let askPassphrase: @Sendable (String) async -> String?
@@ -149,10 +149,7 @@ package final class SSHTransport: CommandTransport {
   }
 
   package func close() async {
-    let begun = logins.withLock { logins in
-      defer { logins = [] }
-      return logins
-    }
+    let begun = logins.withLock { exchange(&$0, with: []) }
     for login in begun { login.cancel() }
     for login in begun { await login.value }
     await openSSH.close()
@@ -176,38 +173,23 @@ package final class SSHTransport: CommandTransport {
   }
 }
 
-/// Everything that the loop thread needs to start.
-private struct LoopStart: Sendable {
-  let endpoints: [SSHEndpoint]
-  let mailbox: Mailbox
-  let poller: Poller
-  let handshakeLimit: Int
-  let connectionLimit: Int
-
-  init(endpoints: [SSHEndpoint], handshakeLimit: Int) throws(SystemError) {
-    self.endpoints = endpoints
-    let bastions = Set(endpoints.map(\.route)).reduce(0) { $0 + $1.count }
-    // A tunnel takes two descriptors.
-    let each = bastions == 0 ? 1 : 2
-    let room = DescriptorRoom(connections: (endpoints.count + bastions) * each)
-    self.handshakeLimit = min(handshakeLimit, room.handshakes)
-    connectionLimit = max(1, room.connections / each - bastions)
-    mailbox = try Mailbox()
-    poller = try Poller()
-    guard poller.add(mailbox.wakeUp.descriptor, token: Reactor.mailboxToken, writing: false) else {
-      throw SystemError("watch a descriptor", nil, code: errno)
-    }
-  }
-}
-
 private func startLoop(_ endpoints: [SSHEndpoint], handshakeLimit: Int) throws(SystemError) -> Mailbox {
-  let start = try LoopStart(endpoints: endpoints, handshakeLimit: handshakeLimit)
+  let bastions = Set(endpoints.map(\.route)).reduce(0) { $0 + $1.count }
+  // A tunnel takes two descriptors.
+  let each = bastions == 0 ? 1 : 2
+  let room = DescriptorRoom(connections: (endpoints.count + bastions) * each)
+  let (mailbox, poller) = try (Mailbox(), Poller())
+  guard poller.add(mailbox.wakeUp.descriptor, token: Reactor.mailboxToken, writing: false) else {
+    throw SystemError("watch a descriptor", nil, code: errno)
+  }
   let code = onOwnThread {
-    let reactor = Reactor(mailbox: start.mailbox, poller: start.poller, handshakeLimit: start.handshakeLimit)
+    let reactor = Reactor(
+      mailbox: mailbox, poller: poller, handshakeLimit: min(handshakeLimit, room.handshakes))
     ExitGuard.enter()
-    Hub(endpoints: start.endpoints, reactor: reactor, connectionLimit: start.connectionLimit).run()
+    Hub(endpoints: endpoints, reactor: reactor, connectionLimit: max(1, room.connections / each - bastions))
+      .run()
     ExitGuard.leave()
   }
   if let code { throw SystemError("start a thread", nil, code: code) }
-  return start.mailbox
+  return mailbox
 }

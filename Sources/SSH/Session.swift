@@ -35,7 +35,8 @@ import Transport
     unsafe counter = .allocate(capacity: 1)
     unsafe counter.initialize(to: ssh_counter_struct())
     unsafe ssh_set_counters(raw, counter, nil)
-    unsafe ssh_set_message_callback(raw, refuseServerRequest, nil)
+    // Refuses everything that a server may ask of a client. Unread requests would pile up in memory.
+    unsafe ssh_set_message_callback(raw, { _, _, _ in 1 }, nil)
     ssh_set_log_level(SSH_LOG_NONE)
     unsafe ssh_set_blocking(raw, 0)
     var socket = descriptor
@@ -46,8 +47,9 @@ import Transport
     unsafe ssh_options_set(raw, SSH_OPTIONS_USER, endpoint.user)
     // Any directory works. Without one, libssh looks up the user's home directory for each session.
     unsafe ssh_options_set(raw, SSH_OPTIONS_SSH_DIR, "/")
-    unsafe ssh_options_set(raw, SSH_OPTIONS_KNOWNHOSTS, "/dev/null")
-    unsafe ssh_options_set(raw, SSH_OPTIONS_GLOBAL_KNOWNHOSTS, "/dev/null")
+    // This file cannot exist. That is cheaper for libssh than an empty file.
+    unsafe ssh_options_set(raw, SSH_OPTIONS_KNOWNHOSTS, "/dev/null/none")
+    unsafe ssh_options_set(raw, SSH_OPTIONS_GLOBAL_KNOWNHOSTS, "/dev/null/none")
     if !hostKeyAlgorithms.isEmpty {
       unsafe ssh_options_set(raw, SSH_OPTIONS_HOSTKEYS, hostKeyAlgorithms.joined(separator: ","))
     }
@@ -153,7 +155,7 @@ import Transport
   }
 
   /// If the last question was answered, libssh's first call only takes that answer.
-  func askForSignOfLife() {
+  func sendKeepalive() {
     for _ in 0..<2 { unsafe ssh_send_keepalive(raw) }
   }
 
@@ -168,11 +170,4 @@ import Transport
     }
     return isConnected
   }
-}
-
-/// Refuses everything that a server may ask of a client. Unread requests would pile up in memory.
-private func refuseServerRequest(
-  session: ssh_session?, message: ssh_message?, context: UnsafeMutableRawPointer?
-) -> Int32 {
-  1
 }

@@ -14,7 +14,7 @@ struct SocketAddress: Sendable {
   }
 
   /// Blocks during the name lookup, unless `numericOnly`.
-  static func resolve(host: String, port: Int, numericOnly: Bool) -> Result<[SocketAddress], ResolveError> {
+  static func resolve(host: String, port: Int, numericOnly: Bool) -> Result<[SocketAddress], SystemError> {
     var hints = unsafe addrinfo()
     unsafe hints.ai_family = AF_UNSPEC
     unsafe hints.ai_socktype = Socket.kind
@@ -22,7 +22,8 @@ struct SocketAddress: Sendable {
     var list: UnsafeMutablePointer<addrinfo>?
     let status = unsafe getaddrinfo(host, String(port), &hints, &list)
     guard status == 0 else {
-      return .failure(ResolveError(text: unsafe String(cString: gai_strerror(status))))
+      return .failure(
+        SystemError("resolve", host, code: 0, reason: unsafe String(cString: gai_strerror(status))))
     }
     defer { unsafe freeaddrinfo(list) }
     var addresses: [SocketAddress] = []
@@ -37,35 +38,20 @@ struct SocketAddress: Sendable {
   }
 
   /// Starts to connect a socket to this address. Once the socket is writable, `connectionError` tells the result.
-  func dial(keepalive: Duration?, count: Int) -> Result<Int32, DialError> {
+  func dial(keepalive: Duration?, count: Int) throws(SystemError) -> Int32 {
     let descriptor = Socket.open(family: Int32(storage.ss_family))
-    guard descriptor >= 0 else { return .failure(DialError(code: errno)) }
+    guard descriptor >= 0 else { throw SystemError("open a socket", nil, code: errno) }
     Socket.sendAtOnce(descriptor)
     if let keepalive {
       let interval = Int32(clamping: min(max(keepalive.milliseconds / 1000, 1), 32_767))
       Socket.keepAlive(descriptor, everySeconds: interval, count: Int32(clamping: count))
     }
-    let status = unsafe withUnsafeBytes(of: storage) { bytes in
-      guard let address = unsafe bytes.baseAddress?.assumingMemoryBound(to: sockaddr.self) else {
-        return Int32(-1)
-      }
-      return unsafe connect(descriptor, address, length)
+    guard connect(descriptor, to: storage, length: length) || errno == EINPROGRESS else {
+      defer { close(descriptor) }
+      throw SystemError("connect", nil, code: errno)
     }
-    if status != 0 && errno != EINPROGRESS {
-      let code = errno
-      close(descriptor)
-      return .failure(DialError(code: code))
-    }
-    return .success(descriptor)
+    return descriptor
   }
-}
-
-struct ResolveError: Error {
-  var text: String
-}
-
-struct DialError: Error {
-  var code: Int32
 }
 
 /// The result of connecting a socket: 0 if it is connected, EINPROGRESS if there is none yet.
@@ -76,4 +62,11 @@ func connectionError(_ descriptor: Int32) -> Int32 {
   var length = socklen_t(MemoryLayout<Int32>.size)
   guard unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length) == 0 else { return errno }
   return code
+}
+
+/// `address`: a `sockaddr` of any family. False if it fails, with `errno` set.
+func connect(_ descriptor: Int32, to address: some BitwiseCopyable, length: socklen_t) -> Bool {
+  unsafe withUnsafePointer(to: address) {
+    unsafe connect(descriptor, UnsafeRawPointer($0).assumingMemoryBound(to: sockaddr.self), length) == 0
+  }
 }

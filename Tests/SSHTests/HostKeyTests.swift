@@ -10,7 +10,7 @@ extension SSHTests {
       let server = try SSHDFixture()
       let empty = server.directory + "/empty"
       try FixtureFiles.write("", to: empty)
-      let recorded = try #require(try recordedHostKeys(for: server.endpoint()).first)
+      let recorded = try #require(recordedKeys(of: server.endpoint()).first)
       let failure = await failure(
         of: server.transport { $0.knownHostsFiles = [empty, "/nonexistent/known_hosts"] })
       #expect(failure?.kind == .hostKeyUnknown)
@@ -22,7 +22,7 @@ extension SSHTests {
 
     @Test func refusesAChangedKeyBeforeLoggingIn() async throws {
       let server = try SSHDFixture()
-      let before = try #require(try recordedHostKeys(for: server.endpoint()).first)
+      let before = try #require(recordedKeys(of: server.endpoint()).first)
       server.stop()
       try server.replaceHostKey("ed25519")
       try server.start()
@@ -80,11 +80,11 @@ extension SSHTests {
 
     @Test func findsHashedNames() async throws {
       let server = try SSHDFixture()
-      let before = try recordedHostKeys(for: server.endpoint())
+      let before = recordedKeys(of: server.endpoint())
       try FixtureProcess.run([SSHDFixture.sshKeygen, "-q", "-H", "-f", server.knownHostsFile])
       #expect(try FixtureFiles.read(server.knownHostsFile).hasPrefix("|1|"))
-      #expect(try recordedHostKeys(for: server.endpoint()) == before)
-      #expect(try recordedHostKeys(for: server.endpoint { $0.port = 2 }) == [])
+      #expect(recordedKeys(of: server.endpoint()) == before)
+      #expect(recordedKeys(of: server.endpoint { $0.port = 2 }) == [])
       #expect(try await server.transport().run("echo in").stdout.text == "in\n")
     }
 
@@ -100,6 +100,9 @@ extension SSHTests {
       ("a,db1,c", "db1", 22, nil, true),
       ("db*", "db1", 22, nil, true),
       ("db?", "db1", 22, nil, true),
+      ("[db*]:2222", "db1", 2222, nil, true),
+      ("[cd]b*", "db1", 22, nil, false),
+      ("\\db*", "db1", 22, nil, false),
       ("db?", "db", 22, nil, false),
       ("*,!db1", "db1", 22, nil, false),
       ("!db1,*", "db1", 22, nil, false),
@@ -121,21 +124,23 @@ extension SSHTests {
       defer { FixtureFiles.remove(directory) }
       let file = directory + "/known_hosts"
       try FixtureFiles.write("garbage\n\(pattern) \(HostKeyTests.key) a comment\r\n", to: file)
-      let endpoint = SSHEndpoint(
-        node: NodeName("n1"), host: host, port: port, user: "root", knownHostsFiles: [file],
-        hostKeyAlias: alias)
+      var endpoint = SSHEndpoint(
+        node: NodeName("n1"), host: host, port: port, user: "root", knownHostsFiles: [file])
+      endpoint.hostKeyAlias = alias
       let expected = isMatch ? ["ssh-ed25519 SHA256:/FdznG4/CgHrHUvWQ6jSsaAGUgAE8Law/N7AEL8M2EY"] : []
-      #expect(try recordedHostKeys(for: endpoint) == expected)
+      #expect(recordedKeys(of: endpoint) == expected)
     }
 
-    @Test func doesNotTrustWhatItCannotRead() throws {
-      let directory = try FixtureFiles.makeDirectory()
-      defer { FixtureFiles.remove(directory) }
-      let endpoint = SSHEndpoint(
-        node: NodeName("n1"), host: "db1", user: "root", knownHostsFiles: [directory])
-      let failure = #expect(throws: TransportFailure.self) { try recordedHostKeys(for: endpoint) }
+    @Test func doesNotTrustWhatItCannotRead() async throws {
+      let server = try SSHDFixture()
+      let directory = server.directory
+      let failure = await failure(of: server.transport { $0.knownHostsFiles = [directory] })
       #expect(failure?.kind == .configuration)
       #expect(failure?.message.contains(directory) == true)
     }
   }
+}
+
+private func recordedKeys(of endpoint: SSHEndpoint) -> [String] {
+  recordedHostKeys(for: [endpoint]).values.flatMap { $0 }
 }
