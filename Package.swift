@@ -81,7 +81,7 @@ let package = Package(
         "Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform", "Acts",
         "NodeScripts",
       ]),
-    room("SSH", ["Model", "Transport", "Platform", "CSSH"]),
+    room("SSH", ["Model", "Transport", "Platform", "CSSH", "CCrypto"]),
     room("Signing", ["Model", "Hashing", "Platform"]),
     room("HTTP", ["CHTTP"]),
     room("Lab", ["Model", "Platform"]),

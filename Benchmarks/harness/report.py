@@ -22,6 +22,7 @@ sshd than about clients.
 FACTOR_MAX = 2  # belay's cost, as a ratio to the minimal C program
 MANY_FACTOR_MAX = 1.2  # the same for 200 nodes, where fixed costs matter less
 CONFIG_FACTOR_MAX = 1.1  # its CPU with an ssh_config, as a ratio to that without
+HASHED_FACTOR_MAX = 1.25  # its CPU with hashed names in known_hosts, as a ratio to that with plain names
 FAR_PLAN_SECONDS_MAX = 1.3  # what `belay plan add-node` may take with a round trip of 100 ms
 FAR_ADDED_SECONDS_MAX = 2.5  # what that round trip may add to `belay add-node`
 CHECK_MIB_MAX = 100  # peak memory of `belay check` for the largest workspace
@@ -43,11 +44,14 @@ def connect(tables):
     (few, small), (more, large) = tables.items()
     plain = large["belay plan"]["cpu_min"]
     ratio = max(cost["cpu_min"] for name, cost in large.items() if "Host" in name) / plain
+    hashed = large["belay plan, hashed known_hosts"]["cpu_min"] / plain
     return [
         verdict(f"Client CPU for {few} nodes", small["belay plan"]["cpu_median"], small["C on libssh"]["cpu_median"]),
         verdict(f"Client CPU for {more} nodes, at the least,", plain, large["C on libssh"]["cpu_min"], MANY_FACTOR_MAX),
         {"sentence": f"With an ssh_config it is {ratio:.2f} × that without, and may be {CONFIG_FACTOR_MAX} ×.",
          "kept": ratio <= CONFIG_FACTOR_MAX},
+        {"sentence": f"With hashed names in known_hosts it is {hashed:.2f} × that without, and may be {HASHED_FACTOR_MAX} ×.",
+         "kept": hashed <= HASHED_FACTOR_MAX},
     ], ["`belay plan` does this for a runbook with one read-only step, and loads, plans and prints besides. Both programs",
         "have 64 nodes in flight and check host keys. A `Host` for each node costs one `ssh -G` for each after a change of",
         "the file; that first round is not counted.", *fan_out_tables(tables)]

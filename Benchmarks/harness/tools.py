@@ -86,7 +86,11 @@ class Tools:
         """The inventory has only addresses, and ssh_config the rest."""
         blocks = "".join(f"Host {address}\n  HostName {address}\n" for address in farm.addresses)
         each = farm.write("each.ssh_config", blocks + farm.client_configuration())
+        keys = farm.write("hashed_hosts", pathlib.Path(farm.known_hosts).read_text())
+        subprocess.run(["ssh-keygen", "-H", "-f", keys], check=True, capture_output=True)
+        hashed = farm.write("hashed.yaml", pathlib.Path(farm.inventory(count)).read_text().replace(farm.known_hosts, keys))
         return self.fan_out(farm, count, command) | {
+            "belay plan, hashed known_hosts": self.plan(hashed, command),
             "belay plan, one `Host` for all": self.plan(farm.inventory(count, farm.ssh_config), command),
             "belay plan, a `Host` for each": self.plan(farm.inventory(count, each), command)}
 

@@ -1,4 +1,3 @@
-internal import CSSH
 import Glibc
 
 /// One host key that a known_hosts file trusts or revokes.
@@ -35,6 +34,7 @@ struct KnownHosts {
   /// Keys by host name. Lines with wildcards are in `patterns`, and must be tried one by one.
   private var named: [String: [KnownHostKey]] = [:]
   private var patterns: [Line] = []
+  private var hashed: [(name: HashedName, key: KnownHostKey)] = []
   private var authorities: [Line] = []
 
   /// Skips invalid lines, as ssh does. The host of such a line stays unknown, so belay refuses to connect.
@@ -53,7 +53,9 @@ struct KnownHosts {
       // The key of an authority signs the keys of hosts. It is not the key of a host.
       if marker == "@cert-authority" {
         authorities.append(Line(hosts: hosts, key: key))
-      } else if hosts.utf8.contains(where: "|*?!".utf8.contains) {
+      } else if hosts.hasPrefix("|") {
+        if let name = HashedName(hosts) { hashed.append((name, key)) }
+      } else if hosts.utf8.contains(where: "*?!".utf8.contains) {
         patterns.append(Line(hosts: hosts, key: key))
       } else {
         for name in hosts.split(separator: ",") { named[name.lowercased(), default: []].append(key) }
@@ -63,22 +65,19 @@ struct KnownHosts {
 
   func keys(for name: String) -> [KnownHostKey] {
     var keys = named[name] ?? []
-    for line in patterns where matches(line.hosts, name, line.key) { keys.append(line.key) }
+    for line in patterns where matches(line.hosts, name) { keys.append(line.key) }
+    let bytes = Array(name.utf8)
+    for index in hashed.indices where hashed[index].name.matches(bytes) { keys.append(hashed[index].key) }
     return keys
   }
 
   /// Whether an authority vouches for this host, and no key of its own is recorded.
   func needsCertificate(_ name: String) -> Bool {
-    authorities.contains { matches($0.hosts, name, $0.key) } && keys(for: name).allSatisfy(\.isRevoked)
+    authorities.contains { matches($0.hosts, name) } && keys(for: name).allSatisfy(\.isRevoked)
   }
 
-  private func matches(_ hosts: String, _ name: String, _ key: KnownHostKey) -> Bool {
-    if hosts.hasPrefix("|") {
-      var entry: UnsafeMutablePointer<ssh_knownhosts_entry>?
-      let status = unsafe ssh_known_hosts_parse_line(name, "\(hosts) \(key.type) \(key.base64)", &entry)
-      defer { unsafe ssh_knownhosts_entry_free(entry) }
-      return status == SSH_OK
-    }
+  private func matches(_ hosts: String, _ name: String) -> Bool {
+    if hosts.hasPrefix("|") { return HashedName(hosts)?.matches(Array(name.utf8)) == true }
     var isMatch = false
     for pattern in hosts.split(separator: ",") {
       if pattern.hasPrefix("!") {
