@@ -84,7 +84,7 @@ let package = Package(
     room("SSH", ["Model", "Transport", "Platform", "CSSH", "CCrypto"]),
     room("Signing", ["Model", "Hashing", "Platform"]),
     room("HTTP", ["CHTTP"]),
-    room("Lab", ["Model", "Platform"]),
+    room("Lab", ["Model", "Platform"], texts: ["Loopback/systemctl.sh", "Machines/machine.sh"]),
     room(
       "Report", ["Model", "Acts", "Platform", "Hashing", "Planning", "Execution"],
       texts: ["HTML/plan.css", "HTML/run.css", "HTML/team.css"]),

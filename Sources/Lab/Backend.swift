@@ -5,16 +5,18 @@ import Platform
 protocol Backend: Sendable {
   var record: LabRecord { get }
   /// Starts sshd on every node and the system's service on members. Returns before they are ready.
-  func start(_ nodes: [LabRecord.Node]) async throws
+  func start() async throws
   func condition(of node: LabRecord.Node) async -> LabCondition
   /// The result of `systemctl` with these arguments on a node; nil if the node cannot be asked.
   func systemctl(_ arguments: [String], on node: LabRecord.Node) async throws -> SubprocessResult?
   func inject(_ fault: LabFault, into node: LabRecord.Node) async throws
   /// Ends and removes everything that the lab has created outside its directory.
-  func destroy(_ nodes: [LabRecord.Node]) async throws
+  func destroy() async throws
 }
 
 extension Backend {
+  var nodes: [LabRecord.Node] { record.nodes }
+
   func injectIntoService(_ fault: LabFault, of node: LabRecord.Node) async throws {
     let arguments: [String]
     switch fault {

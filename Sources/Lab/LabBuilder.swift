@@ -10,15 +10,17 @@ struct LabBuilder {
     try await makeKeys()
     let names = record.nodes.map(\.name).joined(separator: ", ")
     progress("starting \(record.kind == .machines ? "machines" : "sshd and etcd on") \(names)")
-    try await LabControl.backend(record, files).start(record.nodes)
+    try await LabControl.backend(record, files).start()
     try writeKnownHosts()
     try writeInventory()
-    try await waitForLogins()
+    try await wait(for: record.nodes, to: "answer ssh", atMost: .seconds(60)) {
+      try await failure(of: "true", on: $0)
+    }
     progress("every node answers ssh; waiting until the cluster takes changes of its members")
-    if record.standIn == nil {
-      try await EtcdReadiness(members: record.members).wait(atMost: .seconds(60))
-    } else {
-      try await StandInReadiness(builder: self).wait(atMost: .seconds(240))
+    try await wait(
+      for: record.members, to: "become ready", atMost: .seconds(record.standIn == nil ? 60 : 240)
+    ) {
+      try await record.standIn == nil ? refusalOfEtcd(on: $0) : failure(of: "standin ready", on: $0)
     }
     var finished = record
     finished.phase = .up
@@ -41,8 +43,7 @@ struct LabBuilder {
   private func writeKnownHosts() throws {
     var lines = ""
     for node in record.nodes {
-      let key = String(
-        decoding: try readFile("\(files.hostKey(of: node.name)).pub", limit: 4096), as: UTF8.self)
+      let key = try readText("\(files.hostKey(of: node.name)).pub", limit: 4096)
       let host = record.port == 22 ? node.address : "[\(node.address)]:\(record.port)"
       // The key file holds "type key comment". known_hosts needs no comment.
       lines += "\(host) \(key.split(separator: " ").prefix(2).joined(separator: " "))\n"
@@ -84,41 +85,45 @@ struct LabBuilder {
 
   /// A YAML scalar: plain if that is safe, otherwise quoted as in JSON, which YAML reads in the same way.
   private func scalar(_ text: String) -> String {
-    let isPlain = text.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "/"), UInt8(ascii: "."), UInt8(ascii: "_"):
-        true
-      default: false
-      }
-    }
+    let isPlain = text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "/._".contains($0)) }
     return isPlain && (text.hasPrefix("/") || text == "root") ? text : Value.string(text).json()
   }
 
-  private func waitForLogins() async throws {
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      for node in record.nodes {
-        group.addTask {
-          var answer = ""
-          let isReached = try await poll(atMost: .seconds(60)) {
-            let login = try await ssh("true", on: node)
-            answer = lastLines(login.stderr.text, 1)
-            return login.isSuccess
-          }
-          guard isReached else {
-            throw LabError(
-              "\(node.name) did not answer ssh in time; it said last: \(answer)",
-              help: "its boot log is \(files.log(of: node.name))")
-          }
-        }
+  /// Polls each node until `obstacle` returns nil.
+  private func wait(
+    for nodes: [LabRecord.Node], to goal: String, atMost limit: Duration,
+    _ obstacle: (LabRecord.Node) async throws -> String?
+  ) async throws {
+    for node in nodes {
+      var last: String?
+      _ = try await poll(atMost: limit, every: .milliseconds(200)) {
+        last = try await obstacle(node)
+        return last == nil
       }
-      try await group.waitForAll()
+      if let last {
+        throw LabError(
+          "\(node.name) did not \(goal) in time; it said last: \(last)",
+          help: "its boot log is \(files.log(of: node.name))")
+      }
     }
   }
 
+  /// A member refuses changes until it has been connected to all others for five seconds. No command shows this. So
+  /// belay proposes a member whose peer URL exists already. etcd refuses it as unhealthy at first, and as a duplicate
+  /// later. In both cases nothing changes.
+  private func refusalOfEtcd(on member: LabRecord.Node) async throws -> String? {
+    let answer = try await Tool("etcdctl").attempt([
+      "--endpoints=\(member.clientURL)", "--command-timeout=2s", "member", "add", "belay-lab-probe",
+      "--learner", "--peer-urls=\(member.peerURL)",
+    ])
+    let refusal = lastLines(answer.stderr.text, 1)
+    return refusal.lowercased().contains("peer urls already exists") ? nil : refusal
+  }
+
   /// Runs a command on a node over SSH, as a user of the lab would.
-  func ssh(_ command: String, on node: LabRecord.Node) async throws -> SubprocessResult {
-    try await Tool("ssh").attempt(loginOptions + ["\(record.user)@\(node.address)", command])
+  private func failure(of command: String, on node: LabRecord.Node) async throws -> String? {
+    let result = try await Tool("ssh").attempt(loginOptions + ["\(record.user)@\(node.address)", command])
+    return result.isSuccess ? nil : lastLines(result.stderr.text + result.stdout.text, 2)
   }
 
   private var loginOptions: [String] {

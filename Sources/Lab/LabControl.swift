@@ -73,31 +73,24 @@ package enum LabControl {
 
 extension LabControl {
   private static func plan(_ spec: LabSpec, _ progress: (String) -> Void) async throws -> LabRecord {
-    var kind = spec.kind
-    if kind == nil {
-      // A missing program is an error, because it can be installed. Only other obstacles lead to a loopback lab.
-      if Host.isRoot { try Tool.all(MachineBackend.programs) }
-      let obstacle = try await MachineBackend.obstacle()
-      kind = obstacle == nil ? .machines : .loopback
-      if let obstacle { progress("\(obstacle): making nodes on loopback addresses instead") }
+    var kind = spec.kind ?? .machines
+    // A missing program is an error, because it can be installed. Only other obstacles lead to a loopback lab.
+    if kind == .machines, Host.isRoot { try Tool.require(MachineBackend.programs) }
+    if kind == .machines, let obstacle = try await MachineBackend.obstacle() {
+      guard spec.kind == nil else { throw LabError("cannot make machines: \(obstacle)") }
+      progress("\(obstacle): making nodes on loopback addresses instead")
+      kind = .loopback
     }
-    let chosen = kind ?? .loopback
-    try Tool.all(
-      (chosen == .machines ? MachineBackend.programs : LoopbackBackend.programs)
-        + (spec.standIn == nil ? ["etcd", "etcdctl"] : StandIn.programs))
-    if chosen == .machines, let obstacle = try await MachineBackend.obstacle() {
-      throw LabError(
-        "cannot make machines: \(obstacle)",
-        help: "leave the choice of the kind to belay, which then makes nodes on loopback addresses")
-    }
-    if spec.standIn != nil, chosen == .loopback {
+    let database = spec.standIn == nil ? ["etcd", "etcdctl"] : StandIn.programs
+    try Tool.require((kind == .loopback ? LoopbackBackend.programs : []) + database)
+    if spec.standIn != nil, kind == .loopback {
       throw LabError(
         "\(spec.system) needs a lab with real machines",
         help: "run `belay lab up` as root, without --rootless")
     }
-    let id = hexadecimal(randomBytes(3))
+    let id = randomHex(digits: 6)
     let network =
-      chosen == .machines
+      kind == .machines
       ? try await MachineNetwork.chooseFreePrefix() : try LoopbackBackend.chooseFreePrefix()
     let nodes = (1...spec.members + spec.spares).map { number in
       LabRecord.Node(
@@ -110,11 +103,12 @@ extension LabControl {
       standIn = try await StandIn.describe(script, nodes: nodes, settings: Value.Object(settings))
     }
     return LabRecord(
-      id: id, phase: .starting, kind: chosen, system: spec.system, cluster: spec.name,
-      user: chosen == .machines ? "root" : try await Tool("id").run(["-un"]).trimmedLine,
-      port: chosen == .machines ? 22 : LoopbackBackend.port, network: network, nodes: nodes,
+      id: id, phase: .starting, kind: kind, system: spec.system, cluster: "lab",
+      user: kind == .machines ? "root" : try await Tool("id").run(["-un"]).trimmedLine,
+      port: kind == .machines ? 22 : LoopbackBackend.port, network: network, nodes: nodes,
       standIn: standIn,
-      controlGroups: chosen == .machines ? try ControlGroups.planned(id: id).roots : [])
+      controlGroups: kind == .machines
+        ? try ControlGroups.mountPoints().map { Path.join($0, "belay-\(id)") } : [])
   }
 
   static func backend(_ record: LabRecord, _ files: LabFiles) -> any Backend {
@@ -143,13 +137,13 @@ extension LabControl {
 
   private static func destroy(_ record: LabRecord, _ files: LabFiles) async throws {
     try refuseUnprivileged(record)
-    try await backend(record, files).destroy(record.nodes)
+    try await backend(record, files).destroy()
     try files.remove()
   }
 
   private static func refuseOther(_ spec: LabSpec, than lab: LabDescription) throws(LabError) {
     let members = lab.nodes.count { $0.role == .member }
-    let same = members == spec.members && lab.nodes.count - members == spec.spares && lab.cluster == spec.name
+    let same = members == spec.members && lab.nodes.count - members == spec.spares
     guard same, spec.kind == nil || spec.kind == lab.kind else {
       throw LabError(
         """
@@ -173,10 +167,8 @@ extension LabControl {
 
   private static func tails(_ record: LabRecord, _ files: LabFiles) -> String {
     record.nodes.compactMap { node in
-      guard let log = try? readFile(files.log(of: node.name), limit: 4 << 20), !log.isEmpty else {
-        return nil
-      }
-      return "\(node.name): \(lastLines(String(decoding: log, as: UTF8.self), 3))"
+      let log = (try? readText(files.log(of: node.name), limit: 4 << 20)) ?? ""
+      return log.isEmpty ? nil : "\(node.name): \(lastLines(log, 3))"
     }.joined(separator: "\n")
   }
 }

@@ -14,7 +14,6 @@ package struct LabDescription: Sendable, Equatable {
 
   /// What this kind of lab cannot do; empty for real machines.
   package var missing: [String] { kind.missing }
-  package var isComplete: Bool { nodes.allSatisfy { $0.condition == .running } }
 }
 
 package struct LabNode: Sendable, Equatable {

@@ -15,19 +15,15 @@ package enum LabFault: Sendable, Equatable {
 
   /// The words of the command line: `link-down`, `drop-from n2`, …
   package init(_ words: [String]) throws(LabError) {
-    if let first = words.first {
-      if words.count == 1, let fault = Self.simple[first] {
-        self = fault
-        return
-      }
-      if words.count == 2, first == "drop-from" {
-        self = .dropFrom(words[1])
-        return
-      }
+    if words.count == 1, let fault = Self.simple[words[0]] {
+      self = fault
+    } else if words.count == 2, words[0] == "drop-from" {
+      self = .dropFrom(words[1])
+    } else {
+      throw LabError(
+        "\"\(words.joined(separator: " "))\" is not a fault",
+        help: "faults are: \(Self.words.joined(separator: ", "))")
     }
-    throw LabError(
-      "\"\(words.joined(separator: " "))\" is not a fault",
-      help: "faults are: \(Self.words.joined(separator: ", "))")
   }
 
   package static var words: [String] { simple.keys.sorted() + ["drop-from NODE"] }

@@ -6,8 +6,6 @@ package struct LabSpec: Sendable {
   package var spares: Int
   /// Where the lab keeps its inventory, keys and logs, e.g. `.belay/lab/etcd`.
   package var directory: String
-  /// The cluster's name in the inventory.
-  package var name: String
   /// If nil, belay takes the best kind that this machine allows.
   package var kind: LabKind?
   /// The script that stands in for the system; nil for etcd, which really runs.
@@ -16,14 +14,13 @@ package struct LabSpec: Sendable {
   package var settings: [String: String]
 
   package init(
-    system: String = "etcd", members: Int = 3, spares: Int = 2, directory: String, name: String = "lab",
+    system: String = "etcd", members: Int = 3, spares: Int = 2, directory: String,
     kind: LabKind? = nil, standIn: String? = nil, settings: [String: String] = [:]
   ) {
     self.system = system
     self.members = members
     self.spares = spares
     self.directory = directory
-    self.name = name
     self.kind = kind
     self.standIn = standIn
     self.settings = settings
@@ -43,21 +40,11 @@ package struct LabSpec: Sendable {
         "a lab has at least 1 member and at most \(Self.nodeLimit) nodes, not \(members) + \(spares)",
         help: "try --members 3 --spares 2")
     }
-    let allowed = name.utf8.allSatisfy {
-      (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0)
-        || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0)
-        || $0 == UInt8(ascii: "-")
-    }
-    guard allowed, let first = name.first, first.isLetter else {
-      throw LabError(
-        "\"\(name)\" cannot be a cluster's name", help: "use small letters, digits and dashes, a letter first"
-      )
-    }
   }
 }
 
 /// The kinds of nodes that a lab can have.
-package enum LabKind: String, Sendable {
+package enum LabKind: String, Sendable, Codable {
   /// Each node is a machine of its own: systemd, network, files and processes. Needs root.
   case machines
   /// Each node is an address of this machine with its own sshd and etcd; files and processes are shared.
@@ -78,6 +65,6 @@ package enum LabKind: String, Sendable {
   }
 }
 
-package enum LabRole: String, Sendable {
+package enum LabRole: String, Sendable, Codable {
   case member, spare
 }

@@ -5,7 +5,7 @@ import Platform
 ///
 /// belay runs it with `describe` on this machine, with `install` in the root of each node before the node boots, and
 /// with `ready` on each running member.
-struct StandIn: Sendable, Equatable {
+struct StandIn: Sendable, Codable {
   /// The script's path on this machine. Each node has a copy.
   var script: String
   /// The unit that faults stop, kill and pause.
@@ -53,43 +53,5 @@ struct StandIn: Sendable, Equatable {
     ]
     value["node"] = node.map { .string($0) }
     return .object(value)
-  }
-}
-
-extension StandIn {
-  var value: Value {
-    [
-      "script": .string(script), "service": .string(service), "cluster": .object(cluster),
-      "settings": .object(settings), "variables": .object(variables),
-    ]
-  }
-
-  init?(_ value: Value) {
-    guard let script = value["script"]?.stringValue, let service = value["service"]?.stringValue,
-      let cluster = value["cluster"]?.objectValue, let settings = value["settings"]?.objectValue,
-      let variables = value["variables"]?.objectValue
-    else { return nil }
-    self.init(
-      script: script, service: service, settings: settings, cluster: cluster, variables: variables)
-  }
-}
-
-/// Waits until the stand-in on every member says that it is ready.
-struct StandInReadiness {
-  let builder: LabBuilder
-
-  func wait(atMost limit: Duration) async throws {
-    for node in builder.record.members {
-      var said = ""
-      let isReady = try await poll(atMost: limit, every: .milliseconds(200)) {
-        let answer = try await builder.ssh("standin ready", on: node)
-        said = lastLines(answer.stderr.text + answer.stdout.text, 2)
-        return answer.isSuccess
-      }
-      guard isReady else {
-        throw LabError(
-          "\(builder.record.system) was not ready on \(node.name) in time; it said last: \(said)")
-      }
-    }
   }
 }

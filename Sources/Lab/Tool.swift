@@ -11,42 +11,31 @@ struct Tool: Sendable {
   /// No variable of the caller reaches the lab, such as a proxy, a token or a language.
   static var environment: [String: String] { ["PATH": searchPath, "LANG": "C.UTF-8", "ETCDCTL_API": "3"] }
 
-  private static var packages: [String: String] {
-    [
-      "systemd-nspawn": "systemd-container", "ip": "iproute2", "iptables": "iptables",
-      "sshd": "openssh-server", "ssh": "openssh-client", "ssh-keygen": "openssh-client",
-      "etcd": "etcd-server", "etcdctl": "etcd-client", "unshare": "util-linux", "nsenter": "util-linux",
-      "setsid": "util-linux",
-    ]
+  private static let packages = [
+    "systemd-nspawn": "systemd-container", "ip": "iproute2", "iptables": "iptables",
+    "sshd": "openssh-server", "ssh": "openssh-client", "ssh-keygen": "openssh-client",
+    "etcd": "etcd-server", "etcdctl": "etcd-client", "unshare": "util-linux", "nsenter": "util-linux",
+    "setsid": "util-linux",
+  ]
+
+  init(_ name: String) throws(LabError) {
+    try Self.require([name])
+    (self.name, path) = (name, Self.locate(name) ?? name)
   }
 
-  init(_ name: String) throws(LabError) { self = try Self.all([name])[0] }
-
-  /// Finds all of these programs. The error names every one that is missing.
-  @discardableResult
-  static func all(_ names: [String]) throws(LabError) -> [Tool] {
-    var found: [Tool] = []
-    var missing: [String] = []
-    for name in names {
-      if let path = locate(name) { found.append(Tool(path: path, name: name)) } else { missing.append(name) }
-    }
-    guard missing.isEmpty else {
-      let needed = Set(missing.compactMap { packages[$0] }).sorted().joined(separator: " ")
-      throw LabError(
-        "this machine lacks \(missing.joined(separator: ", "))",
-        help: needed.isEmpty ? nil : "apt-get install --no-install-recommends \(needed)")
-    }
-    return found
+  /// The error names every program that is missing.
+  static func require(_ names: [String]) throws(LabError) {
+    let missing = names.filter { locate($0) == nil }
+    if missing.isEmpty { return }
+    let needed = Set(missing.compactMap { packages[$0] }).sorted().joined(separator: " ")
+    throw LabError(
+      "this machine lacks \(missing.joined(separator: ", "))",
+      help: needed.isEmpty ? nil : "apt-get install --no-install-recommends \(needed)")
   }
 
   private static func locate(_ name: String) -> String? {
     let places = "\(searchPath):\(Host.environment("PATH") ?? "")".split(separator: ":")
     return places.lazy.map { Path.join(String($0), name) }.first { fileKind($0) == .file }
-  }
-
-  private init(path: String, name: String) {
-    self.path = path
-    self.name = name
   }
 
   /// Runs the program and returns the result, whatever its exit status is.

@@ -54,7 +54,6 @@ import Testing
   @Test(arguments: [
     LabSpec(system: "zookeeper", directory: "x"), LabSpec(members: 0, directory: "x"),
     LabSpec(spares: -1, directory: "x"), LabSpec(members: .max, spares: .max, directory: "x"),
-    LabSpec(directory: "x", name: "a: b"),
   ])
   func nonsenseIsRefused(spec: LabSpec) async {
     await #expect(throws: LabError.self) { try await LabControl.up(spec) }

@@ -19,22 +19,22 @@ struct LoopbackBackend: Backend {
 
   /// A /24 of the loopback network on which nothing listens.
   static func chooseFreePrefix() throws -> String {
-    let sockets = String(decoding: try readFile("/proc/net/tcp", limit: 16 << 20), as: UTF8.self)
+    let sockets = try readText("/proc/net/tcp", limit: 16 << 20)
     for _ in 0..<1000 {
-      let (high, low) = (UInt8.random(in: 1...254), UInt8.random(in: 1...254))
+      let (high, low) = (Int.random(in: 1...254), Int.random(in: 1...254))
       // Addresses are printed as numbers of this machine's byte order: 127.1.2.3 is 0302017F.
-      let shown = "\(hexadecimal([low, high]))7f:"
+      let shown = String(low << 16 | high << 8 | 127, radix: 16) + ":"
       if !sockets.lowercased().contains(shown) { return "127.\(high).\(low)" }
     }
     throw LabError("every loopback network is in use")
   }
 
-  func start(_ nodes: [LabRecord.Node]) async throws {
+  func start() async throws {
     let sshd = try Tool("sshd")
     // sshd needs this directory if root runs it. Debian's unit would create it.
     if Host.isRoot { try makeDirectory("/run/sshd", mode: 0o755) }
     for node in nodes {
-      try write(node, among: nodes)
+      try write(node)
       _ = try Subprocess(sshd.path, ["-D", "-e", "-f", configuration(node)], environment: Tool.environment)
         .spawnDetached(log: files.log(of: node.name))
     }
@@ -51,7 +51,7 @@ struct LoopbackBackend: Backend {
     }
   }
 
-  private func write(_ node: LabRecord.Node, among nodes: [LabRecord.Node]) throws {
+  private func write(_ node: LabRecord.Node) throws {
     let directory = files.node(node.name)
     try makeDirectory(Path.join(directory, "bin"))
     let settings = """
@@ -72,12 +72,12 @@ struct LoopbackBackend: Backend {
 
       """
     try replaceFile(configuration(node), with: Array(settings.utf8))
-    let script = LoopbackScript.text(nodeDirectory: directory, mark: mark)
+    let script = String(decoding: PackageResources.systemctl_sh, as: UTF8.self)
+      .replacing("@LAB@", with: record.id).replacing("@NODE@", with: shellQuoted(directory))
     try replaceFile(shim(node), with: Array(script.utf8), mode: 0o700)
     guard node.role == .member else { return }
-    var etcd = EtcdSettings(node: node, nodes: nodes, alsoLoopback: false)
-    etcd.dataDirectory = files.etcdData(of: node.name)
-    try replaceFile(files.etcdSettings(of: node.name), with: Array(etcd.environmentFile.utf8))
+    let etcd = record.etcdSettings(of: node, dataDirectory: files.etcdData(of: node.name))
+    try replaceFile(files.etcdSettings(of: node.name), with: Array(etcd.utf8))
     try replaceFile(Path.join(directory, "enabled"), with: [])
   }
 
@@ -94,5 +94,5 @@ struct LoopbackBackend: Backend {
     try await injectIntoService(fault, of: node)
   }
 
-  func destroy(_ nodes: [LabRecord.Node]) async throws { try await processes.killAll() }
+  func destroy() async throws { try await processes.killAll() }
 }

@@ -10,7 +10,7 @@ struct ControlGroups: Sendable {
   /// The mount points of the hierarchies that systemd needs in a node: version 2, and systemd's own version 1 hierarchy
   /// if there is one.
   static func mountPoints() throws -> [String] {
-    let mounts = String(decoding: try readFile("/proc/self/mountinfo", limit: 4 << 20), as: UTF8.self)
+    let mounts = try readText("/proc/self/mountinfo", limit: 4 << 20)
     var points: [String] = []
     var hasVersion2 = false
     for line in mounts.split(separator: "\n") {
@@ -25,10 +25,6 @@ struct ControlGroups: Sendable {
       if !points.contains(String(fields[4])) { points.append(String(fields[4])) }
     }
     return hasVersion2 ? points : []
-  }
-
-  static func planned(id: String) throws -> ControlGroups {
-    ControlGroups(roots: try mountPoints().map { Path.join($0, "belay-\(id)") })
   }
 
   func make(for nodes: [String]) throws {
@@ -59,20 +55,16 @@ struct ControlGroups: Sendable {
 
   /// Every process in a node's groups, including systemd's subgroups.
   func processes(of node: String) -> Set<Int32> {
-    var found: Set<Int32> = []
-    for root in roots { collect(Path.join(root, node), into: &found) }
-    return found
+    let lists = joined(by: node).flatMap(tree).compactMap {
+      try? readText("\($0)/cgroup.procs", limit: 1 << 20)
+    }
+    return Set(lists.joined().split(separator: "\n").compactMap { Int32(String($0)) })
   }
 
-  private func collect(_ group: String, into found: inout Set<Int32>) {
-    // A group may disappear during the search. Then it has no processes.
-    guard let names = try? listDirectory(group) else { return }
-    if let listed = try? readFile(Path.join(group, "cgroup.procs"), limit: 1 << 20) {
-      found.formUnion(String(decoding: listed, as: UTF8.self).split(separator: "\n").compactMap { Int32($0) })
-    }
-    for name in names where fileKind(Path.join(group, name), followingLinks: false) == .directory {
-      collect(Path.join(group, name), into: &found)
-    }
+  /// A group and all groups below it, the innermost first. A group may disappear during the search.
+  private func tree(_ group: String) -> [String] {
+    guard fileKind(group, followingLinks: false) == .directory else { return [] }
+    return ((try? listDirectory(group)) ?? []).flatMap { tree(Path.join(group, $0)) } + [group]
   }
 
   /// Kills all processes in the nodes' groups, and removes the groups. A node that was just started may join its group
@@ -82,21 +74,11 @@ struct ControlGroups: Sendable {
       let rest = nodes.reduce(into: Set<Int32>()) { $0.formUnion(processes(of: $1)) }
       // 0 stands for a process outside belay's process namespace, and kill(0) would end belay itself.
       for pid in rest where pid > 0 { kill(pid, SIGKILL) }
-      guard rest.isEmpty else { return false }
-      for root in roots { guard (try? remove(root)) != nil else { return false } }
-      return true
+      return rest.isEmpty && roots.flatMap(tree).allSatisfy { (try? removeEmptyDirectory($0)) != nil }
     }
     guard ended else {
       throw LabError(
         "some processes of the lab do not end", help: "see them in \(roots.joined(separator: ", "))")
     }
-  }
-
-  private func remove(_ group: String) throws {
-    guard fileKind(group, followingLinks: false) == .directory else { return }
-    for name in try listDirectory(group) where fileKind(Path.join(group, name)) == .directory {
-      try remove(Path.join(group, name))
-    }
-    try removeEmptyDirectory(group)
   }
 }

@@ -4,20 +4,16 @@ import Platform
 /// started, and the files of belay and etcd, since this machine may be a node itself. Programs that were installed by
 /// hand are hidden too: a real `docker` would answer in place of a stand-in.
 enum HiddenPaths {
-  private static var always: [String] {
-    [
-      "/root", "/home", "/tmp", "/var/tmp", "/var/lib/etcd", "/var/lib/belay", "/etc/systemd/system",
-      "/usr/local/bin", "/usr/local/sbin",
-    ]
-  }
+  private static let always = [
+    "/root", "/home", "/tmp", "/var/tmp", "/var/lib/etcd", "/var/lib/belay", "/etc/systemd/system",
+    "/usr/local/bin", "/usr/local/sbin",
+  ]
   /// A node needs these, even if they are part of a checkout.
-  private static var needed: [String] {
-    [
-      "/bin", "/sbin", "/lib", "/lib64", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/share", "/etc",
-      "/var/lib",
-      "/var/log", "/dev", "/proc", "/sys", "/run",
-    ]
-  }
+  private static let needed = [
+    "/bin", "/sbin", "/lib", "/lib64", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/share", "/etc",
+    "/var/lib",
+    "/var/log", "/dev", "/proc", "/sys", "/run",
+  ]
 
   /// No path in the result lies inside another one.
   static func choose(labDirectory: String) -> [String] {

@@ -10,9 +10,7 @@ struct MachineBackend: Backend {
   private var groups: ControlGroups { ControlGroups(roots: record.controlGroups) }
   private var network: MachineNetwork { MachineNetwork(id: record.id, prefix: record.network) }
 
-  static var programs: [String] {
-    ["systemd-nspawn", "unshare", "nsenter", "ip", "sshd", "ssh", "ssh-keygen"]
-  }
+  static let programs = ["systemd-nspawn", "unshare", "nsenter", "ip", "sshd", "ssh", "ssh-keygen"]
 
   /// Why this machine cannot have such nodes; nil if it can.
   static func obstacle() async throws -> String? {
@@ -24,24 +22,25 @@ struct MachineBackend: Backend {
     return namespaces.isSuccess ? nil : "this root may not make namespaces"
   }
 
-  func start(_ nodes: [LabRecord.Node]) async throws {
+  func start() async throws {
     WatchRoom.make()
     try groups.make(for: nodes.map(\.name))
     try await network.build(nodes)
     if record.standIn != nil { try makeDirectory(files.shared) }
     let hidden = HiddenPaths.choose(labDirectory: files.directory)
+    let script = String(decoding: PackageResources.machine_sh, as: UTF8.self)
     let unshare = try Tool("unshare")
     let nspawn = try Tool("systemd-nspawn")
     for node in nodes {
-      try MachineSeed(node: node, nodes: nodes, standIn: record.standIn, files: files).write()
+      try writeSeed(of: node)
       let arguments = [
-        machine(node), node.name, files.node(node.name), network.namespace(of: node.name), nspawn.path,
+        network.namespace(of: node.name), node.name, files.node(node.name), nspawn.path,
         groups.joined(by: node.name).joined(separator: "\n"), hidden.joined(separator: "\n"), files.shared,
       ]
       _ = try Subprocess(
         unshare.path,
         // Slave, not private: a node must not keep a mount that is unmounted here, such as another lab's namespaces.
-        ["--mount", "--propagation", "slave", "sh", "-c", MachineScript.text, "belay-lab"] + arguments,
+        ["--mount", "--propagation", "slave", "sh", "-c", script, "belay-lab"] + arguments,
         environment: Tool.environment
       ).spawnDetached(log: files.log(of: node.name))
     }
@@ -50,8 +49,8 @@ struct MachineBackend: Backend {
   /// The id that the node's process 1 has on this machine.
   private func leader(of node: LabRecord.Node) -> Int32? {
     groups.processes(of: node.name).first { pid in
-      guard let status = try? readFile("/proc/\(pid)/status", limit: 1 << 16) else { return false }
-      let lines = String(decoding: status, as: UTF8.self).split(separator: "\n")
+      guard let status = try? readText("/proc/\(pid)/status", limit: 1 << 16) else { return false }
+      let lines = status.split(separator: "\n")
       // Its ids, from belay's namespace inwards: "NSpid: 4711 1".
       let numbers =
         lines.first { $0.hasPrefix("NSpid:") }?.split(whereSeparator: \.isWhitespace).dropFirst() ?? []
@@ -75,8 +74,10 @@ struct MachineBackend: Backend {
     switch fault {
     case .linkDown: try await network.setLink(of: node.name, up: false)
     case .linkUp: try await network.setLink(of: node.name, up: true)
-    case .dropFrom(let peer): try await network.drop(from: try record.node(peer).address, at: node.name)
-    case .acceptAll: try await network.acceptAll(at: node.name)
+    case .dropFrom(let peer):
+      try await network.iptables(
+        ["-A", "INPUT", "-s", record.node(peer).address, "-j", "DROP"], at: node.name)
+    case .acceptAll: try await network.iptables(["-F", "INPUT"], at: node.name)
     case .stopHost:
       // Like a power cut: no process can shut down cleanly.
       guard let leader = leader(of: node) else { throw notRunning(node) }
@@ -118,10 +119,8 @@ struct MachineBackend: Backend {
     }
   }
 
-  func destroy(_ nodes: [LabRecord.Node]) async throws {
+  func destroy() async throws {
     try await groups.destroy(nodes.map(\.name))
     try await network.destroy(nodes)
   }
-
-  private func machine(_ node: LabRecord.Node) -> String { "belay-\(record.id)-\(node.name)" }
 }

@@ -54,17 +54,8 @@ struct MachineNetwork: Sendable {
     try await Tool("ip").run(["-netns", control, "link", "set", node, up ? "up" : "down"])
   }
 
-  /// Makes a node drop all packets from another one, which still receives the node's packets.
-  func drop(from address: String, at node: String) async throws {
-    try await Tool("ip").run(
-      [
-        "netns", "exec", namespace(of: node), Tool("iptables").path, "-A", "INPUT", "-s", address, "-j",
-        "DROP",
-      ])
-  }
-
-  func acceptAll(at node: String) async throws {
-    try await Tool("ip").run(["netns", "exec", namespace(of: node), Tool("iptables").path, "-F", "INPUT"])
+  func iptables(_ arguments: [String], at node: String) async throws {
+    try await Tool("ip").run(["netns", "exec", namespace(of: node), Tool("iptables").path] + arguments)
   }
 
   func destroy(_ nodes: [LabRecord.Node]) async throws {
@@ -103,15 +94,9 @@ struct AddressRange: Sendable, Equatable {
 
   /// The destination of a line of `ip route`; nil for the default route, which covers everything.
   init?(route line: some StringProtocol) {
-    let words = line.split(separator: " ")
-    let kinds: Set<String> = [
-      "local", "broadcast", "unicast", "blackhole", "unreachable", "prohibit", "multicast",
-    ]
-    guard let destination = words.first(where: { !kinds.contains(String($0)) }), destination != "default"
-    else {
-      return nil
-    }
-    self.init(destination)
+    // A type such as `local` or `blackhole` may come first.
+    guard let range = line.split(separator: " ").prefix(2).compactMap({ Self($0) }).first else { return nil }
+    self = range
   }
 
   func overlaps(_ other: AddressRange) -> Bool { first <= other.last && other.first <= last }

@@ -10,10 +10,7 @@ enum WatchRoom {
   /// Only raises the limit, and never restores it: another lab may rely on it by then. If this machine does not allow
   /// the change, the old limit may still be enough. A node without free instances says so in its log.
   static func make() {
-    guard let text = try? readFile(limit, limit: 64),
-      let now = Int(String(decoding: text, as: UTF8.self).trimmedLine),
-      now < enough
-    else { return }
+    guard let now = try? Int(readText(limit, limit: 64).trimmedLine), now < enough else { return }
     let file = try? FileDescriptor.open(limit, O_WRONLY)
     try? file?.writeAll(Array("\(enough)\n".utf8))
   }
