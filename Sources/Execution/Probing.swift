@@ -1,3 +1,4 @@
+import Model
 package import Acts
 import Platform
 package import Transport
