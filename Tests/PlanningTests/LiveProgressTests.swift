@@ -45,7 +45,7 @@ import Testing
     _ = live.take(intended(key("join"), on: "n1"), at: 2)
     let area = live.area(at: 4, width: 79)
     #expect(area[0] == "  doing   join: Announce it to the cluster as a learner  @n1  2 s")
-    #expect(area[1].hasPrefix("  then    start: Start etcd on it") && area[1].hasSuffix("  @n4"))
+    #expect(area[1].hasPrefix("  then    start: Start and enable etcd on it") && area[1].hasSuffix("  @n4"))
     #expect(area[2].hasPrefix("  then    caught_up: ") && area.count == 5, "\(area)")
     #expect(area[4] == "  4 of 9 steps · 3 voters, quorum 2, tolerates 1 more failure · 4 s", "\(area)")
   }

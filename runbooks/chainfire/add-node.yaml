@@ -52,7 +52,7 @@ steps:
     run: |
       { type chainfire-server chainfire-client && id chainfire && systemctl cat ${node.unit}; } >/dev/null 2>&1 ||
         { echo "a program, the user or the unit of chainfire is missing: --set archive=FILE" >&2; exit 1; }
-      ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is running already" >&2; exit 1; }
+      ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is already running" >&2; exit 1; }
       [ "$(stat -c %U -- ${node.data_dir})" = chainfire ] ||
         { echo "it needs an empty directory" ${node.data_dir} "owned by chainfire" >&2; exit 1; }
       [ -z "$(ls -A -I lost+found -- ${node.data_dir})" ] || { echo "there is data from an earlier membership in" ${node.data_dir} >&2; exit 1; }

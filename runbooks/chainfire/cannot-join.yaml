@@ -130,7 +130,7 @@ findings:
       | [$steps.authority.nodes[] | select(.ok and .print != "" and (.node | IN($members[]))) | .print] as $known
       | [$steps.settings.nodes[] | select(.ok and .set_up and .tls) | .name] as $set
       | [$steps.authority.nodes[] | select(.ok and (.node | IN($set[])) and $known != [] and (.print | IN($known[]) | not))]
-    means: ${it.node} trusts another authority than the members
+    means: ${it.node} trusts a different CA than the members
     evidence: $it.print
     mend: belay install-certs ${it.node} --set certs=DIRECTORY
   certificate:

@@ -31,7 +31,7 @@ steps:
     timeout: 25s
 
   list:
-    diagnose: Each member lists the members
+    diagnose: Read the member list from each member
     needs: []
     at: members
     run: client ${here.client_url} member-list
@@ -72,7 +72,7 @@ steps:
     timeout: 10s
 
   versions:
-    diagnose: All run the same version
+    diagnose: All members run the same version
     needs: []
     at: members
     run: chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
@@ -119,7 +119,7 @@ findings:
     when: |
       [$steps.unit.nodes[] | select(.state == "active") | .node] as $up
       | [$steps.mesh.nodes[] | select(.ok and .closed != "" and (.to | IN($up[])))]
-    means: ${it.node} does not reach ${it.to}, which runs
+    means: ${it.node} cannot reach ${it.to}, although ${it.to} is running
     evidence: '"closed from \($it.node) to \($it.to): \($it.closed)"'
     mend: belay open-ports ${it.to}
   no_leader:

@@ -45,7 +45,7 @@ findings:
     means: the log of ${it.node} is damaged
     evidence:
       - $it.corrupt
-      - $it.node as $name | [$steps.backups.nodes[] | select(.node == $name and .ok) | "newest backup - \(if .newest == "" then "none, so that belay rejoin is what is left" else .newest end)"]
+      - $it.node as $name | [$steps.backups.nodes[] | select(.node == $name and .ok) | "newest backup - \(if .newest == "" then "none, so use belay rejoin" else .newest end)"]
     mend: belay repair ${it.node}
   stuck:
     severity: warning

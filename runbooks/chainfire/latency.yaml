@@ -121,20 +121,20 @@ findings:
           rate: [$steps.traffic.nodes[] | select(.node == $name) | .rate][0], memory: [$steps.memory.nodes[] | select(.node == $name) | .used][0]}]
     means: belay measured this on ${it.node}
     evidence:
-      - 'if $it.times == null then "nothing was written" else "50, 95 and 99 of 100 writes took up to \($it.times | map("\(. * 1000) ms") | join(", ")) (limit: \($inputs.p99) ms)" end'
-      - '"disk \($it.util) % busy (limit: \($inputs.util) %), \($it.await) ms for an answer (limit: \($inputs.await) ms), Chainfire takes \($it.share) % of the cores (limit: \($inputs.cpu) %)"'
-      - '"network \($it.rate) bytes a second, memory \($it.memory) % taken (limit: \($inputs.memory) %)"'
+      - 'if $it.times == null then "nothing was written" else "write latency p50, p95, p99: \($it.times | map("\(. * 1000) ms") | join(", ")) (limit: \($inputs.p99) ms)" end'
+      - '"disk \($it.util) % busy (limit: \($inputs.util) %), \($it.await) ms per request (limit: \($inputs.await) ms), Chainfire takes \($it.share) % of the cores (limit: \($inputs.cpu) %)"'
+      - '"network \($it.rate) bytes a second, memory \($it.memory) % used (limit: \($inputs.memory) %)"'
   slow_writes:
     severity: warning
     when: '[$steps.metrics.nodes[] | select(.ok and .times != null and .times[2] * 1000 > $inputs.p99)]'
     means: writes on ${it.node} are slow
-    evidence: '"99 of 100 take up to \($it.times[2]) s"'
+    evidence: '"the p99 latency is \($it.times[2]) s"'
   no_metrics:
     severity: info
     when: |
       [$steps.metrics.nodes[] | select(.ok | not) | .node as $name | . + {put: [$steps.log.nodes[] | select(.node == $name and .ok) | .put][0]}]
     means: ${it.node} shows no metrics, so belay takes the latency from its log
-    evidence: [$it.problem, '"99 of 100 logged writes took up to \($it.put // "an unknown number of") ms"']
+    evidence: [$it.problem, '"99 % of the logged writes took up to \($it.put // "an unknown number of") ms"']
   behind:
     severity: warning
     when: |
@@ -146,7 +146,7 @@ findings:
   full_memory:
     severity: warning
     when: '[$steps.memory.nodes[] | select(.ok and .used > $inputs.memory)]'
-    means: the memory of ${it.node} is nearly all taken
+    means: ${it.node} is nearly out of memory
     evidence: '"\($it.used) %"'
   spinning:
     severity: warning
@@ -162,7 +162,7 @@ findings:
     severity: warning
     when: '[$steps.disk.nodes[] | select(.ok and (.util > $inputs.util or .await > $inputs.await))]'
     means: the disk of ${it.node} does not keep up
-    evidence: '"\($it.util) % busy, \($it.await) ms for an answer"'
+    evidence: '"\($it.util) % busy, \($it.await) ms per request"'
     mend: belay tune --set profile=disk
   disk_unknown:
     severity: info

@@ -81,7 +81,7 @@ findings:
   peers:
     severity: warning
     when: '[$steps.hour.nodes[] | select(.ok and .count.peers + .count.refused > $inputs.connections)]'
-    means: ${it.node} often does not reach another member
+    means: ${it.node} often cannot reach another member
     evidence: '"\($it.count.peers + $it.count.refused) failed connections in the last hour"'
     mend: belay diagnose chainfire/diagnose
   slow:

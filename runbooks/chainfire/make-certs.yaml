@@ -16,8 +16,8 @@ steps:
     at: controller
     run: |
       [ -z ${ca}${ca_key} ] || [ "$(openssl x509 -in ${ca} -noout -pubkey)" = "$(openssl pkey -in ${ca_key} -pubout)" ] ||
-        { echo "the authority's key and certificate do not belong together" >&2; exit 1; }
-      [ ! -e ${out} ] || { echo ${out} "is there already" >&2; exit 1; }
+        { echo "the authority's key and certificate do not match" >&2; exit 1; }
+      [ ! -e ${out} ] || { echo ${out} "already exists" >&2; exit 1; }
 
   directory:
     act: Create the directory and put the CA in it

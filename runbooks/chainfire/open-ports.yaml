@@ -1,5 +1,5 @@
 runbook: chainfire/open-ports
-summary: Open the ports of Chainfire in the firewall of a node, now and at every boot.
+summary: Open the ports of Chainfire in the firewall of a node permanently.
 verb: open-ports
 covers: [CF6]
 inputs:

@@ -40,7 +40,7 @@ steps:
     retries: 1                              # the leader may have changed: a retry finds it and checks the guards again
     every: 3s
     rollback: none
-    because: a removed member has to catch up anew; `belay add-node` adds it again
+    because: a removed member has to catch up again; `belay add-node` adds it again
 
   quiet:
     act: Stop and disable Chainfire on the node

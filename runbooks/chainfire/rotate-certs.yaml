@@ -41,7 +41,7 @@ steps:
       cd -- ${certs} || exit
       if [ ${authority} = same ]; then
         [ "$(openssl x509 -in ca.crt -noout -fingerprint -sha256)" = ${steps.authority.trusted} ] ||
-          { echo "ca.crt is another authority than the nodes trust: --set authority=new makes all members trust both first" >&2; exit 1; }
+          { echo "ca.crt is not the CA that the nodes trust: --set authority=new makes all members trust both first" >&2; exit 1; }
       else
         openssl crl2pkcs7 -nocrl -certfile ca-bundle.crt | openssl pkcs7 -print_certs -noout | grep -c subject= | grep -qx 2 ||
           { echo "ca-bundle.crt must hold the old authority and the new one" >&2; exit 1; }

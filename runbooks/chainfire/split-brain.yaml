@@ -53,7 +53,7 @@ steps:
     service: { name: "${here.unit}", state: stopped }
 
   archive:
-    act: Archive the data of each
+    act: Archive the data of each member
     at: ["${keep}", "${losers}"]
     timeout: 1h
     run: |

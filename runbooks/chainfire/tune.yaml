@@ -22,7 +22,7 @@ steps:
     expect: $before.healthy
 
   memory:
-    diagnose: Every member has memory enough for what the profile takes
+    diagnose: Every member has enough memory for the profile
     needs: []
     at: members
     run: awk '$1 == "MemTotal:" { print $2 * 1024 }' /proc/meminfo

@@ -7,7 +7,7 @@ steps:
   end:
     act: End the silence
     at: controller
-    run: |                                  # the comment tells which one it is
+    run: |                                  # the comment identifies the silences of this run
       found=$(curl -fsS --max-time 20 --netrc-optional ${alertmanager}/api/v2/silences) || exit
       echo "$found" | sed 's/{"id":/\n&/g' | grep -F '"comment":"belay run '${run.id}'"' | grep -F '"state":"active"' | cut -d '"' -f 4 |
         while read -r id; do curl -fsS --max-time 20 --netrc-optional -X DELETE ${alertmanager}/api/v2/silence/"$id" || exit; done
@@ -15,4 +15,4 @@ steps:
     retries: 5
     every: 5s
     rollback: none
-    because: alerts may tell from then on what the rollback does
+    because: alerts stay on during a rollback

@@ -1,9 +1,9 @@
 runbook: common/fetch-package
 summary: Download a new version of a Debian package on the members, and the installed one for a rollback.
 inputs:
-  package: { type: string, pattern: '[a-z0-9][a-z0-9+.-]+', help: the package; others of the same source follow it }
+  package: { type: string, pattern: '[a-z0-9][a-z0-9+.-]+', help: the package; others from the same source are upgraded with it }
   version: { type: string, pattern: '[0-9][A-Za-z0-9.+:~-]*', help: the version as apt names it }
-  series: { type: int, default: 2, min: 0, max: 4, help: how many leading numbers two versions share if they can read each other's data }
+  series: { type: int, default: 2, min: 0, max: 4, help: how many leading parts of the version must be equal for the data to be compatible }
   irreversible: { type: bool, default: false, help: whether to allow an upgrade to another series }
   skip: { type: nodes, default: none, help: members that are left out }
 
@@ -28,7 +28,7 @@ steps:
     at: members - ${skip}
     run: mkdir -p /var/cache/belay/${run.id} && echo ${version} > /var/cache/belay/${run.id}/version
     idempotent: true
-    # belay: allow rm-of-reference because the name is that of this run
+    # belay: allow rm-of-reference because the name is the ID of this run
     rollback: |
       [ ! -e /var/cache/belay/${run.id}/changed ] || { echo "the rollback still needs the old packages" >&2; exit 1; }
       rm -rf -- /var/cache/belay/${run.id}

@@ -1,5 +1,5 @@
 runbook: common/install-package
-summary: Install on one node what common/fetch-package has downloaded in this run. No service starts or stops.
+summary: Install the packages that common/fetch-package downloaded in this run on one node. No service starts or stops.
 inputs:
   node: { type: node, help: the node }
   irreversible: { type: bool, default: false, help: as for common/fetch-package }

@@ -7,7 +7,7 @@ inputs:
 
 steps:
   lacks:
-    diagnose: Which programs are missing
+    diagnose: Find the missing programs
     at: ${node}
     run: |
       for name in $(echo ${programs} | tr , ' '); do

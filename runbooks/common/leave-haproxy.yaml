@@ -4,11 +4,11 @@ inputs:
   server: { type: string, pattern: '[\w.:-]+/[\w.:-]+', help: "the backend and the server in HAProxy, such as sql/db1" }
   proxy: { type: string, pattern: '\w[\w.@-]*', help: "the machine with HAProxy, as you write it for ssh" }
   socket: { type: string, pattern: '/[\w./-]+', default: /run/haproxy/admin.sock, help: the socket of HAProxy's runtime API }
-  disconnect: { type: bool, default: false, help: whether clients that keep their connection are disconnected }
+  disconnect: { type: bool, default: false, help: whether to disconnect clients that keep their connection open }
   patience: { type: duration, default: 1m, help: how long the clients may stay }
 
 steps:
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   others:
     diagnose: HAProxy knows it, and another server of the backend is up
     at: controller
@@ -19,7 +19,7 @@ steps:
         END { if (!known) print "HAProxy does not answer, or does not know it"; else if (!other) print "no other server is up" }'
     expect: . == ""
 
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   drain:
     act: Send it no new clients
     at: controller
@@ -32,9 +32,9 @@ steps:
         said=$(echo set server ${server} state ready | ssh -o BatchMode=yes ${proxy} socat stdio ${socket}) || exit
         [ -z "$said" ] || { echo "$said" >&2; exit 1; }
 
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   disconnect:
-    act: Disconnect the clients that are left
+    act: Disconnect the remaining clients
     when: $inputs.disconnect
     at: controller
     run: |
@@ -44,7 +44,7 @@ steps:
     rollback: none
     because: the clients connect again, to another server
 
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   gone:
     verify: It has no clients
     at: controller

@@ -11,7 +11,7 @@ steps:
     use: common/mark-in-nginx
     with: { server: "${server}", proxy: "${proxy}", file: "${file}", down: "true" }
 
-  # belay: allow nested-ssh because the machine with nginx is no node of the cluster
+  # belay: allow nested-ssh because the machine with nginx is not a node of the cluster
   gone:
     verify: It has no clients
     at: controller

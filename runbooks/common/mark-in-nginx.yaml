@@ -7,14 +7,14 @@ inputs:
   down: { type: bool, help: whether the server gets no clients }
 
 steps:
-  # belay: allow nested-ssh because the machine with nginx is no node of the cluster
+  # belay: allow nested-ssh because the machine with nginx is not a node of the cluster
   loaded:
     diagnose: nginx runs, its configuration is valid, and it reads ${file}
     at: controller
     run: |
       ssh -o BatchMode=yes ${proxy} 'systemctl is-active nginx && nginx -qT' | grep -xF '# configuration file '${file}:
 
-  # belay: allow nested-ssh because the machine with nginx is no node of the cluster
+  # belay: allow nested-ssh because the machine with nginx is not a node of the cluster
   known:
     diagnose: The file has the server, and each upstream keeps a server that is not down
     at: controller
@@ -31,7 +31,7 @@ steps:
         END { if (!known) print "the file has no line with only this server" }'
     expect: . == ""
 
-  # belay: allow nested-ssh because the machine with nginx is no node of the cluster
+  # belay: allow nested-ssh because the machine with nginx is not a node of the cluster
   mark:                                     # a reload only sends a signal: the old workers show whether it worked
     act: Change the line of ${server}, and reload nginx
     at: controller

@@ -1,5 +1,5 @@
 runbook: common/pause-chef
-summary: Keep the Chef client on a node from changing anything, and wait until its present run has ended.
+summary: Pause the Chef client on a node, and wait until its current run has ended.
 inputs:
   node: { type: node, help: the node with the client }
   lockfile: { type: string, pattern: '/[\w./-]+', default: /var/chef/cache/chef-client-running.pid, help: "Chef's setting `lockfile`" }
@@ -23,7 +23,7 @@ steps:
       run: '! systemctl cat belay-chef-${run.id} >/dev/null 2>&1 || systemctl stop belay-chef-${run.id}'
 
   ended:
-    verify: The client does not run
+    verify: The client is not running
     at: ${node}
     run: systemctl is-active belay-chef-${run.id}
     within: ${patience}

@@ -1,5 +1,5 @@
 runbook: common/pause-puppet
-summary: Keep the Puppet agent on a node from changing anything, and wait until its present run has ended.
+summary: Pause the Puppet agent on a node, and wait until its current run has ended.
 inputs:
   node: { type: node, help: the node with the agent }
   patience: { type: duration, default: 15m, help: how long a run of the agent may take }
@@ -18,7 +18,7 @@ steps:
         ! grep -qs ${run.id} "$(puppet config print agent_disabled_lockfile)" || puppet agent --enable
 
   ended:
-    verify: The agent does not run
+    verify: The agent is not running
     at: ${node}
     run: |
       PATH=$PATH:/opt/puppetlabs/bin

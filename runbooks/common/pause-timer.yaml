@@ -12,7 +12,7 @@ steps:
     service: { name: "${timer}", state: stopped }
 
   ended:
-    verify: Its job does not run
+    verify: Its job is not running
     at: ${node}
     run: systemctl show -P ActiveState "$(systemctl show -P Unit ${timer})"
     expect: . == "inactive" or . == "failed"

@@ -7,7 +7,7 @@ inputs:
   patience: { type: duration, default: 1m, help: how long HAProxy may take to find it healthy }
 
 steps:
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   known:
     diagnose: HAProxy knows it
     at: controller
@@ -16,7 +16,7 @@ steps:
         awk -F, -v server=${server} '$1 "/" $2 == server { print $18 }'
     expect: . != ""
 
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   ready:
     act: Send it clients again
     at: controller
@@ -29,7 +29,7 @@ steps:
         said=$(echo set server ${server} state drain | ssh -o BatchMode=yes ${proxy} socat stdio ${socket}) || exit
         [ -z "$said" ] || { echo "$said" >&2; exit 1; }
 
-  # belay: allow nested-ssh because the machine with HAProxy is no node of the cluster
+  # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   up:
     verify: HAProxy finds it healthy
     at: controller

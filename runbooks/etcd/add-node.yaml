@@ -18,11 +18,11 @@ steps:
     at: ${node}
     run: |
       type etcd etcdctl >/dev/null 2>&1 || { echo "etcd is not installed" >&2; exit 1; }
-      ! systemctl is-active --quiet etcd || { echo "etcd is running already" >&2; exit 1; }
+      ! systemctl is-active --quiet etcd || { echo "etcd is already running" >&2; exit 1; }
       [ ! -e ${node.data_dir}/member ] || { echo "there is data of another membership in" ${node.data_dir} >&2; exit 1; }
 
   seeds:
-    diagnose: The members that the new one starts from
+    diagnose: Build the initial member list for the new node
     needs: []
     out:
       initial_cluster: >-
@@ -54,19 +54,19 @@ steps:
     effect: { add-learner: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member add ${node.name} --learner --peer-urls=${node.peer_url}
     landed: $cluster.members | any(.name == $node.name)
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback:
       effect: { remove: "${node}" }
       run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
 
   start:
-    act: Start etcd on it, now and at every boot
+    act: Start and enable etcd on it
     at: ${node}
     effect: { start: "${node}" }
     run: systemctl enable --now etcd
-    timeout: ${patience}                    # it returns once the new member has heard the leader
-    rollback:                               # what a failed start leaves behind would keep the next one from joining
+    timeout: ${patience}                    # the start returns when the new member reaches the leader
+    rollback:                               # data from a failed start would block the next join
       effect: { stop: "${node}" }
       run: |
         systemctl disable --now etcd
@@ -89,7 +89,7 @@ steps:
     effect: { promote: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member promote ${node.member.id}
     landed: $cluster.voters | any(.name == $node.name)
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback: { covered-by: join }
 
@@ -100,4 +100,4 @@ steps:
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
     within: 1m
     every: 1s
-    steady: 6                               # etcd takes no further membership change before 5 s of connection
+    steady: 6                               # etcd refuses the next membership change until the members have been connected for 5 s

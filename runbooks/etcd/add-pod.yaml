@@ -21,7 +21,7 @@ steps:
       done
 
   reach:
-    diagnose: Every healthy member answers it
+    diagnose: The new node reaches every healthy member
     at: ${node}
     each: { peer: healthy }
     run: nc -z -w 3 ${peer.address} ${peer.peer_port} && etcdctl --endpoints=${peer.client_url} endpoint status
@@ -55,7 +55,7 @@ steps:
     effect: { add-learner: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member add ${node.name} --learner --peer-urls=${node.peer_url}
     landed: $cluster.members | any(.name == $node.name)
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback:
       effect: { remove: "${node}" }
@@ -100,7 +100,7 @@ steps:
     effect: { promote: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member promote ${node.member.id}
     landed: $cluster.voters | any(.name == $node.name)
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback: { covered-by: join }
 
@@ -111,4 +111,4 @@ steps:
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
     within: 1m
     every: 1s
-    steady: 6                               # etcd takes no further membership change before 5 s of connection
+    steady: 6                               # etcd refuses the next membership change until the members have been connected for 5 s

@@ -1,13 +1,13 @@
 runbook: etcd/diagnose
-summary: Look for what is wrong with an etcd cluster, or soon will be.
+summary: Find problems and early warnings in an etcd cluster.
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
-  quota_limit: { type: percent, default: 80%, max: 100%, help: how much of its quota the database may take }
-  skew_limit: { type: int, default: 3, min: 1, help: how many seconds the clocks may differ by }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
+  quota_limit: { type: percent, default: 80%, max: 100%, help: the highest acceptable usage of the database quota }
+  skew_limit: { type: int, default: 3, min: 1, help: the largest acceptable clock difference in seconds }
 
 steps:
   status:
-    diagnose: Every member tells its version, the size of its database and its quota
+    diagnose: Every member reports its version, the size of its database and its quota
     needs: []
     at: members
     run: |
@@ -53,13 +53,13 @@ findings:
   no_quorum:
     severity: critical
     when: $cluster.agreed | not
-    means: no majority of the voters agrees on the members, so that nothing can be written
+    means: no majority of the voters agrees on the members, so writes fail
     evidence: $cluster.problems
     mend: belay inventory
   no_leader:
     severity: critical
     when: $cluster.agreed and $cluster.leader == null
-    means: nobody leads the cluster, so that nothing can be written
+    means: the cluster has no leader, so writes fail
     evidence: '[$cluster.members[] | "\(.name) is \(.health)"]'
   member_stopped:                           # its machine answers, so a restart comes before a replacement
     severity: critical
@@ -86,24 +86,24 @@ findings:
   learner_left:
     severity: warning
     when: $cluster.learners
-    means: ${it.name} is still a learner, so that no other member can be added
+    means: ${it.name} is still a learner, so no other member can be added
     evidence: '"\($it.name) has index \($it.index) of \([$cluster.members[].index // 0] | max)"'
     mend: belay remove-node ${it.name}
   even_voters:
     severity: warning
     when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0
-    means: an even number of voters tolerates no more failures than one voter less
+    means: an even number of voters tolerates no more failures than one voter fewer
     evidence: '"\($cluster.voters | length) voters: \([$cluster.voters[].name] | join(", "))"'
   alarm:
     severity: critical
     when: '[$steps.alarms.nodes[] | select(.ok) | .raised[]] | unique'
-    means: 'an alarm is raised: etcd refuses writes until its cause is gone and it is disarmed'
+    means: 'an alarm is raised: etcd refuses writes until you fix the cause and disarm the alarm'
     evidence: $it
     mend: etcdctl alarm disarm
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'
-    means: the disk of ${it.node} is nearly full, and etcd stops when it is
+    means: the disk of ${it.node} is nearly full, and etcd stops on a full disk
     evidence: '"\($it.used) % of \($it.mount) on \($it.node)"'
   near_quota:
     severity: warning
@@ -118,7 +118,7 @@ findings:
     when: |
       [$steps.clock.nodes[] | select(.ok)] | length > 1
       and (map(.now) | max - min) > $inputs.skew_limit
-    means: the clocks of the members differ, so that leases and certificates may end too early
+    means: the clocks of the members differ, so leases and certificates may end too early
     evidence: '[$steps.clock.nodes[] | select(.ok) | "\(.node): \(.now)"]'
   mixed_versions:
     severity: warning

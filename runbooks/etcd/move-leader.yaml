@@ -1,18 +1,18 @@
 runbook: etcd/move-leader
-summary: Move leadership away from a member of an etcd cluster, as before it is stopped or removed.
+summary: Move leadership away from a member of an etcd cluster, for example before you stop or remove it.
 verb: move-leader
 inputs:
   node: { type: node, state: member, help: the current leader; another member takes over }
 
 steps:
   heir:
-    diagnose: A healthy voter that can lead instead
+    diagnose: Choose a healthy voter as the next leader
     out:
       id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .id'
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
 
   transfer:                                 # no `when`: in a rolling restart, another member may lead by then
-    act: Move leadership away from ${node}, should it lead
+    act: Move leadership away from ${node}, if it is the leader
     at: leader
     effect: { transfer-leadership: "${node}" }
     run: |
@@ -22,7 +22,7 @@ steps:
     idempotent: true
 
   moved:
-    verify: Another member leads
+    verify: Another member is the leader
     expect: $cluster.leader != null and $cluster.leader != $inputs.node.name
     within: 30s
     every: 1s

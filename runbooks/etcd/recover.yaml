@@ -1,5 +1,5 @@
 runbook: etcd/recover
-summary: Start an etcd cluster anew from one member, when its quorum is lost for good.
+summary: Rebuild an etcd cluster from one member, after its quorum is permanently lost.
 verb: recover
 danger: start anew from ${keep} and lose what only ${lost} have
 lost: lost                                  # they cannot take part in the lock
@@ -13,8 +13,8 @@ steps:
     at: ${keep}
     run: '! etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=5s endpoint health'
 
-  others:                                   # they may have a quorum that ${keep} does not hear of
-    diagnose: Whether the others that answer can write
+  others:                                   # they may have a quorum that ${keep} cannot reach
+    diagnose: Check whether the other reachable members can write
     needs: []
     at: ${lost}
     max_failures: 100%
@@ -50,7 +50,7 @@ steps:
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
-    act: Stop etcd on the others, now and at every boot
+    act: Stop and disable etcd on the others
     needs: [lost_quorum, nobody, most]
     at: ${lost}
     unreachable: later
@@ -73,14 +73,14 @@ steps:
     timeout: 10m
     rollback:
       run: |
-        # belay: allow rm-of-reference because the name ends with that of this run
+        # belay: allow rm-of-reference because the name ends with the ID of this run
         rm -rf -- ${keep.data_dir}/member.part-${run.id}
         [ -e ${keep.data_dir}/member.before-${run.id} ] || exit 0
         mv -- ${keep.data_dir}/member ${keep.data_dir}/member.made-during-${run.id} &&
           mv -- ${keep.data_dir}/member.before-${run.id} ${keep.data_dir}/member
 
   alone:                                    # for one start only: the next one would force a new cluster again
-    act: Let it start alone
+    act: Configure it to start as a new cluster of one
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, create: true, set: { ETCD_FORCE_NEW_CLUSTER: "true" } }
 
@@ -98,7 +98,7 @@ steps:
     steady: 2
 
   normal:
-    act: Let later starts resume this cluster
+    act: Configure later starts to keep this cluster
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, remove: [ETCD_FORCE_NEW_CLUSTER] }
 

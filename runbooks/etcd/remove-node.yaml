@@ -1,12 +1,12 @@
 runbook: etcd/remove-node
-summary: Take a member out of an etcd cluster, dead or alive, leadership moved away first.
+summary: Take a member out of an etcd cluster, dead or alive. Leadership moves away first.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the member that leaves }
 
 steps:
   heir:
-    diagnose: A healthy voter that can lead instead
+    diagnose: Choose a healthy voter as the next leader
     needs: []
     out:
       id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .id'
@@ -27,13 +27,13 @@ steps:
     effect: { remove: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback: none
-    because: a removed etcd member never comes back as itself; `belay add-node` makes it a new one
+    because: a removed etcd member cannot be restored; `belay add-node` adds the node as a new member
 
   quiet:
-    act: Stop etcd on it, now and at every boot
+    act: Stop and disable etcd on it
     at: ${node}
     unreachable: later                      # a machine that is off must not start etcd when it is switched on
     run: |                                  # by then the machine may serve another cluster

@@ -1,5 +1,5 @@
 runbook: etcd/remove-pod
-summary: Take a static pod out of the etcd of kubeadm, dead or alive, leadership moved away first.
+summary: Take a static pod out of the etcd of kubeadm, dead or alive. Leadership moves away first.
 inputs:
   node: { type: node, state: member, help: the member that leaves }
   directory: { type: string, default: /etc/kubernetes, pattern: '/[\w./-]+', help: the directory with manifests/etcd.yaml }
@@ -22,10 +22,10 @@ steps:
     effect: { remove: "${node}" }
     run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    retries: 5                              # etcd refuses while it has not been connected for 5 s
+    retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback: none
-    because: a removed etcd member never comes back as itself; `etcd/add-pod` makes it a new one
+    because: a removed etcd member cannot be restored; `etcd/add-pod` adds the node as a new member
 
   quiet:
     act: Take the manifest away from the kubelet
@@ -41,7 +41,7 @@ steps:
     because: a removed member does not start again
 
   aside:                                    # without data, the first member of kubeadm would start an empty cluster
-    act: Set its data aside, after the pod has stopped for good
+    act: Set its data aside, after the pod has stopped permanently
     at: ${node}
     unreachable: later
     run: |

@@ -1,5 +1,5 @@
 runbook: etcd/replace-node
-summary: Replace a member of an etcd cluster, dead or alive, by a spare node.
+summary: Replace a member of an etcd cluster, dead or alive, with a spare node.
 verb: replace-node
 inputs:
   old: { type: node, state: member, help: the member that leaves }

@@ -1,5 +1,5 @@
 runbook: etcd/replace-pod
-summary: Replace a static pod of the etcd of kubeadm, dead or alive, by a spare node.
+summary: Replace a static pod of the etcd of kubeadm, dead or alive, with a spare node.
 inputs:
   old: { type: node, state: member, help: the member that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }

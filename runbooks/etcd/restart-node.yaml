@@ -1,5 +1,5 @@
 runbook: etcd/restart-node
-summary: Restart etcd on one member, leadership moved away first.
+summary: Restart etcd on one member. Leadership moves away first.
 verb: restart-node
 inputs:
   node: { type: node, state: member, help: the member to restart }

@@ -1,5 +1,5 @@
 runbook: etcd/restart-pods
-summary: Restart the static etcd pods of kubeadm, one after the other, as after `kubeadm certs renew`.
+summary: Restart the static etcd pods of kubeadm, one after the other, for example after `kubeadm certs renew`.
 inputs:
   directory: { type: string, default: /etc/kubernetes, pattern: '/[\w./-]+', help: the directory with manifests/etcd.yaml }
   patience: { type: duration, default: 5m, help: how long the kubelet may take to stop or start a pod }
@@ -13,7 +13,7 @@ steps:
 rolling:
   within: ${patience}
   steps:
-    stop:                                   # the kubelet reads every file in manifests/, whatever its ending
+    stop:                                   # the kubelet reads every file in manifests/, with any extension
       act: Take the manifest away from the kubelet
       effect: { stop: "${member}" }
       run: mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.stopped
@@ -27,7 +27,7 @@ rolling:
       run: '! nc -z -w 3 ${member.address} ${member.peer_port}'
       within: ${patience}
     start:
-      act: Give the manifest back
+      act: Give the manifest back to the kubelet
       effect: { start: "${member}" }
       run: mv ${directory}/etcd.yaml.stopped ${directory}/manifests/etcd.yaml
       rollback: { covered-by: stop }

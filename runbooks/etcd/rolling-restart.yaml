@@ -1,5 +1,5 @@
 runbook: etcd/rolling-restart
-summary: Restart every member of an etcd cluster, one after the other, leadership moved away first.
+summary: Restart every member of an etcd cluster, one after the other. Leadership moves away first.
 verb: rolling-restart
 inputs:
   skip: { type: nodes, state: member, default: none, help: members that are not restarted }
@@ -7,7 +7,7 @@ inputs:
 
 steps:
   whole:
-    diagnose: Every member serves, so that one can be spared
+    diagnose: Every member serves, so belay can stop one at a time
     expect: $before.healthy
 
   rolling:

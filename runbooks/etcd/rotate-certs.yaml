@@ -1,5 +1,5 @@
 runbook: etcd/rotate-certs
-summary: Give every member a new certificate of the same authority, one after the other.
+summary: Give every member a new certificate from the same authority, one after the other.
 inputs:
   certs: { type: string, pattern: '/[\w./-]+', help: a directory on this machine with NODE.crt and NODE.key for each member }
   path: { type: string, default: /etc/etcd/pki/server, pattern: '/[\w./-]+', help: "the files on the members, without .crt and .key" }

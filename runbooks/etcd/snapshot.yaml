@@ -7,7 +7,7 @@ steps:
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
     act: Save a snapshot in ${directory}, and start a separate etcd from it
     at: any(members)
-    # belay: allow rm-of-reference because the name is that of this run
+    # belay: allow rm-of-reference because the name is the ID of this run
     # belay: allow lost-failure because an empty revision fails the comparison
     run: |
       set -e

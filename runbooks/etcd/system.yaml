@@ -1,7 +1,7 @@
 system: etcd
 summary: etcd 3.4 and later, with etcdctl on every node and systemd to start it.
 
-node:                       # what every node has, unless the inventory says otherwise
+node:                       # defaults for every node; the inventory can override them
   scheme: http
   client_port: 2379
   peer_port: 2380
@@ -10,7 +10,7 @@ node:                       # what every node has, unless the inventory says oth
   data_dir: /var/lib/etcd/default
   env_file: /etc/default/etcd
   token: etcd-cluster
-  ca: ""                    # for TLS, with scheme: https. Files on the node: of the authority, and of a client
+  ca: ""                    # for TLS, with scheme: https. The CA and client files are on the node
   cert: ""
   key: ""
 
@@ -24,19 +24,19 @@ before_run: |
   }
 
 wipe:
-  allow: [/var/lib/etcd]    # nothing else may be wiped by an act
+  allow: [/var/lib/etcd]    # acts may wipe only these directories
 
 observe:
   timeout: 8s
-  ask:                      # put to every member, in parallel
-    status:                 # identifiers in hexadecimal, as etcdctl wants them back
+  ask:                      # these run on every member, in parallel
+    status:                 # IDs in hexadecimal, as other etcdctl commands expect them
       run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status
       parse:
         lines: '^\S+, (?<id>[0-9a-f]+), (?<version>[^,]*), (?:[^,]*, )+?(?<leads>true|false), (?<learner>true|false), (?<term>\d+), (?<index>\d+), '
     facts:                  # the same in decimal, with the leader and the cluster
       run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields
       parse: keys
-    list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would ask it again until its time is up
+    list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
       run: |
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
         case $s in *', false, true, '*) exit 0 ;; esac
@@ -51,7 +51,7 @@ observe:
           sed -n 's/^"ID" : //p'
       parse:
         lines: '^(?<number>\d+)$'
-    health:                 # goes through the quorum: the one positive sign that a voter serves
+    health:                 # needs the quorum, so it proves that a voter serves
       run: |
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
         case $s in *', false, true, '*) exit 0 ;; esac

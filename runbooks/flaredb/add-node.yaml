@@ -24,11 +24,11 @@ steps:
     run: nc -z -w 3 ${peer.address} ${peer.store_port} || [ ${peer.member.health} != healthy ]
 
   vacant:
-    diagnose: FlareDB does not run there and has no data, and its port is free
+    diagnose: FlareDB is not running there and has no data, and its port is free
     needs: []
     at: ${node}
     run: |
-      ! systemctl is-active --quiet flaredb || { echo "flaredb is running already" >&2; exit 1; }
+      ! systemctl is-active --quiet flaredb || { echo "flaredb is already running" >&2; exit 1; }
       [ -z "$(ls -A -I lost+found -- ${node.data_dir} 2>/dev/null)" ] ||
         { echo "there is data of another store in" ${node.data_dir} >&2; exit 1; }
       [ -z "$(ss -Hltn "sport = :${node.store_port}")" ] ||
@@ -115,7 +115,7 @@ steps:
     within: 30s
 
   one_more:
-    verify: The cluster has one more store, and all that were up still are
+    verify: The cluster has one more store, and no store has gone down
     expect: >-
       $cluster.agreed and ($cluster.voters | length) == ($before.voters | length) + 1
       and ([$before.members[] | select(.healthy) | .name] + [$inputs.node.name]

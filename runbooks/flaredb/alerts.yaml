@@ -7,7 +7,7 @@ inputs:
 
 steps:
   tool:
-    diagnose: promtool is there
+    diagnose: promtool is installed
     at: ${node}
     run: command -v promtool
 

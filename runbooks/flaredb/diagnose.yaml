@@ -115,7 +115,7 @@ findings:
       | [$cluster.members[] | select(.healthy | not) | select(.state != "Offline" and (.name | IN($stopped[]) | not))
          | {name, state, health, spare: $spare}]
     means: ${it.name} does not serve
-    evidence: '"PD has it as \($it.state), and it is \($it.health)"'
+    evidence: '"PD lists it as \($it.state), and it is \($it.health)"'
     mend: belay replace-node ${it.name} --with ${it.spare}
   leaving:
     severity: warning

@@ -57,7 +57,7 @@ findings:
     severity: critical
     when: '[$cluster.members[] | select((.healthy | not) and .state != "Offline")]'
     means: ${it.name} is down, and its regions lack a replica; if a restart does not help, belay remove-node ${it.name}
-    evidence: '"PD has it as \($it.state), and it is \($it.health)"'
+    evidence: '"PD lists it as \($it.state), and it is \($it.health)"'
     mend: belay restart-node ${it.name}
   full:
     severity: critical

@@ -29,7 +29,7 @@ steps:
         answer=$(request --write-out ' %{http_code}' -X DELETE ${here.pd_endpoint}/pd/api/v1/store/${node.member.id}) || exit
         case $answer in
           *' 200' | *' 404' | *' 410') ;;
-          *) echo "PD does not let the store go: $answer" >&2; exit 1 ;;
+          *) echo "PD refuses to remove the store: $answer" >&2; exit 1 ;;
         esac
         for second in $(seq 240); do
           list=$(request --fail ${here.pd_endpoint}/pd/api/v1/stores) || exit

@@ -17,7 +17,7 @@ steps:
       case $answer in
         *' 200') ;;
         *' 404' | *' 410') echo "PD has no such store any more: $answer" ;;   # already removed; verified below
-        *) echo "PD does not let the store go: $answer" >&2; exit 1 ;;
+        *) echo "PD refuses to remove the store: $answer" >&2; exit 1 ;;
       esac
     landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or .state == "Offline"))
     idempotent: true
@@ -28,7 +28,7 @@ steps:
           "${here.pd_endpoint}/pd/api/v1/store/${node.member.id}/state?state=Up") || exit
         case $answer in
           *' 200') ;;
-          *) echo "PD does not take the store back: $answer; an empty one comes back with belay add-node" >&2; exit 1 ;;
+          *) echo "PD refuses to cancel the removal: $answer; if the store is empty, add it again with belay add-node" >&2; exit 1 ;;
         esac
 
   emptied:

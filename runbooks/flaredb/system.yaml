@@ -163,10 +163,10 @@ dialects:
             | {id: (.store.id | tostring), name: .store.address, learner: false, address: .store.address,
                state: .store.state_name, capacity: (.status.capacity | bytes), available: (.status.available | bytes),
                regions: .status.region_count, heard: .status.last_heartbeat_ts, pending: null} ] as $stores
-        # Heartbeats come every 10 s: an answer in which all are old is yesterday's, kept by a proxy or a PD that hangs.
+        # Heartbeats come every 10 s: if all are old, the answer is stale. It comes from a proxy, or PD hangs.
         | ([$stores[] | .heard // "" | seconds] | max) as $newest
         | ($process.now | tonumber) as $now
-        | if $newest == null or $now - $newest > 300 then error("PD has heard no store for 5 minutes: its answer is old")
+        | if $newest == null or $now - $newest > 300 then error("PD shows no heartbeat in the last 5 minutes: its answer is stale")
           else . end
         | [$stores[] | select(.address == $process.address)][0] as $self
         | {

@@ -76,7 +76,7 @@ findings:
   slow:
     severity: critical
     when: '[$steps.get.nodes[] | select(.ok and .ms > $inputs.latency)]'
-    means: a get from ${it.node} takes long
+    means: a get from ${it.node} is slow
     evidence: ['"\($it.ms) ms"', '[$steps.log.nodes[] | select(.node == $it.node) | .queries[-3:][]?]']
   silent:
     severity: critical
@@ -90,7 +90,7 @@ findings:
       [$steps.disk.nodes[] | select(.ok) | .node as $node | .disks[]
        | select(.util > $inputs.util_limit or .wait > $inputs.await_limit) | . + {node: $node}]
     means: the disk ${it.name} of ${it.node} is busy, or slow
-    evidence: '"\($it.util) % busy, \($it.wait) ms to an answer"'
+    evidence: '"\($it.util) % busy, \($it.wait) ms per request"'
     mend: belay tune --set profile=slow-disk
   spinning:
     severity: warning
@@ -119,7 +119,7 @@ findings:
     severity: warning
     when: '[$steps.way.nodes[] | select(.ok and .rtt > $inputs.rtt_limit)]'
     means: the latency between ${it.node} and PD is high
-    evidence: '"\($it.rtt) ms there and back"'
+    evidence: '"\($it.rtt) ms per round trip"'
     mend: belay diagnose flaredb/registration
   measured:
     severity: info

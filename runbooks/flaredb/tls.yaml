@@ -80,7 +80,7 @@ findings:
     when: |
       ([$steps.dates.nodes[].node] | join(",")) as $stores
       | [$steps.dates.nodes[] | select(.ok and .issuer != .authority) | . + {stores: $stores}]
-    means: the certificate of ${it.node} was signed by another CA than the one it trusts
+    means: the certificate of ${it.node} was signed by a different CA than the one it trusts
     evidence: ['"issuer \($it.issuer)"', '"CA \($it.authority)"']
     mend: belay run flaredb/reissue-certs --set stores=${it.stores} --set certs=DIRECTORY
   two_authorities:
@@ -103,7 +103,7 @@ findings:
   wrong_key:
     severity: critical
     when: '[$steps.chain.nodes[] | select(.ok and .verified and (.fits | not))]'
-    means: key and certificate of ${it.node} do not belong together
+    means: the key and the certificate of ${it.node} do not match
     evidence: $it.said
     mend: belay run flaredb/reissue-certs --set stores=${it.node} --set certs=DIRECTORY
   modes:

@@ -39,7 +39,7 @@ steps:
     at: members
     run: |
       printf -- '%s\n' ${steps.new.certificate} | openssl verify -CAfile ${here.ca_file} ||
-        { echo "its CA comes first: belay rotate-certs --set authority=new" >&2; exit 1; }
+        { echo "install its CA first: belay rotate-certs --set authority=new" >&2; exit 1; }
 
   stop_pd:
     act: Stop PD

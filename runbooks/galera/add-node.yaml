@@ -17,18 +17,18 @@ steps:
     each: { peer: healthy }
     run: nc -z -w 3 ${peer.address} ${peer.group_port}
 
-  vacant:                                   # the configuration holds passwords, so it comes from where you keep them
-    diagnose: Galera is configured there, and MariaDB does not run
+  vacant:                                   # the configuration holds passwords, so you must provide it
+    diagnose: Galera is configured there, and MariaDB is not running
     needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       type mariadbd >/dev/null || fail "mariadb-server is missing"
-      ! systemctl is-active --quiet ${node.service} || fail "MariaDB runs already"
+      ! systemctl is-active --quiet ${node.service} || fail "MariaDB is already running"
       mariadbd --print-defaults | grep -q 'wsrep[_-]cluster[_-]address=gcomm://[0-9a-z]' ||
         fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
 
-  room:                                     # a donor sends all that it has
+  room:                                     # a donor sends all its data
     diagnose: There is room for the data
     needs: []
     at: any(members)
@@ -44,21 +44,21 @@ steps:
     expect: (.[0].Available | tonumber) > $steps.room.bytes * 1.1
 
   aside:                                    # a copy replaces everything there
-    act: Set aside what is in its data directory
+    act: Set its data directory aside
     needs: [whole, reach, vacant, fits]
     at: ${node}
     move-aside: { path: "${node.data_dir}", missing: ok }
     timeout: ${patience}                    # a mount point is copied
 
   directory:
-    act: Make an empty one
+    act: Create an empty data directory
     at: ${node}
     run: install -d -o mysql -g mysql -m 0750 -- ${node.data_dir} && runuser -u mysql -- mariadb-install-db --skip-test-db >/dev/null
     idempotent: true
     rollback: { covered-by: aside }
 
   start:
-    act: Start MariaDB on it, now and at every boot, which copies the data from a member
+    act: Start and enable MariaDB on it; it copies the data from a member
     at: ${node}
     effect: { add-voter: "${node}" }
     run: systemctl enable --now ${node.service}

@@ -1,12 +1,12 @@
 runbook: galera/diagnose
-summary: Look for what is wrong with a Galera cluster, or soon will be.
+summary: Find problems and early warnings in a Galera cluster.
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
   pause_limit: { type: percent, default: 5%, max: 100%, help: how much of the time a slow member may hold up all writes }
 
 steps:
   flow:
-    diagnose: How much a slow member holds up the others
+    diagnose: Measure how long slow members delay writes
     needs: []
     at: members
     run: galera
@@ -26,8 +26,8 @@ steps:
     out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
     timeout: 10s
 
-  addresses:                                # otherwise, after a restart of all, it would stay alone
-    diagnose: Every member knows an address of another one
+  addresses:                                # otherwise it cannot find the others after a full restart
+    diagnose: Every member knows the address of another member
     needs: []
     at: members
     run: mariadb -NBe "select @@wsrep_cluster_address"
@@ -53,14 +53,14 @@ findings:
     mend: belay add-node NODE
   slow_member:
     when: '[$steps.flow.nodes[] | select(.ok and .paused * 100 > $inputs.pause_limit)]'
-    means: writes wait for a slow member, as ${it.node} sees it
+    means: ${it.node} reports that writes wait for a slow member
     evidence: '"paused \($it.paused * 100 | floor) % of the time; \($it.queue) changes wait on average"'
   alone:
     when: '[$steps.addresses.nodes[] | select(.ok and (.list | test("^gcomm://.+") | not))]'
-    means: ${it.node} names no other member, so that it would start a cluster of its own
+    means: ${it.node} names no other member, so it would start a cluster of its own
     evidence: $it.list
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'
-    means: the disk of ${it.node} is nearly full, and MariaDB stops when it is
+    means: the disk of ${it.node} is nearly full, and MariaDB stops on a full disk
     evidence: '"\($it.used) % of \($it.mount)"'

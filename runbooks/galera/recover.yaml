@@ -1,9 +1,9 @@
 runbook: galera/recover
-summary: Start a Galera cluster again when no member serves, from the node that has the most.
+summary: Start a Galera cluster again when no member serves, from the node with the newest data.
 verb: recover
 danger: start from the newest of ${nodes} and lose what only other nodes have
 inputs:
-  nodes: { type: nodes, help: "all members that are left: n1,n2,n3" }
+  nodes: { type: nodes, help: "all remaining members: n1,n2,n3" }
   patience: { type: duration, default: 30m, help: how long copying the data to each of the others may take }
 
 steps:
@@ -27,8 +27,8 @@ steps:
     rollback: none
     because: none of them served
 
-  position:                                 # MariaDB's own tool; it also reads what a killed server left
-    diagnose: How far each of them is
+  position:                                 # MariaDB's own tool; it also reads the data of a killed server
+    diagnose: Read the log position of each node
     at: ${nodes}
     run: runuser -u mysql -- galera_recovery
     parse: { lines: '--wsrep_start_position=(?<cluster>[0-9a-f-]+):(?<position>-?\d+)' }
@@ -37,12 +37,12 @@ steps:
     timeout: 10m
 
   first:
-    diagnose: The one that has the most
+    diagnose: Choose the node with the newest data
     out: { name: '$steps.position.nodes | max_by(.position) | .node' }
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
 
   start:                                    # it makes a new cluster, which the others join
-    act: Start that one as a cluster of its own
+    act: Start that node as a new cluster
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value
     run: |
@@ -60,7 +60,7 @@ steps:
     every: 1s
 
   others:
-    act: Start the others, one after the other, which copy what they lack
+    act: Start the others one at a time; they copy the missing data
     at: ${nodes}
     serial: 1
     run: |

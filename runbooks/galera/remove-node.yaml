@@ -5,8 +5,8 @@ inputs:
   node: { type: node, state: member, help: the member that leaves }
 
 steps:
-  stop:                                     # one that stops by itself takes its vote along; one that dies does not
-    act: Stop MariaDB on it, now and at every boot
+  stop:                                     # a clean stop removes the node's vote from the quorum; a crash does not
+    act: Stop and disable MariaDB on it
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }

@@ -1,5 +1,5 @@
 runbook: galera/replace-node
-summary: Replace a node of a Galera cluster, dead or alive, by a spare node.
+summary: Replace a node of a Galera cluster, dead or alive, with a spare node.
 verb: replace-node
 inputs:
   old: { type: node, state: member, help: the member that leaves }

@@ -7,7 +7,7 @@ inputs:
 
 steps:
   whole:
-    diagnose: Every member is synced, so that one can be spared
+    diagnose: Every member is synced, so belay can stop one at a time
     expect: $before.healthy
 
   rolling:

@@ -2,7 +2,7 @@ system: galera
 summary: MariaDB 10.11 with Galera 4, with systemd to start it. root needs no password for `mariadb` on a node.
 votes: false                  # there is no leader; the guards below protect the majority
 
-node:                         # what every node has, unless the inventory says otherwise
+node:                         # defaults for every node; the inventory can override them
   port: 3306
   group_port: 4567
   service: mariadb
@@ -23,7 +23,7 @@ observe:
           and $status.WSREP_READY == "ON"),
         own: { state: $status.WSREP_LOCAL_STATE_COMMENT, component: $status.WSREP_CLUSTER_STATUS,
                version: $status.WSREP_PROVIDER_VERSION },
-        # one that joined at the same moment as another may list too few
+        # if two nodes join at the same moment, their lists may be incomplete
         members: (if "\($all | length)" != $status.WSREP_CLUSTER_SIZE then null
           elif $list | index($node.address) == null then error("no member has the address \($node.address) of the inventory")
           else [$list[] | {id: ., name: .}] end)
@@ -31,7 +31,7 @@ observe:
   identify: $member.id == $node.address
 
 guards:                       # `stop` includes `restart`
-  others_synced:              # the famous accident: the next one is stopped while the last one still copies
+  others_synced:              # prevents a common accident: stopping the next member while the previous one still copies data
     on: [stop, remove, wipe]
     require: |                # a member without a state is dead, or still joins: nothing depends on it
       $target.member.state == null
@@ -40,7 +40,7 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", ")'
   majority:
     on: [stop, remove, wipe]
-    require: |                # a restart in a cluster of two is fine while both are well
+    require: |                # a restart in a cluster of two is fine while both are healthy
       $target.member.state == null or $effect == "restart" and $cluster.healthy
       or ([$after.members[] | select((.healthy or (.id | startswith("(new) "))) and .name != $target.name)] | length) >= 2
     because: fewer than two healthy members would be left, and one more failure would stop the cluster

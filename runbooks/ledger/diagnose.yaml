@@ -154,7 +154,7 @@ findings:
     when: |
       [$steps.health.nodes[] | select(.ok) | .node] as $up
       | [$steps.mesh.nodes[] | select(.ok | not) | {from: .node, to: .each, problem} | select(.to as $to | $up | any(. == $to))]
-    means: ${it.from} does not reach ${it.to}
+    means: ${it.from} cannot reach ${it.to}
     evidence: $it.problem
     mend: ssh ${it.to} ss -ltn
   learner_left:

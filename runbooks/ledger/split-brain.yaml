@@ -26,7 +26,7 @@ steps:
     each: { peer: "${others}" }
     run: |
       curl -s ${survivor.metrics_url} && curl -s ${peer.metrics_url} ||
-        { echo "how much data ${survivor.name} and ${peer.name} have is not known: start ledger there first" >&2; exit 1; }
+        { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first" >&2; exit 1; }
     parse: prometheus
     expect: >-
       [.[] | select(.name | endswith("raft_commit_index")) | .value] | length == 2 and .[0] >= .[1]

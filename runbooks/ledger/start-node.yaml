@@ -36,7 +36,7 @@ steps:
     run: |
       type inferadb-ledger grpcurl curl >/dev/null 2>&1 ||
         { echo "inferadb-ledger, grpcurl or curl is missing: --set archive=FILE" >&2; exit 1; }
-      ! systemctl is-active --quiet ledger || { echo "ledger is running already" >&2; exit 1; }
+      ! systemctl is-active --quiet ledger || { echo "ledger is already running" >&2; exit 1; }
       [ ! -e ${node.data_dir}/node_id ] || {
         echo "there is data of node_id $(cat ${node.data_dir}/node_id) in" ${node.data_dir}: set it aside first >&2; exit 1; }
 

@@ -69,7 +69,7 @@ observe:
     (.info | snake) as $info | (.self | snake | .node_id | id) as $self | ($info.leader_id | id) as $leader
     | if $self == null or ($info.members // [] | all(.node_id | id != $self)) then null
       else {
-        cluster: "ledger",  # nothing that Ledger answers names the cluster
+        cluster: "ledger",  # Ledger reports no cluster name
         self: $self,
         term: ($info.term // 0 | tonumber),
         leader: $leader,

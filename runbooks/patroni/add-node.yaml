@@ -6,7 +6,7 @@ inputs:
   patience: { type: duration, default: 1h, max: 2d, help: how long copying the data may take }
 
 steps:
-  whole:                                    # a dead replica does not stop it: the new one may have to replace it
+  whole:                                    # a dead replica is allowed: the new node may be its replacement
     diagnose: The leader is healthy
     expect: $before.members | any(.leader and .healthy)
 
@@ -17,22 +17,22 @@ steps:
     each: { peer: healthy }
     run: nc -z -w 3 ${peer.address} ${peer.port} && nc -z -w 3 ${peer.address} ${peer.api_port}
 
-  vacant:                                   # the configuration holds passwords, so it comes from where you keep them
-    diagnose: Patroni is configured there for this cluster, does not run, and has no data
+  vacant:                                   # the configuration holds passwords, so you must provide it
+    diagnose: Patroni is configured there for this cluster, is not running, and has no data
     needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       type patroni curl psql >/dev/null || fail "patroni, curl or psql is missing"
       [ -r ${node.config_file} ] || fail ${node.config_file} "is missing: write it as on the members, with this node's name and addresses"
-      grep -Eq '^scope: *"?'${node.scope}'"?( |$)' ${node.config_file} || fail ${node.config_file} "is for another scope than" ${node.scope}
-      grep -Eq '^name: *"?'${node.member_name}'"?( |$)' ${node.config_file} || fail ${node.config_file} "has another name than" ${node.member_name}
-      ! systemctl is-active --quiet patroni || fail "patroni runs already"
+      grep -Eq '^scope: *"?'${node.scope}'"?( |$)' ${node.config_file} || fail ${node.config_file} "does not have the scope" ${node.scope}
+      grep -Eq '^name: *"?'${node.member_name}'"?( |$)' ${node.config_file} || fail ${node.config_file} "does not have the name" ${node.member_name}
+      ! systemctl is-active --quiet patroni || fail "patroni is already running"
       [ -z "$(ls -A ${node.data_dir} 2>/dev/null)" ] || fail "there is data in" ${node.data_dir}: move it away first
       ! ss -Hltn "sport = :${node.port}" | grep -q . || fail "port ${node.port} is taken"
 
   size:
-    diagnose: How large the data is, and which version serves it
+    diagnose: Read the size of the data and the version of PostgreSQL
     needs: []
     at: leader
     run: |
@@ -46,11 +46,11 @@ steps:
     expect: .senders >= 3                   # copying takes two, streaming one
 
   room:
-    diagnose: There is room for it, and the same version of PostgreSQL
+    diagnose: The new node has enough disk space and the same version of PostgreSQL
     needs: [size, vacant]
     at: ${node}
     run: |
-      # belay: allow unbounded-loop because dirname ends at /, which is there
+      # belay: allow unbounded-loop because dirname ends at /, which always exists
       dir=${node.data_dir}
       while [ ! -d "$dir" ]; do dir=$(dirname -- "$dir"); done
       echo free = $(df -PB1 -- "$dir" | awk 'END { print $4 }')
@@ -59,7 +59,7 @@ steps:
     expect: (.free | tonumber) > $steps.size.bytes * 1.2 and (.version | tonumber) == $steps.size.version
 
   start:
-    act: Start Patroni on it, now and at every boot, which copies the data from the leader
+    act: Start and enable Patroni on it; it copies the data from the leader
     needs: [whole, reach, room]
     at: ${node}
     effect: { add-voter: "${node}" }

@@ -1,9 +1,9 @@
 runbook: patroni/diagnose
-summary: Look for what is wrong with a Patroni cluster, or soon will be.
+summary: Find problems and early warnings in a Patroni cluster.
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
   wal_limit: { type: size, default: 1GiB, help: how much WAL one replication slot may keep }
-  skew_limit: { type: int, default: 3, min: 1, help: how many seconds the clocks may differ by }
+  skew_limit: { type: int, default: 3, min: 1, help: the largest acceptable clock difference in seconds }
 
 steps:
   disk:
@@ -35,7 +35,7 @@ steps:
     timeout: 10s
 
   slots:
-    diagnose: How much WAL the replication slots keep
+    diagnose: Measure how much WAL the replication slots keep
     needs: []
     at: members
     run: |
@@ -59,16 +59,16 @@ findings:
     means: the members of the cluster are unknown
     evidence: $cluster.problems
     mend: patronictl -c /etc/patroni/config.yml list
-  no_leader:                                # Patroni's log says who keeps the lock, or why etcd does not answer
+  no_leader:                                # Patroni's log says which member holds the lock, or why etcd does not answer
     severity: critical
     when: $cluster.agreed and $cluster.leader == null
-    means: there is no leader, so that writes fail
+    means: there is no leader, so writes fail
     evidence: '[$cluster.members[] | "\(.name) is \(.health)"]'
     mend: journalctl -u patroni -n 50
   paused:
     severity: critical
     when: '[$cluster.members[] | select(.paused == true) | .name] | if length > 0 then [.] else [] end'
-    means: Patroni is paused, so that it replaces no dead leader
+    means: Patroni is paused, so it will not replace a dead leader
     evidence: $it
     mend: patronictl -c /etc/patroni/config.yml resume
   not_streaming:
@@ -94,12 +94,12 @@ findings:
   slot_lost:
     severity: critical
     when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.status == "lost")]'
-    means: WAL that the reader of the slot ${it.name} needs is gone, so that its data must be copied anew
+    means: the slot ${it.name} has lost WAL that its consumer needs, so the consumer needs a new copy of the data
     evidence: $it.status
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'
-    means: the disk of ${it.node} is nearly full, and PostgreSQL stops when it is
+    means: the disk of ${it.node} is nearly full, and PostgreSQL stops on a full disk
     evidence: '"\($it.used) % of \($it.mount)"'
   not_at_boot:
     when: '[$steps.boot.nodes[] | select(.ok and .patroni != "enabled")]'

@@ -1,11 +1,11 @@
 runbook: patroni/recover
-summary: Make the newest replica the leader, when Patroni elects none because the others are lost for good.
+summary: Make the newest replica the leader, when Patroni elects no leader because the others are permanently lost.
 verb: recover
 danger: go on without ${lost} and lose what only they have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  left: { type: nodes, help: "all members that are left: db2,db3" }
-  lost: { type: nodes, help: "the members that are lost for good: db1" }
+  left: { type: nodes, help: "all remaining members: db2,db3" }
+  lost: { type: nodes, help: "the members that are permanently lost: db1" }
 
 # Only one member can hold the leader lock in etcd, so that there are never two leaders.
 steps:
@@ -13,8 +13,8 @@ steps:
     diagnose: There is no leader
     expect: $before.leader == null
 
-  lost_leader:                              # an election takes a moment, and one that is paused only has to go on
-    diagnose: Patroni elects none by itself, is not paused, and knows no other living member
+  lost_leader:                              # an election takes a moment, and a paused Patroni only needs to be resumed
+    diagnose: Patroni elects no leader by itself, is not paused, and knows no other living member
     at: ${left}
     run: curl -fsS --max-time 5 -K ${here.curl_config} ${here.api}/cluster
     parse: json
@@ -26,7 +26,7 @@ steps:
     steady: 8
 
   position:
-    diagnose: How far each of them is
+    diagnose: Read the log position of each node
     at: ${left}
     run: curl -sS --max-time 5 -K ${here.curl_config} ${here.api}/patroni
     parse: json
@@ -34,11 +34,11 @@ steps:
     out: { position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]' }
 
   first:
-    diagnose: The one that has the most
+    diagnose: Choose the node with the newest data
     out: { name: '$steps.position.nodes | max_by(.position) | .node' }
 
   promote:                                  # Patroni itself refuses a replica that is far behind or was not synchronous
-    act: Have Patroni make it the leader
+    act: Tell Patroni to make it the leader
     at: ${left}
     run: |
       [ ${here.name} != ${steps.first.name} ] || rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}'
@@ -48,7 +48,7 @@ steps:
     because: clients write to it from then on
 
   healthy:
-    verify: It leads, and the others that are left follow it
+    verify: It is the leader, and the remaining replicas follow it
     expect: $cluster.leader == $steps.first.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
     within: 5m
     every: 1s

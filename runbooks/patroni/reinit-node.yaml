@@ -1,5 +1,5 @@
 runbook: patroni/reinit-node
-summary: Copy the data of a replica anew from the leader, when it cannot follow any more.
+summary: Copy the data of a replica again from the leader, when it cannot follow any more.
 verb: reinit-node
 inputs:
   node: { type: node, state: member, help: the replica whose data is replaced }

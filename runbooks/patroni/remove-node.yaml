@@ -1,5 +1,5 @@
 runbook: patroni/remove-node
-summary: Take a member out of a Patroni cluster, dead or alive, leadership moved away first.
+summary: Take a member out of a Patroni cluster, dead or alive. Leadership moves away first.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the member that leaves }
@@ -11,7 +11,7 @@ steps:
     within: 1m                              # after a failover they need a moment
 
   slot:                                     # a slot that the configuration names keeps WAL for the member until the disk is full
-    diagnose: Whether Patroni's configuration keeps a replication slot for it
+    diagnose: Check whether Patroni's configuration keeps a replication slot for it
     needs: []
     at: any(members - ${node})
     run: curl -fsS --max-time 5 ${here.api}/config
@@ -26,14 +26,14 @@ steps:
     with: { node: "${node}" }
 
   stop:
-    act: Stop Patroni and PostgreSQL on it, now and at every boot
+    act: Stop and disable Patroni and PostgreSQL on it
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
     service: { name: patroni, state: stopped, enabled: false }
 
   forgotten:                                # its entry expires after Patroni's ttl
-    verify: Patroni lists it no longer
+    verify: Patroni no longer lists it
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     within: 90s
     every: 1s

@@ -1,5 +1,5 @@
 runbook: patroni/restart-node
-summary: Restart Patroni and PostgreSQL on one member, leadership moved away first.
+summary: Restart Patroni and PostgreSQL on one member. Leadership moves away first.
 verb: restart-node
 inputs:
   node: { type: node, state: member, help: the member to restart }
@@ -15,7 +15,7 @@ steps:
     with: { node: "${node}" }
 
   since:
-    diagnose: Since when PostgreSQL runs there
+    diagnose: Read the start time of PostgreSQL
     out: { started: '[$cluster.members[] | select(.name == $inputs.node.name) | .started][0] // ""' }
 
   restart:
@@ -26,7 +26,7 @@ steps:
     timeout: ${patience}
 
   serves:
-    verify: It was restarted and streams again, and so do all others
+    verify: It has restarted, and all replicas stream again
     expect: |
       ($cluster.members | all(.healthy))
       and ($cluster.members | any(.name == $inputs.node.name and .started != null and .started != $steps.since.started))

@@ -3,12 +3,12 @@ summary: Restart every member of a Patroni cluster, one after the other, the lea
 verb: rolling-restart
 inputs:
   skip: { type: nodes, state: member, default: none, help: members that are not restarted }
-  only: { type: choice, choices: [all, pending], default: all, help: "whether only those restart whose settings wait for it" }
+  only: { type: choice, choices: [all, pending], default: all, help: "restart all members, or only those with settings that need a restart" }
   patience: { type: duration, default: 5m, help: how long each member may take to stream again }
 
 steps:
   whole:
-    diagnose: Every member is healthy, so that one can be spared
+    diagnose: Every member is healthy, so belay can stop one at a time
     expect: $before.healthy
 
   rolling:

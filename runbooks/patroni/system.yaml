@@ -2,7 +2,7 @@ system: patroni
 summary: PostgreSQL under Patroni 3 and 4, with curl and psql on every node and systemd to start it.
 votes: false                  # etcd, Consul or ZooKeeper holds the leader lock
 
-node:                         # what every node has, unless the inventory says otherwise
+node:                         # defaults for every node; the inventory can override them
   scope: main                 # Patroni's name of the cluster
   member_name: ${name}        # `name` in the node's configuration of Patroni
   version: "15"
@@ -25,8 +25,8 @@ before_run: |
 
 observe:
   timeout: 8s
-  agreement: leader           # its word on the members is enough
-  ask:                        # put to every member, in parallel
+  agreement: leader           # the leader's member list is enough
+  ask:                        # these run on every member, in parallel
     self: { run: "curl -sS --max-time 4 ${here.api}/patroni", parse: json }
     cluster: { run: "curl -fsS --max-time 4 ${here.api}/cluster", parse: json }
     name: { run: "grep '^name:' ${here.config_file}", parse: { lines: '^name: *["'']?(?<name>[^"''\s]+)' } }
@@ -65,7 +65,7 @@ guards:                       # `stop` includes `restart`
   leader:
     on: [stop, remove, wipe]
     require: $target.member.leader != true
-    because: 'it leads: move leadership away first (belay move-leader ${target})'
+    because: 'it is the leader: move leadership away first (belay move-leader ${target})'
   last_replica:
     on: [stop, remove, wipe]
     require: |
@@ -85,5 +85,5 @@ guards:                       # `stop` includes `restart`
   paused:
     on: [stop, remove, wipe, transfer-leadership, add-voter]
     require: $cluster.members | any(.paused == true) | not
-    because: 'Patroni is paused: it replaces no dead leader, and a stopped Patroni leaves PostgreSQL running'
+    because: 'Patroni is paused: it will not replace a dead leader, and a stopped Patroni leaves PostgreSQL running'
     evidence: '[$cluster.members[] | select(.paused == true) | .name] | join(", ")'

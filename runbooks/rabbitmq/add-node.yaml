@@ -5,22 +5,22 @@ inputs:
   node: { type: node, state: spare, help: the spare node that joins }
 
 steps:
-  whole:                                    # one that is dead does not stop it: the new one may have to replace it
-    diagnose: Most nodes run
+  whole:                                    # a dead member is allowed: the new node may be its replacement
+    diagnose: A majority of the nodes is running
     expect: ([$before.members[] | select(.healthy)] | length) * 2 > ($before.members | length)
 
   vacant:
-    diagnose: RabbitMQ is installed there, does not run, and has no data
+    diagnose: RabbitMQ is installed there, is not running, and has no data
     needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
-      ! systemctl is-active --quiet ${node.service} || fail "RabbitMQ runs already"
+      ! systemctl is-active --quiet ${node.service} || fail "RabbitMQ is already running"
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
 
   cookie:
-    diagnose: The Erlang cookie of the members
+    diagnose: Check the Erlang cookie of the members
     needs: []
     at: any(members)
     run: sha256sum < ${here.data_dir}/.erlang.cookie
@@ -33,7 +33,7 @@ steps:
     expect: . == $steps.cookie.digest
 
   start:
-    act: Start RabbitMQ on it, now and at every boot
+    act: Start and enable RabbitMQ on it
     needs: [whole, vacant, same]
     at: ${node}
     run: systemctl enable --now ${node.service}
@@ -51,11 +51,11 @@ steps:
     expect: gsub("'"; "") == $inputs.node.rabbit_name
 
   peer:
-    diagnose: A member that it joins
+    diagnose: Choose the member to join through
     out: { name: '[$before.members[] | select(.healthy)][0].id' }
 
   join:
-    act: Have it join the cluster
+    act: Tell it to join the cluster
     at: ${node}
     effect: { add-voter: "${node}" }
     # belay: allow text-may-run because belay refuses a name with special characters

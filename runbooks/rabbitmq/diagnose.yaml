@@ -1,10 +1,10 @@
 runbook: rabbitmq/diagnose
-summary: Look for what is wrong with a RabbitMQ cluster, or soon will be.
+summary: Find problems and early warnings in a RabbitMQ cluster.
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
 
 steps:
-  flags:                                    # one that is off makes the next upgrade fail
+  flags:                                    # a disabled flag makes the next upgrade fail
     diagnose: All feature flags are on
     needs: []
     at: any(members)

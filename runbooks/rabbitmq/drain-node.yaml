@@ -4,7 +4,7 @@ inputs:
   node: { type: node, state: member, help: the node to drain }
 
 steps:
-  spared:                                   # RabbitMQ's own judgement, for every queue
+  spared:                                   # RabbitMQ's own check, for every queue
     diagnose: Every quorum queue has a majority without it
     when: $before.members | any(.name == $inputs.node.name and .drained == true) | not
     at: ${node}

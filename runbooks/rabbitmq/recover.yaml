@@ -1,17 +1,17 @@
 runbook: rabbitmq/recover
-summary: Let the quorum queues go on with one node, when all other nodes are lost for good.
+summary: Let the quorum queues go on with one node, when all other nodes are permanently lost.
 verb: recover
 danger: go on with ${keep} alone and lose what only ${lost} have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  keep: { type: node, help: the member that is left }
+  keep: { type: node, help: the remaining member }
   lost: { type: nodes, help: "all other members: rabbit2,rabbit3" }
-  discard: { type: int, default: 0, min: 0, help: how many queues are deleted because they have no copy on the member that is left }
+  discard: { type: int, default: 0, min: 0, help: how many queues are deleted because they have no copy on the remaining member }
   patience: { type: duration, default: 30m, help: how long the backup and the restart may each take }
 
 steps:
   others:
-    diagnose: Whether the others run, and still have their data
+    diagnose: Check whether the other nodes are running and still have their data
     at: ["${keep}", "${lost}"]
     max_failures: 100%
     run: |
@@ -25,10 +25,10 @@ steps:
     expect: '[$steps.others.nodes[] | select(.runs == true and .node != $inputs.keep.name) | .node] == []'
 
   majority:
-    diagnose: No majority still has its data; otherwise start RabbitMQ there, and nothing is lost
+    diagnose: The nodes that still have data are not a majority; if they are, start RabbitMQ on them instead, and nothing is lost
     expect: '[$steps.others.nodes[] | select(.has_data == true)] | length * 2 <= ($inputs.lost | length) + 1'
 
-  hidden:                                   # it could belong to a majority that lives
+  hidden:                                   # such a node could belong to a working majority
     diagnose: ${keep} cannot reach RabbitMQ on them either
     at: ${keep}
     each: { peer: "${lost}" }
@@ -62,7 +62,7 @@ steps:
     expect: $steps.survey.streams == []
 
   named:
-    diagnose: The cluster has no members but ${keep} and ${lost}
+    diagnose: ${keep} and ${lost} are the only members
     expect: $steps.survey.self == $inputs.keep.rabbit_name and $steps.survey.members - [$inputs.keep, $inputs.lost[] | .rabbit_name] == []
 
   gone:
@@ -76,7 +76,7 @@ steps:
   # If they came back together, they would have a majority of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no majority that a guard could judge
   stop_others:
-    act: Stop RabbitMQ on the others, now and at every boot
+    act: Stop and disable RabbitMQ on the others
     at: ${lost}
     unreachable: later
     service: { name: "${here.service}", state: stopped, enabled: false }
@@ -137,14 +137,14 @@ steps:
     because: clients use the queues from then on
 
   forget:
-    act: Have it forget the others, and their classic queues
+    act: Tell it to forget the others, and their classic queues
     at: ${keep}
     run: |
       rabbitmqctl -q eval '[ok = rabbit_mnesia:forget_cluster_node(N, false) || N <- mnesia:system_info(db_nodes), N /= node()].'
     timeout: 10m
     idempotent: true
     rollback: none
-    because: a node that was forgotten has to join anew with `belay add-node`
+    because: a node that was forgotten has to join again with `belay add-node`
 
   serves:
     verify: It is a cluster of one, and every quorum queue runs

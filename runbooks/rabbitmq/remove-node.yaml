@@ -8,7 +8,7 @@ steps:
   sole:                                     # `forget_cluster_node` deletes them
     diagnose: No queue has its only copy there
     at: any(members - ${node})
-    run: |                                  # this text is code, so no value may stand in it
+    run: |                                  # this text is code, so it must not contain references
       rabbitmqctl -q eval '
         Nodes = fun(Q) -> case {amqqueue:get_type(Q), maps:get(nodes, amqqueue:get_type_state(Q), [])} of
             {rabbit_classic_queue, _} -> [node(amqqueue:get_pid(Q))];
@@ -28,7 +28,7 @@ steps:
     rollback: { run: "copies grow ${node.rabbit_name} all" }
 
   stop:
-    act: Stop RabbitMQ on it, now and at every boot
+    act: Stop and disable RabbitMQ on it
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { stop: "${node}" }
@@ -36,7 +36,7 @@ steps:
     timeout: 5m
 
   forget:
-    act: Have the others forget it
+    act: Tell the others to forget it
     at: any(members - ${node})
     effect: { remove: "${node}" }
     run: rabbitmqctl forget_cluster_node ${node.rabbit_name}
@@ -44,7 +44,7 @@ steps:
     retries: 3
     every: 2s
     rollback: none
-    because: a node that was forgotten has to join anew with `belay add-node`
+    because: a node that was forgotten has to join again with `belay add-node`
 
   aside:
     act: Set its data aside

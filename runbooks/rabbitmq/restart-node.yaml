@@ -10,7 +10,7 @@ steps:
     use: rabbitmq/drain-node
     with: { node: "${node}" }
 
-  restart:                                  # which also ends the draining
+  restart:                                  # the restart also ends the drain
     act: Restart RabbitMQ on ${node}
     at: ${node}
     effect: { restart: "${node}" }

@@ -2,7 +2,7 @@ system: rabbitmq
 summary: RabbitMQ 3.8 and later with quorum queues, and systemd to start it.
 votes: false                  # each queue has votes of its own: see `groups`
 
-node:                         # what every node has, unless the inventory says otherwise
+node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
   port: 5672
   service: rabbitmq-server
@@ -68,7 +68,7 @@ guards:                       # `stop` includes `restart`
     require: '$cluster.members | all(.healthy or .name == $target.name or (.id | startswith("(new) ")))'
     because: another node does not run, or has an alarm
     evidence: '[$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health)"] | join(", ")'
-  queues:                     # RabbitMQ's own judgement, asked beside belay's; after `drain` it counts the node as down
+  queues:                     # RabbitMQ's own check, in addition to belay's; after `drain` it counts the node as down
     on: [stop, remove, wipe]
     require: $target.member.drained == true or ($target.member.needed_by // [] | length) == 0
     because: some queues would have no majority without ${target}

@@ -9,23 +9,23 @@ inputs:
 
 steps:
   vacant:
-    diagnose: Redis is set up for a cluster there, does not run, and has no data
+    diagnose: Redis is set up for a cluster there, is not running, and has no data
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       grep -q '^cluster-enabled yes' ${node.config_file} || fail "write cluster-enabled yes into" ${node.config_file}
-      ! systemctl is-active --quiet ${node.service} || fail "Redis runs already"
+      ! systemctl is-active --quiet ${node.service} || fail "Redis is already running"
       ! ls ${node.data_dir} | grep -qv -e '^set-aside-' -e '^lost+found$' || fail "set the files in" ${node.data_dir} "aside first"
 
   shard:
-    diagnose: The master that it will copy
+    diagnose: Choose its master
     out:
       id: |
         $before.members as $all | [$all[] | select(.name == $inputs.beside.name) | .shard][0] as $wanted
         | [$all[] | select(.slots != "") | .id] | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
 
   start:
-    act: Start Redis on it, now and at every boot
+    act: Start and enable Redis on it
     at: ${node}
     run: systemctl enable --now ${node.service}
     # belay: allow stop-without-effect because it is not a member then

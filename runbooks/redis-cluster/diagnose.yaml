@@ -1,5 +1,5 @@
 runbook: redis-cluster/diagnose
-summary: Look for what is wrong with a Redis Cluster, or soon will be.
+summary: Find problems and early warnings in a Redis Cluster.
 
 steps:
   saved:

@@ -1,27 +1,27 @@
 runbook: redis-cluster/recover
-summary: Make the newest replicas masters, when most masters are lost for good and the others cannot elect new ones.
+summary: Make the newest replicas masters, when most masters are permanently lost and the others cannot elect new ones.
 verb: recover
 danger: go on without ${lost} and lose what only they have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  left: { type: nodes, help: "all nodes that are left: r3,r4,r5,r6" }
-  lost: { type: nodes, help: "the nodes that are lost for good: r1,r2" }
+  left: { type: nodes, help: "all remaining nodes: r3,r4,r5,r6" }
+  lost: { type: nodes, help: "the nodes that are permanently lost: r1,r2" }
   empty_slots: { type: int, default: 0, min: 0, max: 16384, help: "how many slots may start without keys, because all their copies are lost" }
 
 steps:
   others:                                   # they may be the majority behind a broken network
-    diagnose: Whether the lost nodes still serve clients
+    diagnose: Check whether the lost nodes still serve clients
     at: ${lost}
     max_failures: 100%
     run: redis cluster info
     out: { serves: 'contains("cluster_state:ok")' }
 
   no_rival:
-    diagnose: None of them does
+    diagnose: No lost node serves clients
     expect: '[$steps.others.nodes[]? | select(.serves == true) | .node] == []'
 
   listed:
-    diagnose: Which members the nodes that are left know
+    diagnose: Read the member list of each remaining node
     at: ${left}
     run: redis cluster nodes
     parse: { lines: '^\w+ (?<name>[^@ ]+)@' }
@@ -32,7 +32,7 @@ steps:
     expect: '[$steps.listed.nodes[].unnamed[]] == []'
 
   split:
-    diagnose: The nodes that are left reach each other, and none of the lost ones
+    diagnose: The remaining nodes reach each other, and none of the lost ones
     at: ${left}
     each: { peer: ["${left}", "${lost}"] }
     run: |
@@ -46,8 +46,8 @@ steps:
     within: 40s                             # longer than cluster-node-timeout
     steady: 2
 
-  copies:                                   # a replica without keys that never reached its master is no copy
-    diagnose: Which shard each of them has, and how much of it
+  copies:                                   # a replica without keys that never reached its master does not count as a copy
+    diagnose: Read the shard and replication offset of each remaining node
     at: ${left}
     run: |
       nodes=$(redis cluster nodes) && redis info replication keyspace || exit
@@ -63,7 +63,7 @@ steps:
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
 
   newest:
-    diagnose: The master of each shard, or else its newest replica
+    diagnose: For each shard, choose its master or else its newest replica
     out:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
@@ -74,7 +74,7 @@ steps:
 
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop:                                     # together, the lost masters would be a second cluster
-    act: Stop Redis on the lost nodes, now and at every boot
+    act: Stop and disable Redis on the lost nodes
     at: ${lost}
     unreachable: later
     service: { name: "${here.service}", state: stopped, enabled: false }
@@ -101,7 +101,7 @@ steps:
     within: 1m
 
   forget:
-    act: Have the nodes that are left forget the lost ones
+    act: Tell the remaining nodes to forget the lost ones
     at: ${left}
     each: { gone: "${lost}" }
     run: |
@@ -110,7 +110,7 @@ steps:
     idempotent: true
     retries: 3
     rollback: none
-    because: a node that was forgotten has to join anew with `belay add-node`
+    because: a node that was forgotten has to join again with `belay add-node`
 
   adopt:
     act: Give the slots without a copy to the first master
@@ -132,7 +132,7 @@ steps:
     because: clients write to these slots from then on
 
   healthy:
-    verify: The nodes that are left are a healthy cluster
+    verify: The remaining nodes are a healthy cluster
     expect: $cluster.agreed and ($cluster.members | all(.healthy)) and ([$cluster.members[].name] | sort) == ([$inputs.left[].name] | sort)
     within: 10m
     steady: 3

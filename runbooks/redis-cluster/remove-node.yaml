@@ -20,7 +20,7 @@ steps:
     within: 30s
 
   stop:
-    act: Stop Redis on it, now and at every boot
+    act: Stop and disable Redis on it
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     effect: { stop: "${node}" }
@@ -29,7 +29,7 @@ steps:
 
   # No effect: it does not serve, and may return with a list of members that no guard accepts
   quiet:
-    act: Keep Redis from running on it, now and at every boot
+    act: Stop and disable Redis on it
     when: $before.members | any(.name == $inputs.node.name and .healthy) | not
     at: ${node}
     unreachable: later
@@ -37,14 +37,14 @@ steps:
     timeout: 5m
 
   forget:
-    act: Have all others forget it
+    act: Tell all others to forget it
     at: any(members - ${node})
     effect: { remove: "${node}" }
     run: forget ${node.address}:${node.port}
     timeout: 50s
     idempotent: true
     rollback: none
-    because: a node that was forgotten has to join anew with `belay add-node`
+    because: a node that was forgotten has to join again with `belay add-node`
 
   aside:
     act: Set its data aside

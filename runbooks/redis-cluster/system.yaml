@@ -2,7 +2,7 @@ system: redis-cluster
 summary: Redis Cluster 7.0 and later, or Valkey, with one server on each node and systemd to start it.
 votes: false                  # only the masters vote: see `groups`
 
-node:                         # what every node has, unless the inventory says otherwise
+node:                         # defaults for every node; the inventory can override them
   product: redis              # in the names of programs, units and directories
   port: 6379
   service: ${product}-server

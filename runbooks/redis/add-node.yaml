@@ -11,14 +11,14 @@ steps:
     expect: $before.members | any(.leader and .healthy)
 
   vacant:
-    diagnose: Redis is installed and configured there, and does not run
+    diagnose: Redis is installed and configured there, and is not running
     needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       type ${node.product}-server ${node.product}-sentinel >/dev/null || fail "the server or the sentinel is not installed"
       [ -r ${node.config_file} ] || fail ${node.config_file} "is missing: write it as on the members"
-      ! systemctl is-active --quiet ${node.service} || fail "Redis runs already"
+      ! systemctl is-active --quiet ${node.service} || fail "Redis is already running"
 
   reach:
     diagnose: It reaches every healthy member and its sentinel
@@ -28,29 +28,29 @@ steps:
     run: nc -z -w 3 ${peer.address} ${peer.port} && nc -z -w 3 ${peer.address} ${peer.sentinel_port}
 
   watch:
-    diagnose: How the sentinels watch the master
+    diagnose: Read the sentinels' settings for the master
     needs: []
     at: any(members)
     run: sentinel sentinel master ${here.master} | paste -d = - -
     parse: keys
     out: { quorum: .quorum, down: '.["down-after-milliseconds"]', failover: '.["failover-timeout"]' }
 
-  aside:                                    # it would serve what it has until it has copied the rest
-    act: Set aside what is in its data directory
+  aside:                                    # otherwise it serves its old data until the copy is complete
+    act: Set its data directory aside
     needs: [whole, vacant, reach, watch]
     at: ${node}
     move-aside: { path: "${node.data_dir}", missing: ok }
     timeout: ${patience}                    # a mount point is copied
 
   directory:
-    act: Make an empty one
+    act: Create an empty data directory
     at: ${node}
     run: install -d -o ${node.product} -g ${node.product} -m 0750 -- ${node.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
 
   start:
-    act: Start Redis on it, now and at every boot, as a replica of the master
+    act: Start and enable Redis on it, as a replica of the master
     at: ${node}
     effect: { add-voter: "${node}" }
     run: |
@@ -62,7 +62,7 @@ steps:
         redis replicaof no one; redis config rewrite
         systemctl disable --now ${node.service}
 
-  known:                                    # a sentinel that is gone again would count in every vote
+  known:                                    # after a rollback, the stopped sentinel would still count in every vote
     act: Let the other sentinels find it
     at: members
     serial: 1

@@ -1,5 +1,5 @@
 runbook: redis/diagnose
-summary: Look for what is wrong with a Redis cluster, or soon will be.
+summary: Find problems and early warnings in a Redis cluster.
 inputs:
   memory_limit: { type: percent, default: 85%, max: 100%, help: how much of `maxmemory` may be in use }
 
@@ -25,7 +25,7 @@ findings:
   no_master:
     severity: critical
     when: $cluster.leader == null
-    means: there is no master, so that nothing can be written
+    means: there is no master, so writes fail
     evidence: $cluster.problems
     mend: redis-cli -p 26379 sentinel masters
   no_failover:
@@ -39,7 +39,7 @@ findings:
     when: '[$cluster.members[] | select((.leader | not) and (.healthy | not))]'
     means: ${it.name} does not follow the master
     evidence: '"role \($it.role), \($it.health)"'
-  not_persistent:                           # and then the replicas copy the emptiness
+  not_persistent:                           # the replicas then copy the empty master
     severity: critical
     when: '[$cluster.members[] | select(.persistent == false)]'
     means: ${it.name} writes nothing to disk; a master that restarts by itself comes back empty
@@ -47,7 +47,7 @@ findings:
     mend: redis-cli config set appendonly yes
   memory_full:
     when: '[$steps.memory.nodes[] | select(.ok and .limit > 0 and .used * 100 >= .limit * $inputs.memory_limit)]'
-    means: ${it.node} is nearly out of memory, and refuses writes or drops keys beyond it
+    means: ${it.node} is nearly out of memory, and refuses writes or drops keys at the limit
     evidence: '"\($it.used) of \($it.limit) bytes"'
   not_at_boot:
     when: '[$steps.boot.nodes[] | select(.ok and .state != "enabled")]'

@@ -2,11 +2,11 @@ runbook: redis/move-leader
 summary: Make another Redis server the master, without losing a write.
 verb: move-leader
 inputs:
-  node: { type: node, state: member, help: the server that is to be the master no longer }
+  node: { type: node, state: member, help: the current master; a replica takes over }
 
 steps:
   transfer:                                 # Sentinel itself does not wait for the replicas: writes would be lost
-    act: Hold back writes until the replicas have everything, then have Sentinel make it the master
+    act: Pause writes until the replicas have all data, then let Sentinel fail over
     at: leader
     effect: { transfer-leadership: "${node}" }
     run: |

@@ -1,15 +1,15 @@
 runbook: redis/recover
-summary: Make the newest replica the master, when most sentinels are lost for good and the others elect none.
+summary: Make the newest replica the master, when most sentinels are permanently lost and the others cannot elect a master.
 verb: recover
 danger: go on without ${lost} and lose what only they have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  left: { type: nodes, help: "all nodes that are left: r3" }
-  lost: { type: nodes, help: "the nodes that are lost for good: r1,r2" }
+  left: { type: nodes, help: "all remaining nodes: r3" }
+  lost: { type: nodes, help: "the nodes that are permanently lost: r1,r2" }
 
 steps:
-  others:                                   # they may have a majority that the ones that are left do not hear of
-    diagnose: Whether the lost ones can agree on a master
+  others:                                   # they may have a majority that the remaining nodes cannot reach
+    diagnose: Check whether the lost sentinels can agree on a master
     at: ${lost}
     max_failures: 100%
     run: cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}
@@ -19,8 +19,8 @@ steps:
     diagnose: They cannot
     expect: '[$steps.others.nodes[]? | select(.agree == true)] == []'
 
-  lost_majority:                            # Sentinel's own judgement. A master that lives must not get a rival
-    diagnose: Most sentinels are down, and so is the master unless it is one of those that are left
+  lost_majority:                            # Sentinel's own check. It prevents a second master while the first one runs
+    diagnose: Most sentinels are down, and the master is down or on a remaining node
     needs: []
     at: ${left}
     run: |
@@ -34,12 +34,12 @@ steps:
     steady: 5
 
   first:
-    diagnose: The sentinel that acts for all
+    diagnose: Choose the sentinel that runs the failover
     needs: [nobody, lost_majority]
     out: { name: '$inputs.left[0].name' }
 
   promote:                                  # a forced failover needs no votes. Its new epoch makes the old master a replica if it returns
-    act: Have Sentinel make the newest replica the master
+    act: Tell Sentinel to make the newest replica the master
     at: ${left}
     run: |
       [ ${here.name} = ${steps.first.name} ] || exit 0
@@ -57,22 +57,22 @@ steps:
     because: clients write to it from then on
 
   known:
-    verify: All sentinels that are left know the new master
+    verify: All remaining sentinels know the new master
     at: ${left}
     run: sentinel sentinel get-master-addr-by-name ${here.master} | head -n 1
     expect: . as $address | $inputs.left | any(.address == $address)
     within: 1m
     every: 1s
 
-  forget:                                   # the dead ones count in every vote
-    act: Have the sentinels that are left forget the others, and agree alone
+  forget:                                   # the dead sentinels count in every vote
+    act: Make the remaining sentinels forget the lost ones, and set their quorum to 1
     at: ${left}
     serial: 1
     run: sentinel sentinel set ${here.master} quorum 1 && forget_the_gone
     timeout: 1m
     idempotent: true
     rollback: none
-    because: sentinels that run are found again
+    because: the sentinels find a running sentinel again automatically
 
   healthy:
     verify: One of them is the master, and the others follow it

@@ -11,7 +11,7 @@ steps:
     with: { node: "${node}" }
 
   stop:
-    act: Stop Redis on it, now and at every boot
+    act: Stop and disable Redis on it
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
@@ -24,14 +24,14 @@ steps:
     service: { name: "${node.sentinel_service}", state: stopped, enabled: false }
 
   forget:                                   # sentinels never forget by themselves, and count a dead one in every vote
-    act: Have each other sentinel forget it, one after the other
+    act: Tell each other sentinel to forget it, one after the other
     at: members - ${node}
     serial: 1
     run: forget_the_gone
     timeout: 1m
     idempotent: true
     rollback: none
-    because: a sentinel that runs is found again by the others
+    because: the sentinels find a running sentinel again automatically
 
   well:
     verify: The others are healthy without it

@@ -1,5 +1,5 @@
 runbook: redis/replace-node
-summary: Replace a node of a Redis cluster, dead or alive, by a spare node.
+summary: Replace a node of a Redis cluster, dead or alive, with a spare node.
 verb: replace-node
 inputs:
   old: { type: node, state: member, help: the node that leaves }
@@ -14,9 +14,9 @@ steps:
     use: redis/remove-node
     with: { node: "${old}" }
   forget:
-    act: Have the new sentinel forget the old one too
+    act: Tell the new sentinel to forget the old one too
     at: ${new}
     run: forget_the_gone
     idempotent: true
     rollback: none
-    because: a sentinel that runs is found again
+    because: the sentinels find a running sentinel again automatically

@@ -2,7 +2,7 @@ system: redis
 summary: Redis 6.2 and later, or Valkey, with Sentinel on every node and systemd to start both.
 votes: false                  # the sentinels choose the master
 
-node:                         # what every node has, unless the inventory says otherwise
+node:                         # defaults for every node; the inventory can override them
   master: mymaster            # the name that Sentinel gives the master
   product: redis              # in the names of programs, units and directories
   port: 6379
@@ -38,8 +38,8 @@ before_run: |                 # the password stays on the node
 
 observe:
   timeout: 8s
-  agreement: leader           # its word on the members is enough
-  ask:                        # put to every member, in parallel
+  agreement: leader           # the leader's member list is enough
+  ask:                        # these run on every member, in parallel
     replication: { run: redis info replication, parse: keys }
     save: { run: "redis config get save", parse: { lines: '^(?<rule>\d.*)$' } }
     persistence: { run: redis info persistence, parse: keys }
@@ -73,7 +73,7 @@ guards:                       # `stop` includes `restart`
       or ($after.members | any(.healthy and (.leader | not) and .name != $target.name))
     because: no healthy replica would be left to take over
     evidence: '[$cluster.members[] | "\(.name) is \(.health)"] | join(", ")'
-  sentinels:                  # Sentinel's own judgement, asked beside belay's
+  sentinels:                  # Sentinel's own check, in addition to belay's
     on: [stop, remove, wipe, transfer-leadership, add-voter]   # an old master that is cut off would give its data to a new member
     require: $cluster.members | any(.sentinels != null and (.sentinels | startswith("OK")))
     because: the sentinels cannot agree on a new master

@@ -149,7 +149,7 @@ findings:
       ([$nodes[] | select(.member == null and .role != "balancer") | .name][0] // "SPARE") as $spare
       | [$cluster.members[] | select(.status == "DOWN" or (.healthy | not)) | {name, health, status, last_seen, spare: $spare}]
     means: ${it.name} is a member and does not serve
-    evidence: '"gossip calls \($it.name) \($it.status), asked it is \($it.health)" + (if $it.last_seen then ", last seen \($it.last_seen)" else "" end)'
+    evidence: '"gossip reports \($it.name) as \($it.status), and belay finds it \($it.health)" + (if $it.last_seen then ", last seen \($it.last_seen)" else "" end)'
     mend: belay replace-node ${it.name} --with ${it.spare}
   no_quorum:
     severity: critical
@@ -188,7 +188,7 @@ findings:
       [$cluster.members[] | .id as $from | .lags[]? | select(.seconds == null or .seconds >= $inputs.lag_limit)
         | {replica: (.of[0] // $from), seconds}] | group_by(.replica) | map(.[0])
     means: ${it.replica} is behind the others
-    evidence: '"\($it.seconds // "an unknown number of") s; \($inputs.lag_limit) s are the limit"'
+    evidence: '"\($it.seconds // "an unknown number of") s; \($inputs.lag_limit) s is the limit"'
   lag_unknown:
     severity: warning
     when: |
@@ -199,8 +199,8 @@ findings:
   slow:
     severity: warning
     when: '[$steps.queries.nodes[] | select(.ok and .p99 > $inputs.latency_limit)]'
-    means: 'queries on ${it.node} take long: more nodes would help'
-    evidence: '"p99 of \($it.asked) queries that belay asked: \($it.p99) s; \($inputs.latency_limit) s are the limit"'
+    means: 'queries on ${it.node} are slow: more nodes would help'
+    evidence: '"p99 of \($it.asked) queries that belay asked: \($it.p99) s; \($inputs.latency_limit) s is the limit"'
   latency_unknown:
     severity: warning
     when: '[$steps.queries.nodes[] | select(.ok | not)]'
@@ -216,7 +216,7 @@ findings:
     when: |
       [$cluster.members[] | select(.alone) | .name] as $alone
       | [$steps.outage.nodes[] | select(.ok and (.node | IN($alone[])) and (.copy_age == null or .copy_age > $steps.size.target.rpo))]
-    means: more writes would be lost with ${it.node} than the target allows
+    means: a failure of ${it.node} would lose more writes than the target allows
     evidence: |
       (if $it.copy_age == null then "there is no copy of its data" else "the newest copy of its data is \($it.copy_age) s old" end)
       + "; the target (RPO) is \($steps.size.target.rpo) s"
@@ -224,7 +224,7 @@ findings:
   at_risk:                                  # in a cluster, the RPO depends on the replication lag
     severity: warning
     when: '[$cluster.members[] | {name, age: ([.lags[]?.seconds | numbers] | max)} | select(.age != null and .age > $steps.size.target.rpo)]'
-    means: more writes would be lost with ${it.name} than the target allows
+    means: a failure of ${it.name} would lose more writes than the target allows
     evidence: '"a replica is \($it.age) s behind; the target (RPO) is \($steps.size.target.rpo) s"'
     mend: belay check-data ${it.name}
   disk_full:
@@ -265,7 +265,7 @@ findings:
     when: |
       [$cluster.members[].address | values] as $living | ($cluster.agreed and ($cluster.members | all(.healthy))) as $whole
       | [$steps.balancers.nodes[] | select(.ok and (.targets | length) > 0 and $whole and (.targets | sort) != ($living | sort))]
-    means: the load balancer on ${it.node} does not send to exactly the members
+    means: the backends of the load balancer on ${it.node} differ from the members
     evidence: '"it sends to \($it.targets | join(", "))"'
     mend: belay load-balancer ${it.node}
   too_small:

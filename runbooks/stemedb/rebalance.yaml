@@ -47,7 +47,7 @@ steps:
           status=$(shard "$id" rebalance_status) && owner=$(shard "$id" owner) || exit
           case ,${steps.choose.before},"$id":${here.move_done},"$id":${here.move_failed}, in
             *,"$id:$status",*) [ "$owner" = "$from" ] || move "$id" "$from" undo ${patience} ;;
-            *) echo "$id is still on its way: $status" >&2; exit 1 ;;
+            *) echo "$id is still moving: $status" >&2; exit 1 ;;
           esac
         done
 

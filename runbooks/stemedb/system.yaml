@@ -105,7 +105,7 @@ observe:
               [$members[] | select(.status == "UP" and .id != $member.id)] as $others
               | if $shards != null then
                   [$shards[] | select((.replicas | index($member.id)) and (.replicas | any(IN($others[].id)) | not))] | length
-                # Shards that do not say where they are: where all members have everything, an equal count is a copy.
+                # The shards list no replicas. If every member holds all data, a member with an equal count has a copy.
                 elif $node.counts == "equal" and ($others | any(.assertion_count >= $member.assertion_count - 1)) then 0
                 else null end)
           }]

@@ -7,7 +7,7 @@ inputs:
 
 steps:
   led:
-    diagnose: The ensemble has a leader, and no other server has the new one's number
+    diagnose: The ensemble has a leader, and no other server has the ID of the new node
     expect: $before.leader != null and ($before.members | all(.id != "\($inputs.node.server_id)"))
 
   reach:                                    # only the leader listens at the other port
@@ -17,19 +17,19 @@ steps:
     run: nc -z -w 3 ${leader.address} ${leader.peer_port} && nc -z -w 3 ${leader.address} ${leader.election_port}
 
   vacant:
-    diagnose: ZooKeeper is installed and configured there, does not run, and has its number and no data
+    diagnose: ZooKeeper is installed and configured there, is not running, and has its server ID and no data
     needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
-      ! systemctl is-active --quiet ${node.service} || fail "ZooKeeper runs already"
+      ! systemctl is-active --quiet ${node.service} || fail "ZooKeeper is already running"
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       [ ! -e ${node.data_dir}/version-2 ] || fail "there is data in" ${node.data_dir}: set it aside first
 
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
   seeds:
-    diagnose: The members, and the new one without a vote
+    diagnose: Build the member list, with the new node as an observer
     needs: []
     out:
       list: |
@@ -37,7 +37,7 @@ steps:
         + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer;\(.port)"] | join("\n")
 
   configure:                                # ZooKeeper itself changes both files as soon as it runs
-    act: Tell it who the members are
+    act: Write the member list to its configuration
     needs: [led, reach, vacant, seeds]
     at: ${node}
     run: |
@@ -52,7 +52,7 @@ steps:
       run: '[ ! -e ${node.config_file}.before-${run.id} ] || mv -- ${node.config_file}.before-${run.id} ${node.config_file}'
 
   start:
-    act: Start ZooKeeper on it, now and at every boot
+    act: Start and enable ZooKeeper on it
     at: ${node}
     run: systemctl enable --now ${node.service}
     rollback:

@@ -1,7 +1,7 @@
 runbook: zookeeper/diagnose
-summary: Look for what is wrong with a ZooKeeper ensemble, or soon will be.
+summary: Find problems and early warnings in a ZooKeeper ensemble.
 inputs:
-  disk_limit: { type: percent, default: 85%, max: 100%, help: how full the disk of the data may be }
+  disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
   latency_limit: { type: int, default: 100, min: 1, help: how many milliseconds a request may take on average }
 
 steps:
@@ -15,7 +15,7 @@ steps:
     timeout: 10s
 
   load:
-    diagnose: How long requests take
+    diagnose: Measure the request latency
     needs: []
     at: members
     run: ask mntr
@@ -34,7 +34,7 @@ findings:
   no_leader:
     severity: critical
     when: $cluster.leader == null
-    means: there is no leader, so that writes fail
+    means: there is no leader, so writes fail
     evidence: $cluster.problems
     mend: journalctl -u zookeeper -n 50
   member_down:
@@ -45,15 +45,15 @@ findings:
     mend: belay replace-node ${it.name} --with SPARE
   even_voters:
     when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0
-    means: an even number of votes tolerates no more failures than one vote less
+    means: an even number of votes tolerates no more failures than one vote fewer
     evidence: '[$cluster.voters[].name] | join(", ")'
   slow:
     when: '[$steps.load.nodes[] | select(.ok and .latency > $inputs.latency_limit)]'
-    means: requests take long on ${it.node}
+    means: requests are slow on ${it.node}
     evidence: '"\($it.latency) ms on average, \($it.waiting) wait"'
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'
-    means: the disk of ${it.node} is nearly full, and ZooKeeper stops when it is
+    means: the disk of ${it.node} is nearly full, and ZooKeeper stops on a full disk
     evidence: '"\($it.used) % of \($it.mount)"'
     mend: zkCleanup.sh -n 3

@@ -1,15 +1,15 @@
 runbook: zookeeper/recover
-summary: Start a ZooKeeper ensemble anew from one member, when its majority is lost for good.
+summary: Rebuild a ZooKeeper ensemble from one member, after its majority is permanently lost.
 verb: recover
 danger: start anew from ${keep} and lose what only ${lost} have
 lost: lost                                  # they cannot take part in the lock
 inputs:
-  keep: { type: node, help: the member that has the most }
+  keep: { type: node, help: the member with the newest data }
   lost: { type: nodes, help: "all other members, dead or alive: z2,z3" }
 
 steps:
   named:                                    # a member that is left out could form an ensemble with those that come back
-    diagnose: ${keep} and ${lost} are all members
+    diagnose: ${keep} and ${lost} are the only members
     at: ${keep}
     run: cat ${keep.config_file} $(sed -n 's/^dynamicConfigFile=//p' ${keep.config_file})
     parse: { lines: '^server\.(?<id>\d+)=' }
@@ -23,8 +23,8 @@ steps:
     every: 2s
     steady: 5
 
-  others:                                   # they may have a majority that ${keep} does not hear of
-    diagnose: Whether the others serve, and how far each of them is
+  others:                                   # they may have a majority that ${keep} cannot reach
+    diagnose: Check whether the other members serve, and read their log positions
     at: ["${keep}", "${lost}"]
     max_failures: 100%
     run: |
@@ -39,7 +39,7 @@ steps:
           sed -n 's/.* session 0x[0-9a-f]* cxid 0x[0-9a-f]* zxid \(0x[0-9a-f]*\) .*/\1/p' | tail -n 1)
       echo epoch: $(cat ${here.data_dir}/version-2/currentEpoch || echo 0)
     parse: keys
-    out:                                    # what an election compares; the digits of a change have no fixed number
+    out:                                    # an election compares these; the length of a transaction ID varies
       serves: .serves
       position: '[(.epoch | tonumber), (.zxid | ltrimstr("0x") | length), .zxid]'
 
@@ -47,20 +47,20 @@ steps:
     diagnose: No other member serves either
     expect: '[$steps.others.nodes[]? | select(.serves == "yes")] == []'
 
-  majority:                                 # started again, they go on without loss
-    diagnose: No majority is left with its data
+  majority:                                 # such a majority can be restarted without data loss
+    diagnose: The members that still have data are not a majority
     needs: [others]
     expect: '[$steps.others.nodes[] | select(.position[1] > 1)] | length * 2 <= ($inputs.lost | length) + 1'
 
   most:
-    diagnose: No other member that answers has more than ${keep}
+    diagnose: No other reachable member has newer data than ${keep}
     needs: [others]
     expect: |
       [$steps.others.nodes[] | select(.serves != null)] as $all
       | ($all | all(.position[1] > 0)) and ($all | any(.node == $inputs.keep.name and .position == ($all | map(.position) | max)))
 
-  hidden:                                   # it could belong to a majority that lives
-    diagnose: A member that belay cannot ask is dead for ${keep} too
+  hidden:                                   # such a node could belong to a working majority
+    diagnose: Members that belay cannot reach are unreachable from ${keep} too
     needs: [others]
     at: ${keep}
     each: { peer: "${lost}" }
@@ -71,7 +71,7 @@ steps:
   # If most of them came back, they would have a majority of their own, and there would be two ensembles.
   # belay: allow stop-without-effect because there is no majority that a guard could judge
   stop_others:
-    act: Stop ZooKeeper on the others, now and at every boot
+    act: Stop and disable ZooKeeper on the others
     needs: [nobody, majority, most, hidden]
     at: ${lost}
     unreachable: later
@@ -84,7 +84,7 @@ steps:
     service: { name: "${keep.service}", state: stopped }
 
   alone:                                    # `standaloneEnabled` would keep other members from joining
-    act: Tell it that it is the only member
+    act: Configure it as the only member
     at: ${keep}
     run: |
       cp -p -- ${keep.config_file} ${keep.config_file}.part-${run.id} || exit

@@ -23,7 +23,7 @@ steps:
     steady: 2
 
   stop:
-    act: Stop ZooKeeper on it, now and at every boot
+    act: Stop and disable ZooKeeper on it
     at: ${node}
     unreachable: later                      # a machine that is off would start it when it is switched on
     service: { name: "${node.service}", state: stopped, enabled: false }

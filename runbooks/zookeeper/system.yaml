@@ -1,9 +1,9 @@
 system: zookeeper
 summary: ZooKeeper 3.5 and later with dynamic reconfiguration, and systemd to start it.
-votes: false                  # no command moves leadership, so that belay's own rule could never restart the leader
+votes: false                  # no command moves leadership, so belay's built-in guard would never allow a restart of the leader
 
-node:                         # what every node has, unless the inventory says otherwise
-  server_id: 0                # the number in `myid`, another one for each node: write it into the inventory
+node:                         # defaults for every node; the inventory can override them
+  server_id: 0                # the number in `myid`, different for each node: write it into the inventory
   port: 2181
   peer_port: 2888
   election_port: 3888
@@ -31,7 +31,7 @@ before_run: |
     echo "$said" | tail -n 3 >&2
     return 1
   }
-  idle() {                    # whether ZooKeeper serves nothing. Any other answer counts as service
+  idle() {                    # succeeds only if ZooKeeper clearly does not serve
     case $(ask srvr),$(systemctl is-active ${here.service}) in
       *'not currently serving requests'*|,inactive|,failed) ;;
       *) return 1 ;;
@@ -40,8 +40,8 @@ before_run: |
 
 observe:
   timeout: 8s
-  agreement: leader           # it leads only with a majority behind it
-  ask:                        # put to every member, in parallel
+  agreement: leader           # a leader always has a majority
+  ask:                        # these run on every member, in parallel
     state: { run: ask srvr, parse: keys }
     members: { run: ask conf, parse: { lines: '^(?:serverId=(?<self>\d+)|server\.(?<id>\d+)=(?<address>[^:;]+):(?<peer_port>\d+):(?<election_port>\d+):(?<role>\w+))' } }
   view: |
@@ -68,7 +68,7 @@ guards:                       # `stop` includes `restart`
       $effect == "remove" and $target.member.healthy != true
       or ([$after.voters[] | select((.healthy or .name == $target.name and $effect == "add-voter")
           and (.name != $target.name or $effect != "restart"))] | length) * 2 > ($after.voters | length)
-    because: too few healthy members would be left to decide anything
+    because: too few healthy members would be left for a majority
     evidence: '"\([$after.voters[] | select(.healthy)] | length) healthy of \($after.voters | length)"'
   one_at_a_time:
     on: [stop, wipe]

@@ -6,7 +6,7 @@ extension Contrary {
       moves: [
         .restart("systemctl restart chainfire"), .run("add-node n4", exit: 4, says: "reach"),
         .set("gossip: u, metrics_port: 9191"),
-        .diagnose("chainfire/latency --set over=1s", says: "writes took up to", not: "shows no metrics"),
+        .diagnose("chainfire/latency --set over=1s", says: "write latency p50, p95, p99:", not: "shows no metrics"),
         .run("add-node n4"),
       ])
   ]
@@ -43,7 +43,7 @@ extension Contrary {
       moves: [
         .run("remove-node n3", exit: 4, says: "enough_stores"), .set("replicas: 2"),
         .shell("standin fault stuck"),
-        .run("remove-node n3 --set stalled=2s", exit: 6, says: "PD does not take the store back"),
+        .run("remove-node n3 --set stalled=2s", exit: 6, says: "PD refuses to cancel the removal"),
       ]),
   ]
 
@@ -74,7 +74,7 @@ extension Contrary {
       moves: [
         .shell("standin fault placement shares node3"), .set("move_done: completed, move_failed: aborted"),
         .run("rebalance n3 --set shards=shard-00"), .shell("standin fault shard-stuck"),
-        .run("rebalance n3 --set patience=2", exit: 6, says: "is still on its way: in_progress"),
+        .run("rebalance n3 --set patience=2", exit: 6, says: "is still moving: in_progress"),
       ]),
   ]
 

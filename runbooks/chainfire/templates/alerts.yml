@@ -4,7 +4,7 @@ groups:
     rules:
       - record: chainfire:write_p99_seconds
         expr: histogram_quantile(0.99, sum by (le, instance) (rate(chainfire_write_duration_seconds_bucket[5m])))
-      # Leader minus follower: their labels differ, so that plain subtraction is always empty.
+      # Leader minus follower: their labels differ, so plain subtraction is always empty.
       - record: chainfire:raft_lag
         expr: scalar(max(chainfire_raft_index{role="leader"})) - chainfire_raft_index{role="follower"}
   - name: chainfire

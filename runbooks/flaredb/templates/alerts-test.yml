@@ -17,7 +17,7 @@ tests:
         alertname: FlareDBStoreSilent
         exp_alerts:
           - exp_labels: { severity: critical, job: flaredb, instance: n3 }
-            exp_annotations: { summary: "FlareDB on n3 tells nothing" }
+            exp_annotations: { summary: "FlareDB on n3 reports no metrics" }
   - interval: 1m
     input_series:
       - { series: 'flaredb_pending_peers_total{store_id="2"}', values: "0 120x15" }

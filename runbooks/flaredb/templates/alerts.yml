@@ -16,7 +16,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "FlareDB on {{ $labels.instance }} tells nothing"
+          summary: "FlareDB on {{ $labels.instance }} reports no metrics"
       - alert: FlareDBHighPendingPeers
         expr: flaredb_pending_peers_total > 100
         for: 10m
@@ -28,6 +28,6 @@ groups:
     rules:
       - record: flaredb:stores_up
         expr: count(flaredb_store_state == 1)
-      # A gauge despite its name: rate() would take every fall for a restart.
+      # A gauge despite its name: rate() would treat every decrease as a restart.
       - record: flaredb:pending_peers:deriv5m
         expr: deriv(flaredb_pending_peers_total[5m])

@@ -17,7 +17,7 @@ extension ChainfireTable {
       says: ["crt is not for 10."]),
     ProcedureFault(
       what: "a key that belongs to another certificate", more: ["--set", "certs={swapped}"], exit: 4,
-      says: ["do not belong together"]),
+      says: ["do not match"]),
   ]
 
   static let certificates: [Procedure] = [
@@ -35,10 +35,10 @@ extension ChainfireTable {
           exit: 0,
           says: ["every verification passed"]),
         ProcedureFault(
-          what: "the directory is there", more: ["--set", "out={certs}"], exit: 4, says: ["is there already"]),
+          what: "the directory is there", more: ["--set", "out={certs}"], exit: 4, says: ["already exists"]),
         ProcedureFault(
           what: "the key is another authority's", more: ["--set", "ca_key={strange}/ca.key"], exit: 4,
-          says: ["do not belong together"]),
+          says: ["do not match"]),
       ]),
     Procedure(
       runbook: "chainfire/install-certs", command: ["install-certs", "n4", "--set", "certs={certs}"],
@@ -105,7 +105,7 @@ extension ChainfireTable {
           says: ["Certificate will expire"]),
         ProcedureFault(
           what: "a CA that the members do not trust", more: ["--set", "certs={new}"], exit: 4,
-          says: ["another authority than the nodes trust", "authority=new"]),
+          says: ["not the CA that the nodes trust", "authority=new"]),
       ]),
     Procedure(
       runbook: "chainfire/retire-authority", command: ["retire-authority", "--set", "certs={certs}"],

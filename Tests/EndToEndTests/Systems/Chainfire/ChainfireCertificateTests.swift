@@ -88,7 +88,7 @@ extension EndToEndTests.ChainfireTLSTests {
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /dev/null -out certs/ca.crt -days 9 -subj /CN=x
         """)
       let strange = try await belay.run("diagnose", "chainfire/cannot-join")
-      #expect(strange.says("n4 trusts another authority than the members"), "\(strange)")
+      #expect(strange.says("n4 trusts a different CA than the members"), "\(strange)")
       _ = try await lab.output("n4", "cd /etc/centra-cloud && rm -r certs chainfire.toml")
       let refused = try await belay.run("add-node", "n4", "--yes")
       #expect(refused.exit == 4 && refused.says("install certificates first"), "\(refused)")

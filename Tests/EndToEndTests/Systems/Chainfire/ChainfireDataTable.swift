@@ -146,7 +146,7 @@ extension ChainfireTable {
             says: ["{other}"]),
           ProcedureFault(
             what: "the profile takes more memory than it may", more: ["--set", "memory_share=1%"], exit: 4,
-            says: ["memory enough for what the profile takes"], calls: ["chainfire-server": 0]),
+            says: ["enough memory for the profile"], calls: ["chainfire-server": 0]),
           ProcedureFault(
             what: "the last member cannot be restarted with it", trouble: [.standIn("small-memory n3")],
             exit: 5,

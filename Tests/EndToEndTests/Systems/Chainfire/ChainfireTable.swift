@@ -46,7 +46,7 @@ enum ChainfireTable {
       ]),
     Procedure(
       runbook: "chainfire/remove-node", command: ["remove-node", "{follower}", "--set", "settle=0"],
-      rollback: .irreversible(because: "a removed member has to catch up anew"),
+      rollback: .irreversible(because: "a removed member has to catch up again"),
       faults: [
         ("garbage", "status says"), ("half", "raft_te"), ("html", "<!DOCTYPE html>"),
         ("error", "server answered 500"),
@@ -88,7 +88,7 @@ enum ChainfireTable {
     Procedure(
       runbook: "chainfire/remove-node", command: ["remove-node", "{follower}", "--set", "settle=0"],
       prepare: [.belay("add-node", "n4"), .belay("add-node", "n5")],
-      rollback: .irreversible(because: "a removed member has to catch up anew"),
+      rollback: .irreversible(because: "a removed member has to catch up again"),
       faults: [
         ProcedureFault(
           what: "the machine of another one of five members is off", trouble: [.powerless("n4")], exit: 0,
@@ -97,7 +97,7 @@ enum ChainfireTable {
     Procedure(
       runbook: "chainfire/replace-node",
       command: ["replace-node", "{follower}", "--with", "n4", "--set", "settle=0", "--set", "patience=4s"],
-      rollback: .irreversible(because: "a removed member has to catch up anew"),
+      rollback: .irreversible(because: "a removed member has to catch up again"),
       faults: [
         ProcedureFault(
           what: "two leaders", trouble: .twoLeaders, exit: 4,

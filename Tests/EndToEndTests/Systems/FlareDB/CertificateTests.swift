@@ -83,7 +83,7 @@ extension EndToEndTests.FlareDBAsItIs {
       }
       try await Task.sleep(for: .seconds(4))
       let found = try await belay.run("diagnose", "flaredb/tls")
-      #expect(found.exit == 4 && found.tells("signed by another CA than the one it trusts"), "\(found)")
+      #expect(found.exit == 4 && found.tells("signed by a different CA than the one it trusts"), "\(found)")
       #expect(found.tells("belay run flaredb/reissue-certs --set stores=n1,n2,n3"), "\(found)")
       let refused = try await belay.run("restart-node", "n1", "--yes")
       #expect(refused.exit == 4, "\(refused)")

@@ -35,7 +35,7 @@ extension FlareDBTable {
       faults: [
         ProcedureFault(
           what: "wrong CA: the stores do not trust it", more: ["--set", "authority=same"], exit: 4,
-          says: ["n1: ", "its CA comes first"],
+          says: ["n1: ", "install its CA first"],
           calls: ["flaredb-server": 0]),
         ProcedureFault(
           what: "missing SAN: a certificate does not name the address", more: ["--set", "certs={swapped}"],
@@ -61,7 +61,7 @@ extension FlareDBTable {
         ProcedureFault(
           what: "certificates of a CA that nobody trusts yet",
           command: ["run", "flaredb/trust", "--set", "certs={new}"],
-          exit: 4, says: ["n1: ", "its CA comes first"], calls: ["flaredb-server": 0]),
+          exit: 4, says: ["n1: ", "install its CA first"], calls: ["flaredb-server": 0]),
       ]),
     Procedure(
       runbook: "flaredb/reissue-certs",

@@ -32,7 +32,7 @@ enum FlareDBTable {
       faults: [
         ProcedureFault(
           what: "PD refuses", trouble: [.standIn("delete-answers 400")], exit: 5,
-          says: ["PD does not let the store go: can not remove store"], calls: ["DELETE ": 1]),
+          says: ["PD refuses to remove the store: can not remove store"], calls: ["DELETE ": 1]),
         ProcedureFault(
           what: "it is gone already, says PD, and lists it", trouble: [.standIn("delete-answers 410")],
           exit: 5,
@@ -60,7 +60,7 @@ enum FlareDBTable {
         ProcedureFault(
           what: "PD lets neither the old store go nor, on the way back, the new one",
           trouble: [.standIn("delete-answers 400")], exit: 6,
-          says: ["FAILED leave.drain", "PD does not let the store go", "NOT UNDONE join.register.join"],
+          says: ["FAILED leave.drain", "PD refuses to remove the store", "NOT UNDONE join.register.join"],
           unchanged: false,
           calls: ["DELETE /pd/api/v1/store/3": 1]),
       ]),

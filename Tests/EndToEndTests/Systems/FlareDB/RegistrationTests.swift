@@ -45,7 +45,7 @@ extension EndToEndTests.FlareDB {
       #expect(refused.exit == 4 && refused.tells("reach_pd"), "\(refused)")
       try await start(lab, id: 4)
       let found = try await belay.run("diagnose", "flaredb/registration")
-      #expect(found.exit == 4 && found.tells("n4 does not reach PD"), "\(found)")
+      #expect(found.exit == 4 && found.tells("n4 cannot reach PD"), "\(found)")
 
       // No lab has firewalld: once it is asked, the packets are let through from outside.
       let running = try RunningBelay(
@@ -92,7 +92,7 @@ extension EndToEndTests.FlareDB {
         #expect(quick.tells(text), "\(text): \(quick)")
       }
       let slow = try await belay.run("diagnose", "flaredb/timeouts")
-      #expect(slow.tells("a get from n1 takes long"), "\(slow)")
+      #expect(slow.tells("a get from n1 is slow"), "\(slow)")
       #expect(
         slow.tells("compactions of n2 are slow") && slow.tells("tune --set profile=throttle"), "\(slow)")
       let logs = try await belay.run("diagnose", "flaredb/logs")

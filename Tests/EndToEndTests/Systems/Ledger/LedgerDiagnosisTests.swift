@@ -66,7 +66,7 @@ extension EndToEndTests.OnLedger {
       let cut = try await ledger.belay.run("diagnose", "lab")
       try await ledger.lab.fault(others[0], "accept-all")
       #expect(cut.exit == 4, "\(cut)")
-      #expect(cut.says("critical cut_off: \(others[1]) does not reach \(others[0])"), "\(cut)")
+      #expect(cut.says("critical cut_off: \(others[1]) cannot reach \(others[0])"), "\(cut)")
 
       try await ledger.fault("two-leaders \(others[0]) \(others[1])")
       let split = try await ledger.belay.run("diagnose", "lab")

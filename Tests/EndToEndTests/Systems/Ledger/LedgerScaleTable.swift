@@ -188,7 +188,7 @@ extension LedgerTable {
           says: ["start anew from n1 and lose what only n2,n3 have"]),
         ProcedureFault(
           what: "how much data one of them has is unknown, and not the least",
-          trouble: [.standIn("metrics-off n3")], exit: 4, says: ["n3 have is not known"]),
+          trouble: [.standIn("metrics-off n3")], exit: 4, says: ["and n3: start ledger there first"]),
         ProcedureFault(
           what: "the backup is older than its target",
           trouble: [

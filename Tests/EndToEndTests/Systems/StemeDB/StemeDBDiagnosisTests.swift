@@ -36,15 +36,15 @@ extension EndToEndTests.StemeDBTests {
       for text in [
         "critical sole_copies: n2 has the only serving copy of some shards",
         "warning counts_differ: n3 does not have all of the assertions",
-        "warning behind: node2 is behind the others", "seen  12.", "warning slow: queries on n1 take long",
+        "warning behind: node2 is behind the others", "seen  12.", "warning slow: queries on n1 are slow",
         "queries that belay asked: 1.5", "warning disk_full: the disk of n1 is nearly full",
         "info long_outage: the last outage of n1 was longer than the target", "the target (RTO) is 1 s",
-        "warning at_risk: more writes would be lost with", "the target (RPO) is 5 s",
+        "warning at_risk: a failure of", "would lose more writes", "the target (RPO) is 5 s",
         "warning cpu_busy: the processors of n2 are busy", "warning mixed_versions:",
         "seen  n3: SHA-256 ", "warning dead_seed: n1 has the seed 10.0.0.9:18183",
         "warning stray: StemeDB runs on n4, which is not a member",
         "mend  ssh n4 systemctl disable --now stemedb-api",
-        "warning balancer_stale: the load balancer on n5 does not send to exactly the members",
+        "warning balancer_stale: the backends of the load balancer on n5 differ from the members",
         "mend  belay load-balancer n5",
       ] {
         #expect(ill.says(text), "\(text) is missing in \(ill)")

@@ -182,7 +182,7 @@ enum StemeDBTable {
           exit: 5, says: ["FAILED move", "did not move: failed"], calls: ["/shards/rebalance": 1]),
         ProcedureFault(
           what: "a shard neither arrives nor fails", trouble: [.standIn("shard-stuck")], exit: 6,
-          says: ["did not move: moving", "is still on its way"], unchanged: false,
+          says: ["did not move: moving", "is still moving"], unchanged: false,
           calls: ["/shards/rebalance": 1]),
         ProcedureFault(
           what: "SSH drops in the midst of a move", trouble: [.dropped("n1")], once: "act    move", exit: 0,
