@@ -3,7 +3,7 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 SWIFT ?= swift
 PROGRAM ?= .build/release/belay
-# An import that Package.swift does not declare would build silently and blur the rooms' walls.
+# An import that Package.swift does not declare would otherwise build without an error.
 CHECK = --explicit-target-dependency-import-check error
 # No library is looked for beside the binary: it would cost every start 50 failed look-ups.
 RELEASE = -c release --static-swift-stdlib --disable-local-rpath -Xlinker -L$(STATIC) --product belay

@@ -146,7 +146,7 @@ import Testing
   /// The samples come from real etcd members, and from stand-ins for the other systems.
   @Test func everyShippedSystemHasSamples() async throws {
     let runbooks = Path.normalized("../../../runbooks", from: #filePath)
-    // `common` has runbooks of no system.
+    // The runbooks in `common` belong to no system.
     for name in try listDirectory(runbooks) where name != "common" {
       let result = try await check([:], [Path.join(runbooks, "\(name)/system.yaml")])
       #expect(result.exit == 0 && result.said.contains("sample"), "\(name): \(result)")

@@ -89,7 +89,7 @@ import Transport
     #expect(endpoint.client == nil, "libssh first")
   }
 
-  /// `ssh` is asked once for all nodes with the same settings, and their endpoints are what they would be otherwise.
+  /// belay calls `ssh` once for all nodes with the same settings. This must not change their endpoints.
   @Test func manyNodesAreAskedForAtOnce() async throws {
     let included = try scratch.write("Host db2? !db24\n  User inner\n", to: "included")
     let config = try scratch.write(

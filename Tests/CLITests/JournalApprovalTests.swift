@@ -6,7 +6,7 @@ import Testing
 
 /// What `belay journal verify` reports about the signatures of a plan.
 @Suite struct JournalApprovalTests {
-  @Test("guarantee 9: who approved a plan can be shown from its journal, against the operator's list")
+  @Test("guarantee 9: the journal shows the approvers of a plan, checked against the operator's list")
   func theListNamesThem() async throws {
     let bench = try EvidenceBench()
     try await bench.approvedRun()

@@ -17,7 +17,7 @@ struct JournalKillCampaign {
   ]
 
   @Test(
-    "guarantees 3 and 5: killed at any system call on its journal, a run is taken up, and each act has run once"
+    "guarantees 3 and 5: after a kill at any system call on the journal, the run resumes and each act runs once"
   )
   func killed() async throws {
     var cases: [(runbook: Int, call: String, number: Int)] = []
@@ -44,7 +44,7 @@ struct JournalKillCampaign {
   }
 
   @Test(
-    "guarantee 7: told that the disk failed, belay starts nothing more and exits with 11; the run goes on later"
+    "guarantee 7: after a disk error, belay starts nothing and exits with 11; the run can be resumed"
   )
   func failed() async throws {
     let calls = try await calls(of: 0)

@@ -53,7 +53,7 @@ import Testing
     #expect(!text(seen).contains("ok     gate"), "live, not from the end")
     _ = try bench.bench.scratch.write("", to: "go")
     let applied = try await run
-    #expect(applied.exit == 0, "a reader is in nobody's way: \(applied)")
+    #expect(applied.exit == 0, "a reader does not block the run: \(applied)")
     #expect(FixtureProcess.reap(tail) == 0)
     let said = withoutTimes(text(seen)).split(separator: "\n").dropFirst()
     #expect(

@@ -2,7 +2,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// What an operator's shell does to belay: variables that are not set, output that cannot be written.
+/// belay in an operator's shell, with unset variables and output that cannot be written.
 struct OperatorShellTests {
   @Test("an empty name chooses no run, not even the only one") func emptyRunName() async throws {
     let bench = try ApprovalBench()
@@ -16,7 +16,7 @@ struct OperatorShellTests {
     #expect(String(decoding: marks, as: UTF8.self) == "one\n")
   }
 
-  @Test("data that cannot be written is a failure, but not of a run that has acted") func fullDisk()
+  @Test("unwritable output fails a command, but not a run that has acted") func fullDisk()
     async throws
   {
     let bench = try ApprovalBench()

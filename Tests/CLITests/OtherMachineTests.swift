@@ -35,7 +35,7 @@ import Testing
     #expect(bench.marks == "one\nundone\n", "\(undone)")
   }
 
-  /// Everyone who can write to the store can write a whole journal anew, with correct hashes.
+  /// Everyone who can write to the store can rewrite a whole journal, with correct hashes.
   @Test("guarantee 9: a run from the store counts as approved only if its plan is signed")
   func aForgedPlanIsRefused() async throws {
     let bench = try ApprovalBench()

@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test(
-    "what is not the operator's to override",
+    "operators cannot override these guards",
     arguments: [
       (["--override", "sole", "--because", "x"], "cannot be overridden"),
       (["--override", "copis", "--because", "x"], "no guard \"copis\" can be overridden"),

@@ -5,7 +5,7 @@ import Testing
 
 /// Guarantee 9: belay runs exactly the approved plan. Uses real keys and the real ssh-keygen.
 @Suite struct PlanApprovalTests {
-  @Test("guarantee 9: an approved plan runs, and its journal holds who approved it")
+  @Test("guarantee 9: an approved plan runs, and its journal names the approvers")
   func approvedAndApplied() async throws {
     let bench = try ApprovalBench()
     try await bench.plan(approvals: 2)
@@ -79,7 +79,7 @@ import Testing
     #expect(try await bench.belay("apply", "the.plan").exit == 0)
   }
 
-  @Test("guarantee 9: two keys of one person are one person, and an author stays one under another key")
+  @Test("guarantee 9: a second key does not make an approver or the author a second person")
   func onePersonCountsOnce() async throws {
     let bench = try ApprovalBench()
     try bench.allow(["alice", "bob", "carol"].map { try bench.line($0) } + [bench.line("bob", key: "bob2")])
@@ -161,7 +161,7 @@ import Testing
     try await bench.expectRefusal("it has 10003 signatures, but belay reads at most 100")
   }
 
-  @Test("guarantee 9: an edit anywhere in a plan file voids it, also where only evidence is shown")
+  @Test("guarantee 9: any edit makes a plan file invalid, even in its evidence")
   func editedPlanFiles() async throws {
     let bench = try ApprovalBench()
     try await bench.plan()

@@ -68,7 +68,7 @@ import Testing
     #expect(try await bench.belay("plan", "./other.yaml", "--detailed-exit").exit == 2)
   }
 
-  @Test("guarantee 9: what an inventory demands, no command line goes below")
+  @Test("guarantee 9: the command line cannot lower the approvals that the inventory requires")
   func theInventoryDemands() async throws {
     let bench = try ApprovalBench()
     _ = try bench.scratch.write(

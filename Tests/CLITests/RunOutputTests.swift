@@ -39,7 +39,7 @@ import Testing
       try await bench.bench.belay(["runs"] + arguments).out.split(separator: "\n").count
     }
     #expect(try await lines() == 3)
-    // `belay show` need not name itself as what comes next.
+    // `belay show` does not suggest itself as the next command.
     let shown = try await bench.bench.belay("show", "last")
     #expect(shown.out.contains("\nresult  ") && !shown.out.contains("\nnext  "), "\(shown)")
     #expect(try await lines("--last", "2") == 2)

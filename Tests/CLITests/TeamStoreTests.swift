@@ -127,7 +127,7 @@ import Testing
     #expect(ran.exit == 0 && bench.marks == "one\n" && !ran.err.contains("the store"), "\(ran)")
   }
 
-  /// The variable may contain a password. It also counts more than the file.
+  /// The variable may contain a password. It also overrides the file.
   @Test func programsDoNotGetTheAddress() async throws {
     _ = try bench.scratch.write(
       """

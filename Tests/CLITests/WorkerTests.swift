@@ -176,7 +176,7 @@ import Testing
     #expect(dump.contains(answered) && !dump.contains("of-the-"))
   }
 
-  @Test("guarantee 9: the queue is no way around approvals")
+  @Test("guarantee 9: the queue cannot bypass approvals")
   func approvals() async throws {
     let rule = "approvals: { required: 1, allowed_signers: signers }"
     let bench = try WorkerBench(settings: rule)

@@ -5,7 +5,7 @@ import Testing
 @testable import Loading
 @testable import YAML
 
-/// What the code knows stands in the reference, and the other way round.
+/// The reference documents everything that the code accepts, and nothing else.
 @Suite struct CompletenessTests {
   private let runbook: DocPage
   private let references: DocPage
@@ -42,7 +42,7 @@ import Testing
         switch (key, value) {
         case ("properties", .object(let properties)):
           properties.entries.flatMap { [$0.key] + words(in: $0.value) }
-        // What a verb must not be.
+        // The names that a verb must not have.
         case ("not", _): []
         case ("enum", .array(let values)): values.compactMap(\.stringValue)
         case ("const", .string(let text)): [text]
@@ -98,7 +98,7 @@ import Testing
     #expect(known.count > 120)
   }
 
-  /// An executed example for each, so that none is only said to be there.
+  /// Each one needs an executed example, which proves that it exists.
   @Test func everyFunctionHasAnExample() {
     let words = Set(
       examples.flatMap { $0.split { !($0.isLetter || $0.isNumber || $0 == "_") } }.map(String.init))

@@ -6,13 +6,13 @@ import Planning
 import Platform
 import TestSupport
 
-/// Executes the blocks of one page in their order: some speak of those before them.
+/// Executes the blocks of one page in their order: some refer to earlier blocks.
 struct ExampleRunner {
   let page: DocPage
   let scratch = ScratchDirectory()
   var cluster: ExampleCluster
   var queries = QueryExamples()
-  /// What the block before made or printed.
+  /// The result or output of the previous block.
   var plan: Plan?
   var output: String?
   var parsed: Value?
@@ -34,7 +34,7 @@ struct ExampleRunner {
     }
   }
 
-  /// False for a block that nobody knows.
+  /// Returns false for an unknown kind of block.
   mutating func execute(_ block: DocBlock) async throws -> Bool {
     do {
       return try await dispatch(block)

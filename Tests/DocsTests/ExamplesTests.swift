@@ -2,27 +2,27 @@ import Model
 import Platform
 import Testing
 
-/// Every fenced block of the documentation is executed. What is done with it, the words behind its opening fence say;
-/// the first of them is the language that code hosting colours it in.
+/// Every fenced block of the documentation is executed. The words after its opening fence say how;
+/// the first word is the language for syntax colours.
 ///
 ///     yaml inventory        loads without a finding; the page's first one is the cluster of all its examples
 ///     yaml system           loads without a finding
-///     yaml inputs           stands under `inputs:`; the page's first one are the inputs of all its steps, each with the
-///                           value that a comment `# given VALUE` behind it says
+///     yaml inputs           goes under `inputs:`; the page's first one has the inputs of all its steps, each with the
+///                           value from its comment `# given VALUE`
 ///     yaml runbook          loads, checks and plans without a finding; without nodes it is run by the real program too
-///     yaml runbook exits 5  … and ends so
-///     yaml steps            stands under `steps:`; loads, checks and plans without a finding
+///     yaml runbook exits 5  … and ends with this exit code
+///     yaml steps            goes under `steps:`; loads, checks and plans without a finding
 ///     yaml steps refused    … but a guard refuses the plan
-///     yaml findings         stands under `findings:`, after the steps of the block before
+///     yaml findings         goes under `findings:`, after the steps of the block before
 ///     yaml wrong            steps that get exactly the diagnostics that their first line says: `# check says: CODE, CODE`;
 ///                           `yaml wrong inputs` and the like for others
 ///     yaml workflow         a CI file: its commands run in their order, as the CI service does it
 ///     yaml selectors        lines `at: SELECTOR  # n1, n2` or `# wrong CODE`
-///     text plan             every line stands in the plan of the block before, in this order; `…` leaves some out
+///     text plan             every line appears in the plan of the block before, in this order; `…` leaves some out
 ///     text output           the same in what the block before printed
-///     ANY file PATH         a file of the nodes or a template of the system, for the blocks behind it
+///     ANY file PATH         a file of the nodes or a template of the system, for the blocks after it
 ///     ANY result PATH       what the plan of the steps before makes of that file
-///     text parse            `parse: …`, `---` and an output; the next `json` block is what becomes of it
+///     text parse            `parse: …`, `---` and an output; the next `json` block is the parsed value
 ///     text ssh_config       `ssh` reads it, and finds a bastion for a node
 ///     sh quoting            lines `COMMAND  # [arg] [arg]` as real shells see them, `# value: "…"` for `${value}`
 ///     jq                    lines `QUERY  # VALUE, VALUE`, `# error: …`, `# refused: …` or `# nothing`; before them
@@ -32,7 +32,7 @@ import Testing
 ///     sh                    run by a shell that finds `belay`; `sh exits N` if not 0
 ///     console, text usage   every command and flag in them exists
 @Suite struct ExamplesTests {
-  /// Every page with examples, but those that have tests of their own.
+  /// Every page with examples, except those that have tests of their own.
   static let pages: [String] = {
     let others = [
       "docs/ARCHITECTURE.md",  // a drawing
@@ -53,7 +53,7 @@ import Testing
     for block in page.blocks {
       do {
         let isKnown = try await runner.execute(block)
-        if !isKnown { Issue.record("\(block): nobody knows how to execute this block") }
+        if !isKnown { Issue.record("\(block): unknown kind of block") }
       } catch {
         Issue.record("\(block): \(error)")
       }
@@ -69,7 +69,7 @@ import Testing
     }
   }
 
-  /// Each way of being wrong is seen: the machinery of this suite is no rubber stamp.
+  /// Tests the example runner itself: it must notice each kind of wrong example.
   @Test(arguments: [
     ("yaml steps", "a:\n  diagnose: t\n  at: leader\n  run: echo ${nobody}\n"),
     ("yaml steps", "a: { diagnose: t, at: leader, run: sleep 600 }\n"),
@@ -99,7 +99,7 @@ import Testing
   }
 }
 
-/// What is said of an example is not so.
+/// Examples whose stated result is wrong.
 struct FalseExample: Error, CustomStringConvertible {
   let description: String
   init(_ description: String) { self.description = description }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import CLI
 
-/// Pages that repeat what the code knows are made from it, or compared with it.
+/// Reference pages are generated from the code, or compared with it.
 @Suite struct ReferencePagesTests {
   @Test func everyCommandAndFlagIsThere() {
     #expect(GeneratedPage.problem("docs/commands.md", text: Self.commands) == nil)

@@ -3,7 +3,7 @@ import Model
 import TestSupport
 import Testing
 
-/// Random edits of odd texts, held against the parsers that people use.
+/// Random edits of unusual texts, checked with real parsers.
 @Suite struct EditingPropertyTests {
   @Test(arguments: SettingsFormat.allCases) func onlyTheNamedKeyChanges(_ format: SettingsFormat) async throws
   {
@@ -20,11 +20,11 @@ import Testing
         if let found = try check(text, value, format, path, new, seed: seed) { cases.append(found) }
       }
     }
-    // Enough of them must have been possible, or the test tests nothing.
+    // Enough edits must succeed, or the test proves nothing.
     #expect(cases.count > texts.count * 12, "seed \(seed)")
     let after = try await ParserOracle.ask(cases.map { .init(format: format, text: $0.text) })
     for (made, value) in zip(cases, after) {
-      // A table of TOML that only its entries imply goes with the last of them.
+      // An implicit TOML table disappears with its last entry.
       let isRight =
         format == .toml
         ? value?.withoutEmptyTables == made.expected.withoutEmptyTables : value == made.expected
@@ -42,7 +42,7 @@ import Testing
     var expected: Value
   }
 
-  /// The text after the edit, or nil for one that is refused; what needs no parser is checked at once.
+  /// The text after the edit, or nil if the edit is refused. Also runs the checks that need no parser.
   private func check(
     _ text: String, _ value: Value, _ format: SettingsFormat, _ path: [String], _ new: SettingValue?,
     seed: UInt64
@@ -79,7 +79,7 @@ import Testing
     }
   }
 
-  /// Damaged texts: whatever is accepted is still read by the real parser.
+  /// If the editor accepts a damaged text, the real parser must still read the result.
   @Test(arguments: [SettingsFormat.toml, .json, .yaml]) func damageIsNeverMadeWorse(_ format: SettingsFormat)
     async throws
   {
@@ -103,7 +103,7 @@ import Testing
     }
     let answers = try await ParserOracle.ask(questions)
     for index in stride(from: 0, to: questions.count, by: 2) {
-      // What its own parser refuses, nobody can break.
+      // Skip texts that the real parser refused before the edit.
       guard let before = answers[index] else { continue }
       let isRight = answers[index + 1] == before.setting(["zz"], to: 1)
       #expect(
@@ -154,7 +154,7 @@ import Testing
 }
 
 extension SettingValue {
-  /// What the parsers see: files without types hold texts.
+  /// The value as the parsers see it: formats without types hold only strings.
   fileprivate func plain(in format: SettingsFormat) -> Value {
     let isTyped = format != .ini && format != .env
     switch self {

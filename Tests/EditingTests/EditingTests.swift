@@ -2,7 +2,7 @@ import Editing
 import Model
 import Testing
 
-/// Whole texts before and after, one for each habit of those who write such files by hand.
+/// Whole texts before and after, one for each style of hand-written file.
 @Suite struct EditingTests {
   private func edit(
     _ text: String, _ format: SettingsFormat, set: [String: SettingValue] = [:], remove: [String] = []

@@ -2,7 +2,7 @@ import Model
 import Platform
 import Testing
 
-/// What the parsers that people use make of a text: Python's tomllib, json, configparser, PyYAML, and the shell.
+/// Reads texts with real parsers: Python's tomllib, json, configparser, PyYAML, and the shell.
 enum ParserOracle {
   struct Question {
     var format: SettingsFormat

@@ -1,6 +1,6 @@
 import Model
 
-/// Files as people leave them, each accepted by its own parser.
+/// Hand-written files, each accepted by its own parser.
 let sampleTexts: [SettingsFormat: [String]] = [
   .toml: [
     "# top\n\ntitle = \"x\" # why\n\n[a] # table\nb = 1\n  c = 'lit'\n\n# about d\n[a.d]\ne = [1, 2, # two\n  3]\nf = 1979-05-27 07:32:00\n\n[[list]]\nx = 1\n[list.sub]\ny = 2\n[[list]]\nx = 3\n",

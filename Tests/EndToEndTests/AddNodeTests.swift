@@ -29,7 +29,7 @@ extension EndToEndTests.OnOneLab {
       let file = try await lab.output("n4", "stat -c '%a %U:%G' /etc/default/etcd; cat /etc/default/etcd")
       #expect(file.hasPrefix("644 root:root\n"))
       #expect(file.contains("ETCD_NAME=n4\n"))
-      // What was reviewed is what was written, line for line.
+      // The written file equals the reviewed one, line for line.
       for line in file.split(separator: "\n") where line.hasPrefix("ETCD_") {
         #expect(added.unwrapped.contains("+ \(line)"), "\(line)")
       }

@@ -3,7 +3,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// A run that waits for a person, as its users see it.
+/// A run that waits for an operator, tested through the command line.
 @Suite struct ApproveTests {
   private func belay() throws -> BelayProgram {
     let belay = try BelayProgram()

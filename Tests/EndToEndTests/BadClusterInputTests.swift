@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {
-  /// What is wrong with the nodes, their keys or the disk, on real nodes.
+  /// Problems with nodes, keys and disks, on real nodes.
   @Suite struct BadClusterInputTests {
     private func withOwnFiles(_ lab: LabDescription) throws -> (
       BelayProgram, inventory: String, knownHosts: String
@@ -19,7 +19,7 @@ extension EndToEndTests.OnOneLab {
       return (belay, own, knownHosts)
     }
 
-    /// How often sshd on n1 let somebody in, and how often somebody tried.
+    /// The numbers of successful and attempted logins on n1.
     private func logins(_ lab: LabDescription) async throws -> Int {
       let log = try await lab.output(
         "n1", "journalctl -u ssh --no-pager -o cat | grep -c 'Accepted publickey'")
@@ -59,7 +59,7 @@ extension EndToEndTests.OnOneLab {
       #expect(changed.exit == 10, "\(changed)")
       #expect(
         changed.says("changed") || changed.says("differ") || changed.says("another host key"), "\(changed)")
-      // Asking was a login of its own.
+      // Reading the counts needed a login too.
       #expect(try await logins(lab) == before + 1)
     }
 
@@ -74,7 +74,7 @@ extension EndToEndTests.OnOneLab {
       #expect(result.err.contains("refused"), "\(result)")
     }
 
-    /// There is no room for what the first act will have to record, so that it is refused.
+    /// The disk has no room for the records of the first act, so belay refuses the act.
     @Test(.timeLimit(.minutes(10)), arguments: [64, 512]) func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
       kilobytes: Int
     ) async throws {

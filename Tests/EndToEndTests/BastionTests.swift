@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {
-  /// A fleet as companies have it: only a bastion reaches the nodes, and root does not log in.
+  /// A typical company fleet: only a bastion reaches the nodes, and root does not log in.
   @Suite struct BastionTests {
     /// Only some steps become another user.
     private static let users = """

@@ -42,7 +42,7 @@ struct BelayProgram {
     var err: String
 
     var description: String { "exit \(exit)\n\(out)\n\(err)" }
-    /// What went to standard error, with wrapped lines of a plan whole again.
+    /// Standard error, with the wrapped lines of a plan joined.
     var unwrapped: String { err.replacing(/\n *↳/, with: "") }
     func says(_ text: String) -> Bool { out.contains(text) || err.contains(text) }
   }
@@ -67,7 +67,7 @@ struct BelayProgram {
     }
   }
 
-  /// The newest journal, to read or to spoil.
+  /// The newest journal, to read or to damage.
   func newestJournal() throws -> String {
     let runs = Path.join(home, "runs")
     let name = try #require(try listDirectory(runs).filter { $0.hasSuffix(".jsonl") }.max())

@@ -4,7 +4,7 @@ import Lab
 import Platform
 import Testing
 
-/// What a user gets wrong before any node is asked. Needs no lab and no root.
+/// User errors that belay finds before it contacts a node. Needs no lab and no root.
 @Suite struct CommandLineTests {
   private func program(_ inventory: String? = sample) throws -> BelayProgram {
     var belay = try BelayProgram()
@@ -134,7 +134,7 @@ import Testing
   }
 
   @Test(
-    "A step about nodes needs a cluster, wherever it stands",
+    "A step on nodes needs a cluster, at any position in the runbook",
     arguments: [
       "  all:\n    for: { member: members }\n    steps: { a: { diagnose: a, at: \"${member}\", run: 'true' } }\n",
       "  all:\n    use: etcd/called\n",
@@ -164,7 +164,7 @@ import Testing
     #expect(belay.journalCount() == 0)
   }
 
-  /// All of them in one go, each with its place.
+  /// belay reports all errors at once, each with its position.
   @Test func tenMistakesInARunbookAreAllShown() async throws {
     let belay = try program()
     _ = try belay.scratch.write(
@@ -212,7 +212,7 @@ import Testing
     let run = try await belay.run("run", "etcd/broken", "n2", "--yes")
     #expect(run.exit == 3, "\(run)")
     #expect(belay.journalCount() == 0)
-    // One bad runbook does not keep the others from their work.
+    // One invalid runbook does not block the others.
     #expect(try await belay.run("plan", "add-node", "n2", "--timeout", "1s").exit == 10)
   }
 

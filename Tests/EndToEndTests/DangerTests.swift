@@ -3,7 +3,7 @@ import Model
 import Platform
 import Testing
 
-/// What may be lost is named, and typed by the operator, before anything is touched.
+/// Before belay changes anything, the operator must type a phrase that names the loss.
 @Suite struct DangerTests {
   private let runbook = """
     runbook: erase

@@ -2,7 +2,7 @@ import Lab
 import Model
 import Testing
 
-/// The shipped diagnosis on a real cluster: nothing where nothing is wrong, and a stopped member with its evidence.
+/// The shipped diagnosis on a real cluster: no findings if it is healthy, and evidence for a stopped member.
 extension EndToEndTests.OnOneLab {
   @Suite struct DiagnoseTests {
     @Test(.timeLimit(.minutes(10))) func findsNothingAndThenAStoppedMember() async throws {

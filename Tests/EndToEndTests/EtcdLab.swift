@@ -44,7 +44,7 @@ extension LabDescription {
 
   func belay() throws -> BelayProgram { try BelayProgram(inventory: files.inventory) }
 
-  /// What a command prints on a node, as any user of the lab would run it.
+  /// The output of a command on a node, run over SSH as a user of the lab would.
   func output(_ name: String, _ command: String) async throws -> String {
     let options = [
       "UserKnownHostsFile=\"\(files.knownHosts)\"", "BatchMode=yes", "StrictHostKeyChecking=yes",
@@ -67,7 +67,7 @@ extension LabDescription {
     try await LabControl.fault(directory: directory, node: node, kind: try LabFault(words))
   }
 
-  /// `etcdctl member list` of a member, sorted, as a person would compare it.
+  /// `etcdctl member list` of a member, sorted for comparison.
   func memberList(of name: String = "n1") async throws -> [String] {
     try await output(name, "etcdctl member list").split(separator: "\n").map(String.init).sorted()
   }
@@ -84,7 +84,7 @@ extension LabDescription {
       """)
   }
 
-  /// How often this node has seen etcd take in a member with that peer address.
+  /// How often this node has seen etcd add a member with that peer address.
   func additions(of spare: String, seenBy name: String = "n1") async throws -> Int {
     let peer = "http://\(try node(spare).address):2380"
     let log = try await output(name, "journalctl -u etcd --no-pager -o cat")

@@ -6,10 +6,10 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {
-  /// Two operators who know nothing of each other but what the nodes say.
+  /// Two operators who share only the nodes.
   @Suite struct FencingTests {
     @Test(
-      "guarantee 8: a belay that is stopped, robbed and woken up does nothing more", .timeLimit(.minutes(10)))
+      "guarantee 8: a suspended belay that lost its lock does nothing after it wakes up", .timeLimit(.minutes(10)))
     func stoppedRobbedAndWoken() async throws {
       let lab = try EtcdLab.lab
       let (first, second) = (try lab.belay(), try lab.belay())
@@ -57,7 +57,7 @@ extension EndToEndTests.OnOneLab {
     }
 
     @Test(
-      "a belay whose machine loses its network in the middle of an act waits, and ends well",
+      "a belay whose machine loses its network in the middle of an act waits, and succeeds",
       .timeLimit(.minutes(10)))
     func offline() async throws {
       let lab = try EtcdLab.lab

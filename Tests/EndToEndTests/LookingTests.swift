@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {
-  /// Commands that only look.
+  /// Read-only commands.
   @Suite struct LookingTests {
     @Test(.timeLimit(.minutes(5))) func aMemberThatIsDownIsSeenByAll() async throws {
       let lab = try EtcdLab.lab

@@ -47,7 +47,7 @@ extension EndToEndTests.OnOneLab {
 
       """
 
-    /// What the runs below may touch on a node.
+    /// The state of a node that the runs below may change.
     private func state(_ lab: LabDescription, _ node: String) async throws -> String {
       try await lab.output(
         node,

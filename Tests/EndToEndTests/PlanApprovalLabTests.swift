@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {
-  /// The whole way once, on a cluster: the inventory demands an approval, and a reviewed plan is applied with it.
+  /// The complete procedure, on a cluster: the inventory demands an approval, and a reviewed plan is applied with it.
   @Suite struct PlanApprovalLabTests {
     @Test(
       "guarantee 9: a cluster's plan is applied once a colleague has approved it", .timeLimit(.minutes(10)))
@@ -44,7 +44,7 @@ extension EndToEndTests.OnOneLab {
       #expect(try await lab.memberList() == members)
       let signed = try belay.records("signed").compactMap { $0["data"]?["signature"]?["principals"] }
       #expect(signed == [["alice@example.org"], ["bob@example.org"]])
-      // The cluster has lived on since the plan was signed, and that is no damage.
+      // The cluster has kept running since the plan was signed. That does not count as damage.
       let verified = try await belay.run("journal", "verify", "last", "--allowed-signers", "signers")
       #expect(verified.exit == 0, "\(verified)")
       #expect(verified.says("that the plan had the approval of 1 person besides its author"), "\(verified)")

@@ -6,7 +6,7 @@ import Testing
 
 extension EndToEndTests.OnOneLab {
   @Suite struct PlanFileTests {
-    /// Guarantee 9: what was approved is what runs; any difference refuses and is named.
+    /// Guarantee 9: belay runs only the approved plan. It refuses any difference, and names it.
     @Test(.timeLimit(.minutes(10))) func applyDoesWhatWasReviewedOrSaysWhatChanged() async throws {
       let lab = try EtcdLab.lab
       var belay = try lab.belay()

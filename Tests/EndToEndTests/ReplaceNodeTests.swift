@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-  /// A cluster that changes for good: a lab of its own, and one story.
+  /// These steps change the cluster permanently, so they run in order in their own lab.
   @Suite(.enabled(if: EtcdLab.isPossible, EtcdLab.obstacle), EtcdLab())
   struct ReplaceNodeTests {
     @Test(.timeLimit(.minutes(10))) func membersAreReplacedAndRemoved() async throws {
@@ -16,7 +16,7 @@ extension EndToEndTests {
       try await removeTheLeaderOfThree(lab, belay, askedOf: survivor)
     }
 
-    /// A living member leaves last; this one led, so that leadership moves first.
+    /// A running member leaves last. This one is the leader, so leadership moves first.
     private func replaceTheLeader(_ lab: LabDescription, _ belay: BelayProgram) async throws {
       let leader = try await lab.leader()
       let other = try #require(lab.members.first { $0.name != leader }).name
@@ -36,19 +36,19 @@ extension EndToEndTests {
       #expect(try await belay.run("journal", "verify", "last").exit == 0)
     }
 
-    /// A dead member leaves first. Returns a member that lives.
+    /// A dead member leaves first. Returns a running member.
     private func replaceADeadMember(_ lab: LabDescription, _ belay: BelayProgram) async throws -> String {
       let candidates = try await lab.memberNames(askedOf: "n4").filter { $0 != "n4" }
       let (dead, survivor) = (candidates[0], candidates[1])
       try await lab.fault(dead, "stop-host")
       let replaced = try await belay.run("replace-node", dead, "--with", "n5", "--yes")
-      // The new one is in; the old one has yet to be told.
+      // The new node has joined. Stopping the old one is deferred.
       #expect(replaced.exit == 7 && replaced.err.contains("quiet on \(dead): "), "\(replaced)")
       #expect(try await lab.memberNames(askedOf: survivor) == [survivor, "n4", "n5"].sorted())
       #expect(try await belay.run("journal", "verify", "last").exit == 0)
       let next = try await belay.run("plan", "remove-node", survivor)
       #expect(next.out.contains("has not done dead.quiet on \(dead)"), "\(next)")
-      // Back from the dead, it must not disturb anybody.
+      // When the old machine returns, it must not disturb the cluster.
       try await lab.fault(dead, "start-host")
       try await lab.settle(members: [survivor, "n4", "n5"], askedOf: survivor)
       let caughtUp = try await belay.run("resume", "last")

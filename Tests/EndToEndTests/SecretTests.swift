@@ -3,10 +3,10 @@ import Platform
 import TestSupport
 import Testing
 
-/// No secret is in a journal, an output, a plan, an argument or an error, in no form in which it turns up.
+/// No form of a secret appears in a journal, an output, a plan, an argument or an error.
 @Suite struct SecretTests {
   private static let secret = #"hunter2's "pass" $word/ü+1"#
-  /// Base64, URL-quoted, quoted for shells: computed apart from the masks by other programs.
+  /// Base64, URL-quoted, quoted for shells: other programs compute these, independently of belay's masks.
   private static let prints = #"""
     cat > got
     cat got; cat got >&2; base64 -w0 got; echo; printf 'user:' | cat - got | base64 -w0; echo
@@ -63,7 +63,7 @@ import Testing
     #expect(!result.out.contains("horse") && !result.err.contains("horse"))
   }
 
-  /// Everything that is left on this machine of a run, but for what the runbook itself has written.
+  /// All files that a run leaves on this machine, except those that the runbook wrote.
   private func leaks(_ belay: BelayProgram, _ result: BelayProgram.Result) async throws -> [String] {
     let forms = try await Subprocess(
       "python3",
@@ -178,7 +178,7 @@ import Testing
     let journal = String(decoding: try readFile(try belay.newestJournal(), limit: 1 << 22), as: UTF8.self)
     #expect(!journal.contains("an-older-secret"))
     #expect(try await leaks(belay, first) == [])
-    // What is there already is not a change.
+    // Writing the same content again is not a change.
     let again = try await belay.run("plan", "./file.yaml", "--verbose", "--set", "token=@secret")
     #expect(!again.out.contains("+ token") && !again.out.contains("- token"), "\(again)")
   }

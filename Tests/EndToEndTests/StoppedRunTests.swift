@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test(
-    "a reader that has gone away, or one that reads no more, neither ends a run nor halts it",
+    "a closed or blocked output neither ends nor delays a run",
     .timeLimit(.minutes(10)),
     arguments: [
       "sed '/act    one/q' > /dev/null", "for n in $(seq 900); do [ -e code ] && break; sleep 0.1; done",

@@ -66,7 +66,7 @@ import Testing
     }
   }
 
-  /// `-h` behind `--` belongs to the command. Of two nodes with one name, none is chosen.
+  /// `-h` after `--` belongs to the command. An ambiguous node name is refused.
   @Test func aCommandRunsAsTypedOnTheNodeThatIsMeant() async throws {
     let server = try SSHDFixture()
     var belay = try program(server)
@@ -87,7 +87,7 @@ import Testing
     #expect(try await belay.run("exec", "n1", "--limit", "lab", "--", "true").exit == 0)
   }
 
-  /// The bastion's key must be known: the question goes through it.
+  /// The bastion's key must be known: the connection goes through it.
   @Test func aKeyIsAskedForThroughABastion() async throws {
     let bastion = try SSHDFixture()
     let node = try SSHDFixture()

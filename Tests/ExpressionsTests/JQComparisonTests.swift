@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// The `jq` program is the oracle: values, their order, their text and every message must be the same. Its answers are
-/// recorded in `Fixtures/answers.txt`, so that belay is held against the same ones on every machine.
+/// recorded in `Fixtures/answers.txt`, so that belay is compared with the same ones on every machine.
 @Suite struct JQComparisonTests {
   @Test func agreesOnEveryPair() throws {
     let recorded = try RecordedAnswers()
@@ -37,8 +37,8 @@ import Testing
     }
   }
 
-  /// Other versions of jq word some messages differently, so only the recorded version can be asked. What it does not
-  /// answer is passed over: some builds of jq 1.6 abort on `["a"] | implode`.
+  /// Other versions of jq word some messages differently, so only the recorded version is used. Queries without an
+  /// answer are skipped: some builds of jq 1.6 abort on `["a"] | implode`.
   @Test(.enabled(if: InstalledJQ.isTheRecordedVersion, "needs the version of jq that was recorded"))
   func theInstalledJQGivesTheRecordedAnswers() throws {
     var recorded = try RecordedAnswers()

@@ -53,7 +53,7 @@ import Testing
       ])
     let units = try parse("units.table", .table)
     #expect(try ask(units, "map(.SUB)") == ["running", "running", "dead"])
-    // An empty cell leaves the ones behind it where they are.
+    // An empty cell does not shift the following cells.
     #expect(try ask(units, ".[2] | [.LOAD, .ACTIVE, .DESCRIPTION]") == ["loaded", .null, "Nightly backup"])
     #expect(try OutputFormat.table.parse([]) == [])
     #expect(try OutputFormat.table.parse(Array("A  B\n".utf8)) == [])
@@ -121,7 +121,7 @@ import Testing
   func refuses(format: OutputFormat, output: String, message: String) {
     let error = #expect(throws: OutputError.self) { try format.parse(Array(output.utf8)) }
     #expect(error?.message == message)
-    // What a terminal would act on never gets into a message.
+    // Messages never contain control characters.
     #expect(error?.excerpt?.unicodeScalars.allSatisfy { $0.value >= 0x20 && $0.value != 0x7F } ?? true)
   }
 
@@ -131,7 +131,7 @@ import Testing
     #expect(throws: Never.self) { try OutputFormat.lines(pattern: "(?<a>a)").validate() }
   }
 
-  /// Whatever a machine prints, reading it ends in a value or in an error.
+  /// Parsing any output gives a value or an error.
   @Test func survivesAnyOutput() {
     var numbers = SeededRandom(seed: 11)
     let formats: [OutputFormat] = [

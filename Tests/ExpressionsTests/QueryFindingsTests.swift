@@ -2,7 +2,7 @@ import Expressions
 import Model
 import Testing
 
-/// What is said of a query that is not true.
+/// The explanations for a query that is not true.
 @Suite struct QueryFindingsTests {
   private static let bindings: [String: Value] = [
     "cluster": [

@@ -37,7 +37,7 @@ import Testing
     let start = ContinuousClock.now
     let outcome = Result { try Query.compile(query).evaluate([], limits: limits) }
     let time = ContinuousClock.now - start
-    // Some of these do come to an end; what counts is that all do, and soon.
+    // Some of these finish and some hit a limit. All must stop soon.
     if case .failure(let error) = outcome { #expect(error is QueryError) }
     #expect(time < .seconds(5), "took \(time)")
   }
@@ -90,7 +90,7 @@ import Testing
   }
 }
 
-/// Runs on a thread with a stack of 512 KB; false when there is no thread to be had.
+/// Runs on a thread with a stack of 512 KB; false if the thread cannot be created.
 private func onSmallStack(_ body: @escaping () -> Void) -> Bool {
   let job = Job(body)
   var attributes = pthread_attr_t()

@@ -16,7 +16,7 @@ import Testing
     #expect(written == ["$cluster.members", "$node.member.\"id\"", "$node[\"a\"].b", "$x"])
   }
 
-  @Test("texts that look alike are two queries, though one of them was compiled before")
+  @Test("the cache of compiled queries distinguishes texts that look alike")
   func tellsBytesApart() throws {
     for text in ["\u{E9}", "e\u{301}"] {
       let value = try Query.compile("\"\(text)\"").firstValue(.null)
@@ -88,7 +88,7 @@ import Testing
     #expect(error?.message == message)
   }
 
-  /// Two spellings of one letter are two keys: what a machine prints is told apart byte by byte.
+  /// Two spellings of one letter are two keys: keys are compared byte by byte.
   @Test func comparesStringsByBytes() throws {
     let composed = "\u{E9}"
     let decomposed = "e\u{301}"

@@ -39,7 +39,7 @@ let formsThatRunText = [
   #"awk -v c="echo ${v}" 'BEGIN { system(c) }'"#,
   #"echo "echo ${v}" | awk '{ system($0) }'"#, #"python3 -c "import os; os.system('''echo ${v}''')""#,
   #"perl -e "system(q{echo ${v}})""#, #"python3 -c 'import os, sys; os.system(sys.argv[1])' ${v}"#,
-  // The shell's own ways.
+  // The shell's built-in commands.
   #"eval "echo ${v}""#, #"command eval "echo ${v}""#, #"builtin eval "echo ${v}""#, #"x=${v}; eval "$x""#,
   #"trap "echo ${v}" EXIT"#, "trap ${v} EXIT", "trap -- ${v} EXIT", #"x=${v}; trap "$x" 0"#,
   "shopt -s expand_aliases\nalias x=\"echo ${v}\"\nx", "alias x=${v}\nx", #"set -- ${v}; eval "$1""#,
@@ -50,7 +50,7 @@ let formsThatRunText = [
   #"f() { eval "$1"; }; f ${v}"#, #"echo() { eval "$1"; }; echo ${v}"#, #"x=${v}; f() eval "$x"; f"#,
   #"x=${v}; echo $${y:-$(eval $x)}"#, #"x=${v}; echo $(( $(eval "$x") + 0 ))"#, #"x=${v}; >f eval "$x""#,
   "x=${v}; cat <<END\n$(eval \"$x\")\nEND", #"$x ev""al ${v}"#,
-  // What bash evaluates.
+  // Places where bash evaluates text.
   "x=${v}; echo $((x + 1))", "x=${v}; y=x; echo $((y + 1))", "read -r x <<END\n${v}\nEND\necho $((x + 1))",
   "for x in ${v}; do echo $((x + 1)); done", "set -- ${v}; echo $(($1 + 1))", "echo $[${v}]",
   "x=${v}; echo $[x]",

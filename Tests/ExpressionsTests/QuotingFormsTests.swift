@@ -56,7 +56,7 @@ import Testing
   }
 }
 
-/// Whether nothing stays behind, and neither a terminal nor another machine is needed.
+/// Whether the script leaves nothing behind, and needs neither a terminal nor another machine.
 private func canBeTried(_ form: String) -> Bool {
   let never = ["crontab", "at now", "watch", "systemd-run", "sudo", "psql", "start-stop-daemon"]
   let optional = [
@@ -72,7 +72,7 @@ private func canBeTried(_ form: String) -> Bool {
 /// The numbers of the groups of which a script created the file `ran`.
 private func ran(_ groups: [[String]], in shells: [String]) throws -> Set<Int> {
   let scratch = ScratchDirectory()
-  // What the real one makes of its words on the other side.
+  // Treats its arguments as the real program does on the remote side.
   _ = try scratch.write(
     Array("#!/bin/sh\nshift\n[ \"$1\" != -- ] || shift\nexec sh -c \"$*\"\n".utf8), to: "ssh")
   for (number, scripts) in groups.enumerated() {

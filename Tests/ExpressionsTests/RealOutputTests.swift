@@ -71,7 +71,7 @@ import Testing
       try ask(page, .prometheus, "[.[] | select(.name == \"no_such_metric\") | .value] | first") == .null)
   }
 
-  /// The tools of this very machine: whatever they print today is read.
+  /// Parses the current output of the tools on this machine.
   @Test(arguments: [
     (
       "df -P /", OutputFormat.table,

@@ -42,7 +42,7 @@ struct RecordedAnswers {
     if answers.updateValue(answer, forKey: "\(query)\t\(input)") == nil { keys.append((query, input)) }
   }
 
-  /// Writes the file anew. An answer that this jq does not give stays as it was recorded, and so does each mark of a
+  /// Rewrites the file. An answer that this jq does not give stays as it was recorded, and so does each mark of a
   /// difference.
   mutating func replace(
     with fresh: [(query: String, input: String, answer: String)], version: String
@@ -93,7 +93,7 @@ enum InstalledJQ {
       while !rest.isEmpty {
         let given = ask(rest, chunk.map(\.query))
         answers += zip(rest, given).map { ($0.query, $0.input, $1) }
-        // It aborted on the next one, and would on most of what the same query gets.
+        // jq aborted on the next input, and would abort on most other inputs of this query.
         rest = rest.dropFirst(given.count)
         if let query = rest.first?.query { rest = rest.drop { $0.query == query } }
       }

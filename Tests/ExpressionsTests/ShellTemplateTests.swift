@@ -11,7 +11,7 @@ import Testing
     ("echo \"${v}\"", "$x \"y\" `z` \\", "echo \"\\$x \\\"y\\\" \\`z\\` \\\\\""),
     ("x --a=${v}", "http://10.0.0.1:2379,b", "x --a=http://10.0.0.1:2379,b"),
     ("echo $${HOME} $$ $x $", "", "echo ${HOME} $$ $x $"),
-    // A value alone could be a word of the shell's own, an assignment or a file descriptor.
+    // A value alone could be a shell keyword, an assignment or a file descriptor.
     ("${v}", "if", "'if'"), ("echo ${v}>f", "2", "echo '2'>f"),
     ("echo ${v}", "2", "echo 2"), ("; ${v}", "then", "; 'then'"), ("x | ${v}", "fi", "x | 'fi'"),
     ("a=1 ${v}", "do", "a=1 'do'"), ("rm -- ${v}", "-rf", "rm -- -rf"),
@@ -161,7 +161,7 @@ import Testing
       ])
   }
 
-  /// No text may crash or hang the lexer, and every text without a problem is taken over byte for byte.
+  /// No text may crash or hang the lexer, and every text without a problem is copied byte for byte.
   @Test func survivesAnyText() {
     var numbers = SeededRandom(seed: 7)
     let pieces =

@@ -2,8 +2,8 @@ import Expressions
 import Loading
 import Model
 
-/// What strangers' bytes reach. Each target takes any bytes at all and ends in a value or in an error; it returns what is
-/// wrong when the answer breaks a promise, and traps when belay does.
+/// The code that reads untrusted input. Each target must turn any bytes into a value or an error. It returns a
+/// description if the result breaks a rule, and traps if belay does.
 enum FuzzTarget: String, CaseIterable {
   case runbook, inventory, system
   case text, json, lines, keys, table, prometheus

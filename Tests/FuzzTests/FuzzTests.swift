@@ -3,7 +3,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Bytes nobody wrote, against everything that reads bytes. `make fuzz` does the same with coverage and the address
+/// Feeds random input to every parser. `make fuzz` does the same with coverage and the address
 /// sanitizer; this runs with every test, for a bounded time, from a new seed each time.
 @Suite struct FuzzTests {
   private static let seconds = 1.2
@@ -31,7 +31,7 @@ import Testing
     record.remove()
   }
 
-  /// What was found once stays mended.
+  /// Inputs that once found a bug are regression tests.
   @Test(arguments: FuzzTarget.allCases)
   func takesEveryKnownInput(target: FuzzTarget) throws {
     let corpus = target.corpus()
@@ -56,7 +56,7 @@ import Testing
   }
 }
 
-/// The input now tried, in a file that outlives this process should the input end it: `.build/fuzz-TARGET.last`.
+/// Saves the current input in `.build/fuzz-TARGET.last`, in case it crashes this process.
 private struct LastInput: ~Copyable {
   let path: String
   private let file: Int32

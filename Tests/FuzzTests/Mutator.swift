@@ -1,6 +1,6 @@
 import TestSupport
 
-/// Makes inputs that are nearly right out of ones that are: what is wrong in every byte is refused at the first.
+/// Makes almost valid inputs from valid ones. A parser would refuse purely random input at its first byte.
 struct Mutator {
   private let seeds: [[UInt8]]
   private let tokens: [[UInt8]]

@@ -4,7 +4,7 @@ import Platform
 extension FuzzTarget {
   private static var root: String { Path.normalized("../../..", from: #filePath) }
 
-  /// Named inputs of the target's own: whatever was found is kept here as a regression.
+  /// The target's own corpus, which keeps each input that found a bug.
   func corpus() -> [(name: String, bytes: [UInt8])] {
     files(in: "Tests/FuzzTests/Corpus/\(rawValue)")
   }

@@ -9,7 +9,7 @@ import Testing
   let directory = ScratchDirectory(inMemory: true)
   var path: String { directory.path(of: "j") }
 
-  @Test("a bit that flipped in any byte of a journal is found, and nobody relies on that journal")
+  @Test("belay finds a flipped bit in any byte of a journal, and refuses that journal")
   func everyByte() async throws {
     let sound = try Sample.write(path, records: Campaign.isSoak ? 30 : 12)
     let bits = Campaign.isSoak ? 8 : 1
@@ -22,7 +22,7 @@ import Testing
       let file = try FileDescriptor.open(path, O_WRONLY | O_TRUNC)
       _ = try file.write(bytes[...])
       let report = try JournalVerification.verify(path)
-      try one.expect(!report.isSound, "bit \(bit) of byte \(place) flipped, and nobody noticed")
+      try one.expect(!report.isSound, "bit \(bit) of byte \(place) flipped, and belay did not notice")
       // A defect that is only at the end looks like the torn end that a crash leaves.
       guard report.findings.contains(where: { $0.check != .tornTail }) else { return "a torn tail" }
       do {

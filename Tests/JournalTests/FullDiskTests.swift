@@ -10,7 +10,7 @@ struct FullDiskTests {
   private let big = JournalEntry(kind: "output", data: .string(String(repeating: "x", count: 100_000)))
 
   @Test(
-    "what was reserved can be written on a full disk; after that the writer stops, until there is room again")
+    "reserved space is writable on a full disk; after that the writer stops until there is room")
   func theReserveIsThere() throws {
     let disk = try SmallDisk(kibibytes: 8192)
     let path = disk.path(of: "runs/j")

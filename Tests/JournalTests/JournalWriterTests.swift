@@ -29,7 +29,7 @@ import Testing
   }
 
   @Test(
-    "guarantee 1: a journal whose creator died before its name was on the disk is not gone on with before it is"
+    "guarantee 1: if a journal's creator died before it synced the directory, the next writer syncs it first"
   )
   func namesAreSynced() throws {
     #expect(throws: JournalError.self) {

@@ -10,7 +10,7 @@ import Testing
   let directory = ScratchDirectory(inMemory: true)
   var path: String { directory.path(of: "j") }
 
-  @Test("guarantee 1: whatever a power loss takes, the intent of every act that began is there")
+  @Test("guarantee 1: the intent of every started act survives a power loss")
   func everyActHasItsIntent() async throws {
     var scenes: [Scene] = []
     for seed in 0..<(Campaign.isSoak ? 250 : 25) { scenes.append(try Scene(seed: seed)) }

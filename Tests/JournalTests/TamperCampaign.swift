@@ -9,7 +9,7 @@ import Testing
   let directory = ScratchDirectory(inMemory: true)
   var path: String { directory.path(of: "j") }
 
-  @Test("whatever was edited, dropped, inserted, swapped, cut, rolled back or forged, a saved head shows it")
+  @Test("a saved head reveals edited, dropped, inserted, swapped, cut, rolled back and forged records")
   func aHeadShowsEverything() async throws {
     let sound = try Sample.write(path, records: 12)
     let lines = Sample.lines(sound)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Loading
 
-/// `approvals:` of an inventory: how many approvals a change needs, and from whom.
+/// `approvals:` of an inventory: how many approvals a change needs, and the allowed signers.
 @Suite struct ApprovalRuleTests {
   private func load(_ rule: String, cluster: String = "") -> LoadResult<Inventory> {
     let text = """

@@ -3,7 +3,7 @@ import Model
 import Testing
 
 @Suite struct BeforeRunTests {
-  /// belay lets `curl` take any value, because the program runs nothing of it.
+  /// belay lets `curl` take any value, because the program never runs its arguments.
   @Test(
     "guarantee 11: a function may not replace a program that takes any value",
     arguments: [

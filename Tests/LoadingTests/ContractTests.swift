@@ -4,7 +4,7 @@ import Loading
 import Model
 import Testing
 
-/// Runbooks use nothing that the documents of their system do not show, but for assumptions with a name.
+/// Runbooks use only documented features of their system, and named assumptions.
 @Suite struct ContractTests {
   private static let root = String(
     #filePath.prefix(upTo: #filePath.ranges(of: "/Tests/").last?.lowerBound ?? #filePath.endIndex))
@@ -71,7 +71,7 @@ import Testing
     #expect(Usage(scripts: [text], functions).undocumented(in: contract).isEmpty == isShown)
   }
 
-  /// Metrics and routes stand in queries and values too.
+  /// Metrics and routes appear in queries and values too.
   private func unknownNames(in source: String, _ contract: Contract, _ path: String) -> [String] {
     source.split(separator: "\n", omittingEmptySubsequences: false).enumerated().flatMap { number, line in
       guard !line.drop(while: \.isWhitespace).hasPrefix("#") else { return [String]() }
@@ -173,7 +173,7 @@ struct Usage {
     func look(at command: ShellCommand) {
       command.inner.forEach(look)
       let words = expanded(command.words)
-      // The body of a function is looked at where it is called.
+      // The body of a function is checked where it is called.
       guard !command.definesFunction, let first = words.first,
         let place = command.words.first?.range.lowerBound,
         !words.contains(where: { ["$@", "$1"].contains($0.text) })
@@ -222,7 +222,7 @@ struct Usage {
     return words.contains { ["-d", "--json"].contains($0) || $0.hasPrefix("--data") } ? "POST" : "GET"
   }
 
-  /// Paths behind an address that a reference or this machine stands for.
+  /// The paths of URLs whose host is a reference or this machine.
   static func paths(in text: String) -> [String] {
     guard text.utf8.contains(UInt8(ascii: "}")) || text.contains("localhost") else { return [] }
     let pattern =

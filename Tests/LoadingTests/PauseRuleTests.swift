@@ -2,7 +2,7 @@ import Loading
 import Model
 import Testing
 
-/// Where `on_failure: pause` may stand, and what `rolling:` may contain.
+/// Where `on_failure: pause` is allowed, and what `rolling:` may contain.
 @Suite struct PauseRuleTests {
   private static let loop = "for: { m: members }, on_failure: pause"
   private static let ask = "{ diagnose: Ask, at: leader, run: uptime }"

@@ -40,7 +40,7 @@ import Testing
     }
   }
 
-  /// What files of earlier versions hold has to be encoded as it was, or their digests no longer match.
+  /// Values from files of earlier versions must keep their encoding, or their digests no longer match.
   @Test(arguments: [1e17, 0x1p60, 9_007_199_254_740_994, 1.0501334649042878e+19, 0.1, 1e300, -2.5, 0x1p127])
   func aDoubleIsEncodedAsBefore(number: Double) throws {
     let encoded = try JSONEncoder().encode([number])

@@ -2,7 +2,7 @@ import Model
 import TestSupport
 import Testing
 
-/// Objects of few keys look for them one after the other, those of many in an index; nobody may notice which.
+/// Small objects search their keys in order, and large ones use an index. Both must behave the same.
 @Suite struct ObjectTests {
   /// Two spellings of the same letter are two keys.
   private static let names = (0..<18).map { "k\($0)" } + ["\u{E9}", "e\u{301}", "K", "\u{212A}", ""]
@@ -32,7 +32,7 @@ import Testing
       #expect(object.keys.map { Array($0.utf8) } == pairs.map { Array($0.key.utf8) })
       #expect(object.entries.map(\.value) == pairs.map(\.value))
     }
-    // In another order they are the same object still.
+    // The order of the keys does not affect equality.
     let other = Value.Object(pairs.shuffled(using: &random).map { ($0.key, $0.value) })
     #expect(other == object)
     #expect(other.hashValue == object.hashValue)

@@ -7,7 +7,7 @@ import Testing
 @Suite struct AbsentMemberTests {
   /// The inventory has five members, and the cluster lists three. Guards judge effects on `n4` and `n5`.
   @Test(
-    "guarantee 8: a member that a list has dropped is a voter that is down; one that was removed has no vote",
+    "guarantee 8: a member dropped from the list counts as a voter that is down; a removed one has no vote",
     arguments: [
       // The list drops dead members: 3 of 5 voters serve, and none may stop.
       (false, Effect.Kind.stop, "n2", GuardVerdict.Decision.refuse, 5), (false, .restart, "n2", .refuse, 5),

@@ -52,7 +52,7 @@ import Testing
     return (members, 2 * led.count > members.count ? leader : nil)
   }
 
-  @Test("guarantee 8: nothing is believed but what a majority says, in the newest term and of one cluster")
+  @Test("guarantee 8: belay believes only a majority of one cluster, in the newest term")
   func everyCombination() {
     let nodes = ["a", "b", "c"]
     var believed = 0

@@ -61,7 +61,7 @@ extension Observation {
   }
 
   @Test(
-    "guarantee 8: views that cannot be of one cluster give no membership",
+    "guarantee 8: contradictory views give no membership",
     arguments: [
       (
         "row 30: differing members", [view("a"), view("b"), view("c", members: ["a", "b", "c", "d"])],
@@ -91,7 +91,7 @@ extension Observation {
       ),
       ("one member answers for two nodes", [view("a"), view("b", as: "a"), unreachable("c")], "both answer"),
       ("no member answers", [unreachable("a"), silent("b")], "no member answered"),
-      ("nobody lists the members", [learnerView("a"), learnerView("b")], "lists the members"),
+      ("no node lists the members", [learnerView("a"), learnerView("b")], "lists the members"),
       ("only those answer who are not in the list", [view("x"), view("y")], "only 0 of 3"),
     ] as [(String, [NodeReport], String)])
   func noMembership(_ name: String, _ reports: [NodeReport], _ reason: String) {
@@ -119,7 +119,7 @@ extension Observation {
     #expect(seen.health("c") == .unhealthy)
   }
 
-  @Test("guarantee 8: who cannot be asked is unknown, who does not answer is not healthy")
+  @Test("guarantee 8: an unreachable member is unknown, and one whose server fails is unhealthy")
   func silence() {
     #expect(agree([view("a"), view("b"), unreachable("c")]).health("c") == .unknown)
     #expect(agree([view("a"), view("b"), silent("c")]).health("c") == .unhealthy)

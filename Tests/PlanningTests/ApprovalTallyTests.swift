@@ -45,7 +45,7 @@ import Testing
     #expect(!tally(2, [alice, bob, robert, both]).isEnough, "a third one shows that the two are one")
     let link = signature(.approve, "robert", "alice", key: "X")
     #expect(
-      !tally(1, [alice, robert, link]).isEnough, "somebody who is also called as the author is the author")
+      !tally(1, [alice, robert, link]).isEnough, "a signer who also has the author's name is the author")
   }
 
   @Test func withoutAProvenAuthorNobodyCounts() {
@@ -53,6 +53,6 @@ import Testing
     #expect(!tally(1, [bob]).isEnough)
     #expect(!tally(1, author: nil, [alice, bob]).isEnough)
     #expect(!tally(1, author: "carol", [alice, bob]).isEnough)
-    #expect(!tally(0, [alice, bob]).isEnough, "a plan edited to need nobody needs somebody")
+    #expect(!tally(0, [alice, bob]).isEnough, "editing the plan does not remove the need for an approval")
   }
 }

@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test(
-    "who cannot be told apart from others is not a mistake of the runbook",
+    "a member that cannot be identified is not an error in the runbook",
     arguments: ["members", "any(members)"])
   func withoutAgreementASelectionRefuses(_ selector: String) throws {
     var split = gossip
@@ -113,9 +113,9 @@ import Testing
   @Test func anUndoThatItWouldRefuseIsSaid() throws {
     let plan = try gossip.plan(
       "join: { act: x, at: n1, run: x, effect: { add-voter: n4 }, rollback: { run: x, effect: { remove: n4 } } }",
-      system: system("stay: { on: remove, require: 'false', because: nobody leaves }"))
+      system: system("stay: { on: remove, require: 'false', because: no member may leave }"))
     #expect(plan.isApplyable)
-    #expect(plan.warnings == ["right after join, a guard would refuse its undo: stay: nobody leaves"])
+    #expect(plan.warnings == ["right after join, a guard would refuse its undo: stay: no member may leave"])
   }
 
   @Test func whatAMemberKnowsOfItselfIsInItsRecord() {
@@ -138,7 +138,7 @@ import Testing
     #expect(seen?.hasVotes == false)
   }
 
-  @Test("guarantee 9: what a guard says today is no part of what was reviewed, the guard itself is")
+  @Test("guarantee 9: the review covers a guard, but not its current verdict")
   func theDigest() throws {
     let plan = try gossip.plan(stops, system: system(Self.enough))
     var other = plan

@@ -11,7 +11,7 @@ import Testing
   private static let reviewed = EtcdScenario.addNode.changed { $0.hostKeys = ["n1": "ssh-ed25519 AAAA1"] }
 
   @Test(
-    "guarantee 9: anything reviewed that changes, changes the digest and is named",
+    "guarantee 9: a change to any reviewed part changes the digest and is named",
     arguments: [
       ("input", Self.reviewed.changed { $0.inputs["node"] = "n5" }, "input node was n4 and is n5"),
       (
@@ -95,7 +95,7 @@ import Testing
   }
 
   @Test(
-    "what changes by itself while a cluster lives does not",
+    "normal activity of a cluster does not change the digest",
     arguments: [
       (
         "leader and term",
@@ -141,7 +141,7 @@ import Testing
   }
 
   @Test(
-    "a plan survives its file",
+    "a plan is the same after saving and loading",
     arguments: [
       EtcdScenario.addNode, .removeNode, .replaceNode,
       EtcdScenario.replaceNode.changed { $0.stopped = ["n3"] },

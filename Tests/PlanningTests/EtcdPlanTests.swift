@@ -7,7 +7,7 @@ import Testing
 /// The plans of the shipped etcd runbooks.
 @Suite struct EtcdPlanTests {
   @Test(
-    "the whole plan as a person reviews it",
+    "the whole plan as an operator reviews it",
     arguments: [
       ("add-node", EtcdScenario.addNode),
       (
@@ -57,7 +57,7 @@ import Testing
     #expect(join.undo?.asOfNow == "etcdctl --endpoints=http://10.0.0.1:2379 member remove ${node.member.id}")
   }
 
-  @Test("guarantee 6: every way back is the reverse of the way there")
+  @Test("guarantee 6: every rollback undoes the acts in reverse order")
   func rollbackOrders() throws {
     let add = try EtcdScenario.addNode.plan()
     #expect(add.rollback("reach") == [])

@@ -6,7 +6,7 @@ import Testing
 /// Refused plans and their reasons.
 @Suite struct EtcdRefusalTests {
   @Test(
-    "guarantee 8: what a guard forbids is refused while planning",
+    "guarantee 8: guards refuse unsafe acts while planning",
     arguments: [
       (
         "one of three down, a healthy one leaves",
@@ -18,7 +18,7 @@ import Testing
         EtcdScenario.removeNode.changed {
           $0.voters = ["n3"]
           $0.leader = "n3"
-          $0.failures["heir"] = "nobody can lead instead"
+          $0.failures["heir"] = "no other voter is healthy"
         }, "remove", "last voter"
       ),
       (
@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test(
-    "what a failed diagnosis would have found is not complained about besides",
+    "the missing outputs of a failed diagnosis cause no further errors",
     arguments: [
       ("etcd/remove-node", ["node": "n3"], "heir"),
       ("etcd/replace-node", ["old": "n3", "new": "n4"], "living.heir"),
@@ -73,9 +73,9 @@ import Testing
     let plan = try EtcdScenario(runbook, inputs).changed {
       $0.voters = ["n3"]
       $0.leader = "n3"
-      $0.failures[step] = "nobody can lead instead"
+      $0.failures[step] = "no other voter is healthy"
     }.plan()
-    #expect(plan.refusals.contains { $0.step == StepID(step) && $0.reason == "nobody can lead instead" })
+    #expect(plan.refusals.contains { $0.step == StepID(step) && $0.reason == "no other voter is healthy" })
   }
 
   @Test func withoutAnAgreedMembershipNothingIsJudgedAndNothingAllowed() throws {

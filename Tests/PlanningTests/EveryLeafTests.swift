@@ -3,7 +3,7 @@ import Testing
 
 @testable import Planning
 
-/// Guarantee 9 for every single value of a plan, so that no list must be maintained.
+/// Checks guarantee 9 for every value of a plan, including fields that are added later.
 @Suite struct EveryLeafTests {
   private static let variations = Result {
     let plan = try EtcdScenario.addNode.changed { $0.hostKeys = ["n1": "ssh-ed25519 AAAA1"] }.plan()
@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test(
-    "guarantee 9: each single value of a plan that is another one is in the digest and is named, or looked at again"
+    "guarantee 9: each changed value of a plan changes the digest and is named, or is observed again"
   )
   func eachValueCounts() throws {
     let (plan, all) = try Self.variations.get()

@@ -5,7 +5,7 @@ import Planning
 import Report
 import Testing
 
-/// How far a running act is, at a terminal.
+/// The progress of a running act, at a terminal.
 @Suite struct LiveActTests {
   /// Announces a new member, and has begun after 2 s.
   private func progress(_ change: (inout PlannedStep) -> Void = { _ in }) throws -> LiveProgress {
@@ -66,7 +66,7 @@ import Testing
     #expect(live.area(at: 8, width: 79)[1].hasSuffix("about 2 s"))
   }
 
-  /// `rsync`, `curl`, `pv` and many others print how far they are.
+  /// `rsync`, `curl`, `pv` and many others print their progress.
   @Test func aPercentageThatRisesIsABarToo() throws {
     var live = try progress()
     func area(_ line: String, at time: Double) throws -> [String] {

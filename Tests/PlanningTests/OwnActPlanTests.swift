@@ -173,7 +173,7 @@ import Testing
     }
   }
 
-  @Test("guarantee 9: what such acts were planned on is part of the digest")
+  @Test("guarantee 9: the digest covers the node state that built-in acts were planned on")
   func digests() throws {
     let old = try plan()
     let changes: [((inout Seen) -> Void, String)] = [

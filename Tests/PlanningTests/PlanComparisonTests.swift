@@ -31,7 +31,7 @@ import Testing
   }
 
   @Test(
-    "each kind of difference is told with its lines",
+    "each kind of difference is reported with its lines",
     arguments: [
       ("a host key", "~ the recorded host key of n1 has changed", "- hostKeys: [\"A\"]"),
       ("a setting", "~ the settings of n2 in the inventory have changed", "+ variables.weight: 3"),

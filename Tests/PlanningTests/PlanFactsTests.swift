@@ -13,7 +13,7 @@ import Testing
     let refused = try EtcdScenario.removeNode.changed { $0.unreachable = ["n2"] }.plan()
     #expect(facts(refused) == [false, false, false], "a guard's no is an answer")
     let unseen = try EtcdScenario.removeNode.changed { $0.unreachable = ["n1", "n2"] }.plan()
-    #expect(facts(unseen) == [false, false, true], "nobody knows the members")
+    #expect(facts(unseen) == [false, false, true], "the members are unknown")
     let unread = try EtcdScenario.addNode.changed { $0.environmentFile = .unknown }.plan()
     #expect(unread.errored, "a file that is to be replaced was not seen")
     let no = try EtcdScenario.addNode.changed { $0.failures = ["reach": "refused"] }.plan()

@@ -27,7 +27,7 @@ import Testing
     ["reach": 0.3, "join": 9],
   ].map { run in Dictionary(uniqueKeysWithValues: run.map { (StepID($0.key), $0.value) }) }
 
-  @Test("a plan in a form for other eyes", arguments: names)
+  @Test("a plan in each output format", arguments: names)
   func golden(_ name: String) throws {
     let forms = PlanForms(try Self.plan(name), past: name == "add-node" ? Self.past : [])
     try expectGolden(forms.brief, name, form: "brief")
@@ -95,7 +95,7 @@ import Testing
     }
   }
 
-  @Test("nothing that a node or a file says becomes markup", arguments: names.prefix(2))
+  @Test("text from a node or a file never becomes markup", arguments: names.prefix(2))
   func markup(_ name: String) async throws {
     let plan = try Self.plan(name)
     let forms = PlanForms(plan)

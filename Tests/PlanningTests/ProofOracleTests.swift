@@ -103,7 +103,7 @@ import Testing
     }
   }
 
-  @Test("guarantee 6: nothing that every order, failure and way back can show is missing from the proof")
+  @Test("guarantee 6: the proof finds every concern of every order, failure and rollback")
   func noDifference() {
     var random = SeededRandom(seed: 20_261_121)
     var differences: [String] = []

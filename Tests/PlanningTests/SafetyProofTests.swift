@@ -47,7 +47,7 @@ import Testing
     #expect(!two.isApplyable)
   }
 
-  @Test("guarantee 6: an undo that a guard will refuse, and without which nothing is put back, is an error")
+  @Test("guarantee 6: it is an error if a guard will refuse an undo that the rollback needs")
   func anUnsafeUndoIsRefused() throws {
     // The second voter is down, so its removal could never reach a majority.
     let plan = try PaperCluster(voters: ["n1"]).plan(
@@ -69,7 +69,7 @@ import Testing
     #expect(stays.concerns.contains("undo-refused start undo start if n1,n2,n3"), "\(stays.concerns)")
   }
 
-  /// With n1 down, n4 must not be stopped while it votes. It is, once it has been removed.
+  /// With n1 down, n4 must not be stopped while it votes. It is stopped after its removal.
   @Test func anUndoThatAnotherUndoMakesSafeIsNoConcern() throws {
     let plan = try PaperCluster().plan(
       Self.act("join", "add-learner", "n4", Self.back("remove", "n4") + ", landed: 'true'")

@@ -25,7 +25,7 @@ import Testing
               $0.voters = names
               $0.leader = leader
               $0.unreachable = down.map { [$0] } ?? []
-              if voters == 1 { $0.failures["heir"] = "nobody can lead instead" }
+              if voters == 1 { $0.failures["heir"] = "no other voter is healthy" }
             })
         }
       }
@@ -33,7 +33,7 @@ import Testing
     return all
   }
 
-  @Test("guarantee 8: the way back of no shipped runbook is refused", arguments: 1...5)
+  @Test("guarantee 8: the guards allow the rollback of every shipped runbook", arguments: 1...5)
   func nothingThatWorksIsRefused(_ voters: Int) throws {
     for scenario in scenarios(voters) {
       let plan = try scenario.plan()

@@ -19,7 +19,7 @@ import Testing
     #expect(StepGraph([("a", ["b"]), ("b", []), ("c", ["a", "c"])].map(step)).order == nil)
   }
 
-  @Test("guarantee 6: on random graphs the order respects the needs, and the way back is its reverse")
+  @Test("guarantee 6: on random graphs the order respects the needs, and the rollback is its reverse")
   func randomGraphs() throws {
     var random = SeededRandom.fresh()
     for _ in 0..<200 {

@@ -40,6 +40,6 @@ import Testing
       report("a", leader: nil, term: 7, members: all), report("b", leader: nil, term: 7, members: all),
       report("c", leader: "c", term: 8, members: ["c"]),
     ])
-    #expect(led.membership != nil, "nobody leads in the older term")
+    #expect(led.membership != nil, "the older term has no leader")
   }
 }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct SignalWatchTests {
   /// A node that comes back during a run may want a password for sudo.
-  @Test("a hidden question leaves Ctrl-C to the run")
+  @Test("after a password prompt, the run still handles Ctrl-C")
   func aQuestionDuringARun() {
     let calls = Mutex<[String]>([])
     SignalWatch.handle { signal, count in calls.withLock { $0.append("run: \(signal) \(count)") } }

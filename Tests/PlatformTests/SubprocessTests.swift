@@ -58,7 +58,7 @@ import Testing
     #expect(result.exit == .timedOut)
     #expect(ContinuousClock.now - start < .seconds(5))
     let child = try #require(result.stdout.text.split(separator: "\n").first)
-    // A zombie is dead enough: when it is reaped is up to this machine's process 1.
+    // A zombie counts as dead: process 1 decides when to reap it.
     let state = try await Subprocess("cat", ["/proc/\(child)/stat"]).run().stdout.text
     #expect(state.isEmpty || state.contains(") Z "))
   }

@@ -4,7 +4,7 @@ import Testing
 @testable import Report
 
 /// The colours of the pages, as their style sheet has them. WCAG 2 AA asks for a contrast of 4.5 for text and 3 for
-/// drawings. Every ink here has 4.5 on every ground, so it does not matter which stands on which.
+/// drawings. Every foreground colour here has 4.5 on every background, so all combinations are fine.
 @Suite struct ContrastTests {
   private static let css = HTMLStyle.run.text
 
@@ -28,7 +28,7 @@ import Testing
     return Set(places.dropFirst().map { String($0.prefix { $0 != ")" }) })
   }
 
-  /// `color:` also ends `border-left-color:` and others, which only adds lines to the inks.
+  /// `color:` also ends `border-left-color:` and others, which only adds border colours to the foregrounds.
   private static let inks = variables(of: "color").union(variables(of: "stroke")).subtracting([
     "--line", "--ground",
   ])

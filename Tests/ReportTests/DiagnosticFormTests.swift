@@ -3,7 +3,7 @@ import Report
 import TestSupport
 import Testing
 
-/// What other programs get of a diagnostic.
+/// Diagnostics in formats for other programs.
 @Suite struct DiagnosticFormTests {
   private typealias Place = Model.SourceLocation
 

@@ -41,7 +41,7 @@ import Testing
     #expect(page.steps.first { $0.step.id.rawValue == "odd" }?.outcome == "done, still to undo")
   }
 
-  /// The time between two processes of belay is no work.
+  /// The time between two processes of belay does not count as run time.
   @Test func aResumedRunLeavesItsPausesOut() throws {
     let page = try page("resumed")
     #expect(page.timeline.breaks.count == 2 && page.timeline.took.contains("3 times begun"))

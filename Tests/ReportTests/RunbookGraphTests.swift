@@ -66,7 +66,7 @@ import Testing
         """)
   }
 
-  /// A step that stands for others shows them inside itself.
+  /// A loop or a call is drawn around its steps.
   @Test func showsLoopsAndCalls() throws {
     var loop = step("each_member", .act, "")
     loop.serial = [.count(1), .percent(25)]
@@ -134,7 +134,7 @@ import Testing
     #expect(!graph.dot.contains("n2 [shape=box, fillcolor=\"#fde2c4\", color=\"#b35900\", peripheries=2,"))
   }
 
-  /// Whatever a title holds stays text: each drawing has the same steps and arrows as with plain titles.
+  /// Titles never become markup: each drawing has the same steps and arrows as with plain titles.
   @Test func keepsHostileTitlesInTheirLabels() async throws {
     var random = SeededRandom.fresh()
     let pieces = [
@@ -194,11 +194,11 @@ import Testing
   }
 }
 
-/// The little of Mermaid that belay writes, read strictly: any other line is nil.
+/// A strict parser for the part of Mermaid that belay writes. Any other line gives nil.
 private struct MermaidDrawing {
   struct Node {
     var shape: String
-    /// Of its label, as a reader sees them.
+    /// The visible lines of its label.
     var lines: [String]
   }
   var nodes: [Node] = []
@@ -233,7 +233,7 @@ private struct MermaidDrawing {
   }
 }
 
-/// What XML makes of the entities in a text.
+/// Decodes XML entities.
 private func unescape(_ text: String) -> String {
   text.replacing(/&(?:#(\d+)|#x([0-9a-fA-F]+)|(lt|gt|quot|amp|apos));/) { match in
     if let name = match.3 {

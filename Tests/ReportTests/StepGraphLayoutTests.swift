@@ -50,7 +50,7 @@ import Testing
     #expect(first.centres == second.centres && first.lines.map(\.points) == second.lines.map(\.points))
   }
 
-  /// What no plan has: a need that is not there, one of itself, one that comes later.
+  /// Needs that no valid plan has: a missing step, the step itself, a later step.
   @Test func strangeNeedsDoNoHarm() throws {
     let layout = StepGraphLayout([
       (StepID("a"), [StepID("a"), StepID("gone"), StepID("b")]), (StepID("b"), []),

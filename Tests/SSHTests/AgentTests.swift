@@ -10,7 +10,7 @@ extension SSHTests {
   /// Real agents: with many keys, stopped, or waiting for an operator.
   @Suite struct AgentTests {
     @Test(
-      "an agent that is silent holds up neither other nodes nor time limits, and its login names it",
+      "a hanging agent delays neither other nodes nor timeouts, and the login error names it",
       arguments: [false, true])
     func silentAgent(whileSigning: Bool) async throws {
       let server = try SSHDFixture(addressCount: 2)

@@ -40,6 +40,6 @@ final class ListenerFixture: Sendable {
       }
       try await Task.sleep(for: .milliseconds(10))
     }
-    throw FixtureError("nobody connected")
+    throw FixtureError("no client connected")
   }
 }

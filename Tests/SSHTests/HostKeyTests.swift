@@ -17,7 +17,7 @@ extension SSHTests {
       #expect(failure?.message.contains(recorded) == true, "the fingerprint")
       #expect(failure?.message.contains(empty) == true, "the file")
       #expect(failure?.help?.contains("belay trust n1") == true)
-      #expect(!server.log().contains("publickey"), "nobody tried to log in")
+      #expect(!server.log().contains("publickey"), "belay did not try to log in")
     }
 
     @Test func refusesAChangedKeyBeforeLoggingIn() async throws {

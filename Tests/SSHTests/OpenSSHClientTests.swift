@@ -208,7 +208,7 @@ extension SSHTests {
       let started = ContinuousClock.now
       await transport.close()
       #expect(ContinuousClock.now - started < .seconds(2))
-      // The node is back, but logging in takes longer than a silent node is given.
+      // The node is back, but logging in takes longer than the timeout for a node that was unreachable.
       try FixtureFiles.write("", to: gate)
       var answer: CommandResult?
       for _ in 0..<8 where answer == nil { answer = try? await transport.run("echo in") }

@@ -18,7 +18,7 @@ extension SSHTests {
       silent = try ListenerFixture(address: nodes.addresses[2])
     }
 
-    /// `n3` takes connections and says nothing.
+    /// `n3` accepts connections and never answers.
     private func transport() throws -> SSHTransport {
       let config = bastion.directory + "/config"
       try FixtureFiles.write(bastion.configuration(as: "gate"), to: config)

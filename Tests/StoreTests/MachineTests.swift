@@ -18,7 +18,7 @@ import Testing
     #expect(try listDirectory(scratch.path(of: "home")).sorted() == [".gitignore", "writer"])
   }
 
-  /// A slow database must not keep another belay of this machine from the journal.
+  /// A slow database must not block another belay of this machine from using the journal.
   @Test func aCopyIsNotLockedWhileTheStoreAnswers() throws {
     let scratch = ScratchDirectory()
     let source = scratch.path(of: "source.jsonl")

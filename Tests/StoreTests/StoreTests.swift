@@ -3,7 +3,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// What holds for every store, seen from two machines.
+/// The rules for every kind of store, tested from two machines.
 @Suite(.enabled(if: PostgresFixture.obstacle == nil)) struct StoreTests {
   @Test(arguments: StoreKind.allCases) func everyMachineReadsTheSameBytes(kind: StoreKind) async throws {
     let team = try Team(kind)

@@ -36,7 +36,7 @@ package enum FixtureProcess {
     return process
   }
 
-  /// Runs a program to its end and insists on success.
+  /// Runs a program to its end and throws if it fails.
   package static func run(_ arguments: [String]) throws {
     let status = reap(try spawn(arguments))
     guard status == 0 else {

@@ -1,7 +1,7 @@
 import Glibc
 import Platform
 
-/// A page of docs/ that tests make from the code, so that it cannot say anything else.
+/// A page of docs/ that tests make from the code, so it always matches the code.
 package enum GeneratedPage {
   /// Nil if the page has this text. A missing page is written.
   package static func problem(_ name: String, text: String) -> String? {

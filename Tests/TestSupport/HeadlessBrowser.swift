@@ -54,7 +54,7 @@ package final class HeadlessBrowser {
     package var scrollWidth: Int
     package var height: Int
     package var background: String
-    /// Elements that a screen reader cannot tell, or that stand outside the parts of the page.
+    /// Elements that a screen reader cannot describe, or that are outside the parts of the page.
     package var barriers: [String]
     /// A PNG in base64; empty if no picture was wanted.
     package var screenshot: String

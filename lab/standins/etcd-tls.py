@@ -78,7 +78,7 @@ def openssl(*words):
 
 
 def certificate(name, address, signer="ca"):
-    """One that is good for servers and clients, of an authority that all nodes share."""
+    """A certificate for both servers and clients, from the CA that all nodes share."""
     authority = f"{real.SHARED}/{signer}"
     with open(f"{real.SHARED}/lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)

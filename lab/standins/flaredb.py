@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -IS
-"""Plays FlareDB on the nodes of a lab: stores, their placement driver (PD, on the first node) and their client.
+"""Simulates FlareDB on the nodes of a lab: stores, their placement driver (PD, on the first node) and their client.
 
 PD alone changes the cluster; stores learn of it over HTTP, as they would. Regions are counts that PD moves from store to
 store, five a second times `speed`. `profile` is `documented` (flat JSON, as in the operators' documents) or `actual` (PD as

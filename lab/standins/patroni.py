@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -IS
-"""Sets up the real Patroni, PostgreSQL and etcd of Debian on the machines of a lab. Nothing is played here.
+"""Sets up the real Patroni, PostgreSQL and etcd of Debian on the machines of a lab. Nothing is simulated here.
 
 Members run all three; a spare has them installed and configured, and runs none. See README.md for the commands.
 """

@@ -1,5 +1,5 @@
-"""What stand-ins use in place of Python's own modules: these take longer to import than all else that a command does,
-and a run calls commands by the hundred.
+"""Fast replacements for Python's modules. Importing the originals takes longer than the rest of a command,
+and a run calls hundreds of commands.
 """
 import _json, _socket
 

@@ -1,4 +1,4 @@
-"""What the scripts that set up real databases share: files, units, and a client that writes all the time.
+"""Shared code for the labs with real databases: files, units, and a client that writes all the time.
 
 `standin write` on a node inserts 1, 2, 3 … one after the other until `standin written` is called, which stops it and prints
 {"acknowledged": …, "failed": …, "lost": …, "pause": …}: a write is lost if it was acknowledged and is not there any more,

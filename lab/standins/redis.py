@@ -53,7 +53,7 @@ def ready():
 
 
 def leader():
-    """As clients do: any sentinel knows."""
+    """Asks any sentinel for the master, as clients do."""
     for node in real.lab()["nodes"]:
         try:
             return redis("sentinel", "get-master-addr-by-name", "orders", host=node["address"], port=26379).split()[0]

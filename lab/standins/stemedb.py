@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -IS
-"""Plays StemeDB on a lab's machines: gossip over UDP, two HTTP ports, replication, shards. See README.md here.
+"""Simulates StemeDB on a lab's machines: gossip over UDP, two HTTP ports, replication, shards. See README.md here.
 
 It answers what stemedb.contract.json lists, and refuses everything else.
 

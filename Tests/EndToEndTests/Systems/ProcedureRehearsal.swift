@@ -4,7 +4,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Performs one line of a table: its way back, then each fault, on the lab of the suite.
+/// Runs one row of a table in the suite's lab: first its rollback, then each fault.
 struct ProcedureRehearsal {
   let procedure: Procedure
   let stage: ProcedureStage
@@ -77,7 +77,7 @@ struct ProcedureRehearsal {
     return try await belay.run(words)
   }
 
-  /// The trouble comes once belay has begun a step, or belay is killed then and the run resumed.
+  /// When belay begins the step, injects the fault, or kills belay and resumes the run.
   private func runInterrupted(_ words: [String], by fault: ProcedureFault) async throws -> BelayProgram.Result
   {
     let run = try RunningBelay(belay, words)
@@ -91,7 +91,7 @@ struct ProcedureRehearsal {
     return BelayProgram.Result(exit: try await run.end(), out: run.output, err: "")
   }
 
-  /// What the system does by itself, such as an election or the spreading of data, may take a moment more.
+  /// Polls, because an election or a rebalancing may still be in progress.
   private func expectUnchanged(_ what: String) async throws {
     // Members list one another in the order in which they came, so only the order of the lines may differ.
     func lines(_ state: String) -> [Substring] { state.split(separator: "\n").sorted() }
@@ -115,7 +115,7 @@ struct ProcedureRehearsal {
     }
   }
 
-  /// The text with what `{leader}` and the like stand for.
+  /// Replaces placeholders such as `{leader}`.
   private func named(_ text: String) -> String {
     names.reduce(text) { $0.replacing("{\($1.key)}", with: $1.value) }
   }
@@ -146,19 +146,19 @@ enum TableShare {
 }
 
 extension BelayProgram.Result {
-  /// What it said last, where the plan is long.
+  /// The last lines of the output, without the long plan.
   fileprivate var end: String {
     (out + err).split(separator: "\n").suffix(30).joined(separator: "\n")
   }
 
-  /// Everything it printed, with wrapped lines whole again and single blanks.
+  /// The whole output, with wrapped lines joined and single spaces.
   var plain: String {
     (out + " " + err).replacing(/\n *↳ ?/, with: "").split(whereSeparator: \.isWhitespace).joined(
       separator: " ")
   }
 }
 
-/// Every runbook of the system that changes something has lines in the table, with two faults and a way back.
+/// Every runbook of the system that changes something has rows in the table, with two faults and a rollback.
 func expectComplete(_ table: [Procedure], of system: String) async throws {
   let listed = try await BelayProgram().run("runbooks", system, "--json")
   #expect(listed.exit == 0, "\(listed)")
@@ -175,7 +175,7 @@ func expectComplete(_ table: [Procedure], of system: String) async throws {
       #expect(faults.contains { $0.what == fault && $0.exit == 5 && $0.unchanged }, "\(name): \(fault)")
     }
     for case .irreversible in lines.map(\.rollback) {
-      #expect(runbook["irreversible"]?.arrayValue?.isEmpty == false, "\(name) can be taken back")
+      #expect(runbook["irreversible"]?.arrayValue?.isEmpty == false, "\(name) has no irreversible act")
     }
   }
   let names = Set(listed.out.matches(of: /"name":"([^"]+)"/).map { String($0.1) })

@@ -2,14 +2,14 @@ import Lab
 import TestSupport
 import Testing
 
-/// One line of a system's table: a runbook that changes something, what goes wrong with it, and its way back.
+/// One row of a system's table: a runbook that changes something, its faults, and its rollback.
 ///
-/// In every text `{leader}` and the like stand for what `ProcedureStage.names` looked up.
+/// Texts can have placeholders such as `{leader}`. `ProcedureStage.names` gives their values.
 struct Procedure: Sendable, CustomTestStringConvertible {
   var runbook: String
   /// The words after `belay`, without `--yes`.
   var command: [String]
-  /// Brings the lab into the state in which one needs this procedure; nothing for a fresh lab.
+  /// Puts the lab into the state that calls for this procedure. Empty if a fresh lab is enough.
   var prepare: [Trouble] = []
   var rollback: Rollback
   var faults: [ProcedureFault]
@@ -17,7 +17,7 @@ struct Procedure: Sendable, CustomTestStringConvertible {
   var testDescription: String { "\(runbook): \(command.joined(separator: " "))" }
 }
 
-/// How it is shown that a procedure's acts can be taken back.
+/// How the test shows that a procedure's acts can be undone.
 enum Rollback: Sendable {
   /// A failure is rehearsed after the last act: exit 5, and everything is as it was.
   case rehearsed(String)
@@ -26,12 +26,12 @@ enum Rollback: Sendable {
   case irreversible(because: String)
 }
 
-/// Something that goes wrong, and how the run has to end then.
+/// A fault, and the expected end of the run.
 struct ProcedureFault: Sendable {
-  /// In the words of a person on call.
+  /// The fault as an operator would describe it.
   var what: String
   var trouble: [Trouble] = []
-  /// What belay says right before the trouble comes; nil: it is there before the run.
+  /// The output of belay that triggers the fault. Nil: the fault exists before the run.
   var once: String?
   /// belay is killed at that point, and the run resumed.
   var killed = false
@@ -39,20 +39,20 @@ struct ProcedureFault: Sendable {
   var more: [String] = []
   var command: [String]?
   var exit: Int
-  /// What the output has to hold, however it is wrapped: what is wrong, and where.
+  /// Texts that the output must contain, ignoring line breaks.
   var says: [String]
-  /// False where the run does change something, as it may.
+  /// False if the run is expected to change something.
   var unchanged = true
-  /// How many calls since the fault hold a text: none, or one that is not repeated.
+  /// For each text, the expected number of calls that contain it since the fault.
   var calls: [String: Int] = [:]
 }
 
-/// Something done to a node of the lab, and what takes it back.
+/// A change to a node of the lab, and its undo.
 struct Trouble: Sendable {
   enum Action: Sendable {
     case command(String)
     case lab([String])
-    /// belay itself, which has to end well.
+    /// A belay command, which must succeed.
     case belay([String])
   }
 
@@ -73,7 +73,7 @@ struct Trouble: Sendable {
 
   static func belay(_ words: String...) -> Trouble { Trouble(action: .belay(words)) }
 
-  /// The node hears nothing from the other one, which still hears it.
+  /// A one-way partition: the node drops all packets from the other one.
   static func deaf(_ node: String, to other: String) -> Trouble {
     Trouble(node: node, action: .lab(["drop-from", other]), cure: .lab(["accept-all"]))
   }
@@ -91,13 +91,13 @@ struct Trouble: Sendable {
     Trouble(node: node, action: .lab(["pause-service"]), cure: .lab(["resume-service"]))
   }
 
-  /// Every SSH connection to the node ends at once; new ones are taken.
+  /// Every SSH connection to the node ends at once; new ones are accepted.
   static func dropped(_ node: String) -> Trouble {
     run("nohup sh -c 'sleep 0.1; kill $(pgrep -f \"^sshd: root\")' >/dev/null 2>&1 &", on: node)
   }
 }
 
-/// What is particular to a system: how its lab begins, what a run may touch, and who is who.
+/// The parts that differ by system: how to reset the lab, read its state, and find the roles of its nodes.
 struct ProcedureStage: Sendable {
   var begin: @Sendable (LabDescription) async throws -> BelayProgram
   var state: @Sendable (LabDescription) async throws -> String

@@ -1,6 +1,6 @@
 /// A Prometheus as far as runbooks see one: a unit that reads its rules, and the program that checks them.
 extension Trouble {
-  /// Tells with each reload, in the log of calls, how many files of rules it finds; `made`: which directory is there.
+  /// Each reload logs the number of rule files in the log of calls. `made`: the directory that exists.
   static func prometheus(on node: String, made directory: String) -> Trouble {
     .run(
       #"""

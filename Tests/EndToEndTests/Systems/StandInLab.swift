@@ -4,7 +4,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Brings up a lab in which one script plays a system, and takes it down after the suite, however the suite ends.
+/// Brings up a lab in which one script imitates a system, and takes it down after the suite, however the suite ends.
 struct StandInLab: SuiteTrait, TestScoping {
   @TaskLocal static var current: LabDescription?
 
@@ -12,7 +12,7 @@ struct StandInLab: SuiteTrait, TestScoping {
   var system: String
   var members = 3
   var spares = 2
-  /// What the script is told, such as how many times faster than the system it is.
+  /// Settings for the script, such as its speed relative to the real system.
   var settings = ["speed": "20"]
 
   var isRecursive: Bool { false }
@@ -54,7 +54,7 @@ struct StandInCall: CustomStringConvertible {
 }
 
 extension LabDescription {
-  /// Back to the state in which the lab was made: settings and services of the nodes, truth, faults and log.
+  /// Restores the initial settings and services of the nodes, the shared state, the faults and the log.
   func reset() async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for node in nodes { group.addTask { _ = try await output(node.name, "standin reset") } }
@@ -70,7 +70,7 @@ extension LabDescription {
     }
   }
 
-  /// What the cluster is, as one text that is equal when nothing is different.
+  /// The state of the cluster as one text, for comparisons.
   func snapshot() async throws -> String { try await output(nodes[0].name, "standin snapshot") }
 
   /// Makes the system fail in a way that its script knows.

@@ -2,10 +2,10 @@ import Lab
 import Platform
 import TestSupport
 
-/// What Chainfire's runbooks do with certificates, in a cluster that speaks TLS.
+/// Chainfire's runbooks for certificates, in a cluster with TLS.
 ///
-/// {certs} are sound ones of the lab's own authority; {strange} ones of another authority that names itself beside them;
-/// {expiring} ones end within the month; {nameless} ones hold no address; in {swapped} the keys are those of other nodes.
+/// {certs} are valid certificates from the lab's CA; {strange} come from another CA, whose certificate is beside them;
+/// {expiring} expire within a month; {nameless} have no address; {swapped} have the keys of other nodes.
 extension ChainfireTable {
   private static let refusals = [
     ProcedureFault(
@@ -87,7 +87,7 @@ extension ChainfireTable {
               cure: "mv /root/*.key /etc/centra-cloud/certs/")
           ], exit: 4, says: ["{follower}: exit status"]),
         ProcedureFault(
-          what: "wrong CA: nobody trusts the certificate",
+          what: "wrong CA: no member trusts the certificate",
           trouble: [
             .run(
               """
@@ -123,7 +123,7 @@ extension ChainfireTable {
       ]),
   ]
 
-  /// The directories of certificates that the table speaks of, made once for a lab.
+  /// The directories of certificates that the table uses, made once for a lab.
   static func certificates(for lab: LabDescription) throws -> [String: String] {
     let root = Path.join(lab.files.shared, "certificates")
     let authority = Path.join(lab.files.shared, "ca")

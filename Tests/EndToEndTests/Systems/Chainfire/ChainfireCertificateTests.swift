@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.ChainfireTLSTests {
-  /// TLS1, CF2: certificates are made, handed out one member after the other, and looked at.
+  /// TLS1, CF2: creating certificates, installing them one member at a time, and diagnosing them.
   @Suite struct CertificateTests {
     /// The authority of the lab, and a new one, as files of this machine.
     private func authorities(_ lab: LabDescription, _ belay: BelayProgram) throws -> (

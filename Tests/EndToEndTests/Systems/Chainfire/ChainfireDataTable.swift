@@ -6,7 +6,7 @@ extension Trouble {
   }
 }
 
-/// What Chainfire's runbooks do to data and settings of members, always with a copy kept.
+/// Chainfire's runbooks that change data and settings. They always keep a copy.
 extension ChainfireTable {
   static let data: [Procedure] = [
     Procedure(
@@ -78,7 +78,7 @@ extension ChainfireTable {
           what: "it is the first one, and there is no directory for it", trouble: [.noBackups("{follower}")],
           exit: 0, says: ["every verification passed"], unchanged: false),
         ProcedureFault(
-          what: "what was saved is damaged", trouble: [.standIn("corrupt minor", on: "{follower}")], exit: 5,
+          what: "the new backup is damaged", trouble: [.standIn("corrupt minor", on: "{follower}")], exit: 5,
           says: ["FAILED proven", "block checksum mismatch"], unchanged: false),
       ]),
     Procedure(
@@ -111,7 +111,7 @@ extension ChainfireTable {
       rollback: .rehearsed("votes"),
       faults: [
         ProcedureFault(
-          what: "nobody typed what will be lost", command: ["split-brain", "n3", "--set", "losers=n1,n2"],
+          what: "the confirmation phrase is missing", command: ["split-brain", "n3", "--set", "losers=n1,n2"],
           exit: 4,
           says: ["discard what only n1,n2 have written and keep n3"]),
         ProcedureFault(

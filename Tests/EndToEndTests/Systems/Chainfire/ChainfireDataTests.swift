@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.ChainfireTests {
-  /// CF10, CF12: what happens to data, always with a copy kept.
+  /// CF10, CF12: recovery of data. belay always keeps a copy.
   @Suite struct DataTests {
     @Test(.timeLimit(.minutes(10))) func damagedDataIsRepairedOrRestoredOrFetchedAnew() async throws {
       let lab = try StandInLab.lab
@@ -45,7 +45,7 @@ extension EndToEndTests.ChainfireTests {
       try await lab.settled("n3", leads: "3")
       let found = try await belay.run("diagnose", "chainfire/diagnose")
       #expect(found.exit == 4 && found.says("belay split-brain n3 --set losers=n1,n2"), "\(found)")
-      // Nobody may be added or removed meanwhile.
+      // No member may be added or removed meanwhile.
       let meanwhile = try await belay.run("remove-node", "n1", "--set", "settle=0", "--yes")
       #expect(meanwhile.exit == 4, "\(meanwhile)")
 
@@ -61,7 +61,7 @@ extension EndToEndTests.ChainfireTests {
       #expect(try await lab.chainfireMembers(askedOf: "n1").count == 2)
     }
 
-    /// The one that is kept knows the others, and one of three voters alone is no majority.
+    /// The kept member lists the others, and one of three voters is not a majority.
     @Test(.timeLimit(.minutes(10))) func emptyMembersVoteForTheOneThatIsKept() async throws {
       let lab = try StandInLab.lab
       let belay = try await lab.chainfire()
@@ -81,7 +81,7 @@ extension EndToEndTests.ChainfireTests {
 }
 
 extension LabDescription {
-  /// Returns once a node names its leader so. `leader`: as for `grep`.
+  /// Waits until the node reports this leader. `leader` is a pattern for `grep`.
   func settled(_ node: String, leads leader: String) async throws {
     _ = try await output(
       node,

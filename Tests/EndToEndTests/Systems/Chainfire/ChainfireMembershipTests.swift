@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.ChainfireTests {
-  /// CF1, CF3, CF4, CF5: who comes and who goes; what becomes of it when something fails stands in the table.
+  /// CF1, CF3, CF4, CF5: adding and removing members. The table covers the failures.
   @Suite struct MembershipTests {
     @Test(.timeLimit(.minutes(10))) func aSpareJoinsAsALearnerFirstAndLeavesAgain() async throws {
       let lab = try StandInLab.lab
@@ -25,7 +25,7 @@ extension EndToEndTests.ChainfireTests {
       #expect(try await lab.output("n4", "systemctl is-active chainfire; true") == "inactive\n")
     }
 
-    /// The leader leaves last, after it gave leadership up; the controller dies in the midst of the join.
+    /// The leader hands over leadership and leaves last. belay is killed during the join.
     @Test(.timeLimit(.minutes(10))) func aKilledReplacementIsResumed() async throws {
       let lab = try StandInLab.lab
       let belay = try await lab.chainfire()
@@ -60,7 +60,7 @@ extension EndToEndTests.ChainfireTests {
       #expect(members.count == 3 && members.contains { $0.contains("node-5") }, "\(members)")
     }
 
-    /// The way back is judged as the way there is: without a quorum nobody is taken out, and what is owed is done later.
+    /// Guards check undos too: without a quorum the undo stays pending, and a later rollback does it.
     @Test(.timeLimit(.minutes(10))) func aQuorumThatIsLostInTheRollbackLeavesADebt() async throws {
       let lab = try StandInLab.lab
       let belay = try await lab.chainfire()
@@ -73,7 +73,7 @@ extension EndToEndTests.ChainfireTests {
       try await run.waitToSay("NOT UNDONE join.join_learner")
       for node in followers { try await lab.fault(node, "start-service") }
       #expect(try await run.end() == 6, "\(run.output)")
-      #expect(try lab.chainfireChanges().count == 1, "nobody was asked to take it out: \(run.output)")
+      #expect(try lab.chainfireChanges().count == 1, "belay sent no removal: \(run.output)")
 
       let finished = try await belay.run("rollback", "last", "--yes")
       #expect(finished.exit == 0 && finished.says("still to undo  nothing"), "\(finished)")

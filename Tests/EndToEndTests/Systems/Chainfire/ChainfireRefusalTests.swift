@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.ChainfireTests {
-  /// What cannot be right changes nothing.
+  /// belay refuses invalid requests and changes nothing.
   @Suite struct RefusalTests {
     @Test(.timeLimit(.minutes(10))) func aTakenNumberIsNoticedBefore() async throws {
       let lab = try StandInLab.lab

@@ -1,4 +1,4 @@
-/// What Chainfire's runbooks change, in a cluster without certificates: {leader} leads, {follower} and {other} do not.
+/// Faults for Chainfire's runbooks, in a cluster without TLS. {leader} is the leader; {follower} and {other} follow it.
 enum ChainfireTable {
   static let members: [Procedure] = [
     Procedure(
@@ -39,7 +39,7 @@ enum ChainfireTable {
           says: ["not retried, because the cluster shows its effect"],
           calls: ["member-add": 1, "member-remove": 1]),
         ProcedureFault(
-          what: "SSH to the leader drops in the midst of the addition",
+          what: "SSH to the leader drops during the addition",
           trouble: [.standIn("noisy"), .dropped("{leader}")],
           once: "act    join.join_learner @", exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["member-add": 1, "member-promote": 1]),
@@ -68,7 +68,7 @@ enum ChainfireTable {
           trouble: [.silent("{follower}"), .silent("{other}")], exit: 4,
           says: ["of 3 voters answered"], calls: ["member-remove": 0]),
         ProcedureFault(
-          what: "the leader moves, and it is the one to be removed that leads now",
+          what: "leadership moves to the leaving member",
           trouble: [.standIn("leader-moves"), .standIn("no-election {other}")], exit: 5,
           says: ["retry remove:", "{follower} is the leader: first make another member the leader"],
           calls: ["member-remove": 1]),
@@ -82,7 +82,7 @@ enum ChainfireTable {
           says: ["quiet on {follower}: ", "aside on {follower}: "], unchanged: false,
           calls: ["member-remove": 1]),
         ProcedureFault(
-          what: "belay is killed in the midst of the removal", once: "act    remove @", killed: true, exit: 0,
+          what: "belay is killed during the removal", once: "act    remove @", killed: true, exit: 0,
           says: ["every verification passed"], unchanged: false, calls: ["member-remove": 1]),
       ]),
     Procedure(
@@ -117,7 +117,7 @@ enum ChainfireTable {
           exit: 4,
           says: ["restart {follower}", "quorum"]),
         ProcedureFault(
-          what: "it does not come back, as somebody damaged its settings",
+          what: "it does not restart, because its settings are damaged",
           trouble: [
             .run(
               "sed -i.kept 's/^.raft.$/[raft/' /etc/centra-cloud/chainfire.toml", on: "{follower}",
@@ -135,7 +135,7 @@ enum ChainfireTable {
           exit: 4,
           says: ["no majority to elect a leader"]),
         ProcedureFault(
-          what: "without it there is no majority, and somebody is in a hurry",
+          what: "without it there is no majority, and the operator tries to override the guard",
           trouble: [.run("systemctl stop chainfire", on: "{other}", cure: "systemctl start chainfire")],
           more: ["--override", "spare", "--because", "in a hurry"], exit: 4, says: ["spare"]),
         ProcedureFault(
@@ -199,7 +199,7 @@ enum ChainfireTable {
               cure: "rm -r /usr/local/bin/chainfire-client")
           ], exit: 4, says: ["chainfire-client is in the way"]),
         ProcedureFault(
-          what: "nothing; then the node joins", exit: 0, says: ["every verification passed"], unchanged: false
+          what: "no fault, and the node joins", exit: 0, says: ["every verification passed"], unchanged: false
         ),
       ]),
     Procedure(
@@ -208,10 +208,10 @@ enum ChainfireTable {
       prepare: [.standIn("hangs")], rollback: .rehearsed("restart"),
       faults: [
         ProcedureFault(
-          what: "the data of one are damaged", trouble: [.standIn("corrupt minor", on: "n2")], exit: 4,
+          what: "the data of one member is damaged", trouble: [.standIn("corrupt minor", on: "n2")], exit: 4,
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
-          what: "one runs and answers nothing, so that it may serve", trouble: [.silent("n2")], exit: 5,
+          what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")], exit: 5,
           says: ["FAILED restart @n2", "does not show its leader"]),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),
@@ -223,7 +223,7 @@ enum ChainfireTable {
       rollback: .rehearsed("restart"),
       faults: [
         ProcedureFault(
-          what: "the data of one are gone",
+          what: "the data of one member is gone",
           trouble: [
             .run(
               "mv /var/lib/chainfire/raft.json /root/", on: "n1",

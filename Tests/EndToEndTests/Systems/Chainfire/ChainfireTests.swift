@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-  /// Chainfire as a stand-in plays it: three members, two spares, one lab for all, reset before each test.
+  /// The Chainfire stand-in: three members, two spares, one lab for all, reset before each test.
   @Suite(.enabled(if: StandInLab.isPossible, StandInLab.obstacle), StandInLab(system: "chainfire"))
   struct ChainfireTests {}
 
@@ -17,13 +17,13 @@ extension EndToEndTests {
 }
 
 extension LabDescription {
-  /// A fresh start, and belay beside it.
+  /// Resets the lab, and returns a belay for it.
   func chainfire() async throws -> BelayProgram {
     try await reset()
     return try belay()
   }
 
-  /// Everything that a run may touch, of all nodes.
+  /// The state of all nodes that a run may change.
   func chainfireState() async throws -> [String] {
     try await withThrowingTaskGroup(of: String.self) { group in
       for node in nodes { group.addTask { try await output(node.name, "standin snapshot") } }
@@ -44,7 +44,7 @@ extension LabDescription {
       .split(separator: "\n").map(String.init)
   }
 
-  /// The name of the node that leads.
+  /// The name of the leader.
   func chainfireLeader(askedOf name: String = "n2", over scheme: String = "http") async throws -> String {
     let address = scheme == "http" ? "127.0.0.1" : try node(name).address
     let certificate =

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.ChainfireTests {
-  /// CF0, CF6–CF9, CF11, PT1–PT3: what is found, and what mends it.
+  /// CF0, CF6–CF9, CF11, PT1–PT3: findings and their fixes.
   @Suite struct UpkeepTests {
     @Test(.timeLimit(.minutes(10))) func aProfileIsSetOnOneMemberAfterTheOther() async throws {
       let lab = try StandInLab.lab

@@ -16,7 +16,7 @@ extension EndToEndTests.Databases.GaleraTests {
   }
 
   @Test(
-    "a real HAProxy, Alertmanager, Puppet and timer are quiet during a run, and work again after it or its rollback",
+    "a real HAProxy, Alertmanager, Puppet and timer are paused during a run, and work again after it or its rollback",
     .enabled(
       if: ["sbin/haproxy", "bin/prometheus-alertmanager", "bin/puppet"].allSatisfy { isProgram("/usr/\($0)") }
     ),
@@ -107,7 +107,7 @@ extension EndToEndTests.Databases.GaleraTests {
   }
 
   /// Debian has no Chef. `flock` takes the lock with the same system call as Chef's client.
-  @Test("Chef cannot run between its pause and the end of it", .timeLimit(.minutes(5)))
+  @Test("Chef cannot run while it is paused", .timeLimit(.minutes(5)))
   func chef() async throws {
     let lab = try StandInLab.lab
     let belay = try lab.belay()

@@ -74,7 +74,7 @@ extension EndToEndTests.Databases {
       try await belay.run("restart-node n3 --yes", exits: 0)
     }
 
-    /// The worst night: power fails everywhere at once, and no node may start by itself.
+    /// Power fails everywhere at once, and no node may start by itself.
     @Test(
       "guarantee 2: a cluster that is down as a whole starts from the newest node", .timeLimit(.minutes(10)))
     func recover() async throws {

@@ -49,7 +49,7 @@ extension EndToEndTests.Databases {
       #expect(refused.says("is not the name of the node"), "\(refused)")
     }
 
-    @Test("the only copy of a queue keeps its node", .timeLimit(.minutes(10)))
+    @Test("a node with the only copy of a queue is not removed", .timeLimit(.minutes(10)))
     func soleCopy() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
@@ -65,8 +65,8 @@ extension EndToEndTests.Databases {
       try await call("queue_delete('few')")
     }
 
-    /// `rabbitmq-queues` exits with 0 all the same.
-    @Test("a queue that keeps its copy on a node keeps the node", .timeLimit(.minutes(10)))
+    /// `rabbitmq-queues` exits with 0 despite the error.
+    @Test("a node is not removed while a queue still has a copy on it", .timeLimit(.minutes(10)))
     func copyStays() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
@@ -86,7 +86,7 @@ extension EndToEndTests.Databases {
       try await belay.run("diagnose lab", exits: 0)
     }
 
-    @Test("a node that was left drained is found, and a restart mends it", .timeLimit(.minutes(10)))
+    @Test("a node that was left drained is found, and a restart fixes it", .timeLimit(.minutes(10)))
     func drained() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()

@@ -119,7 +119,7 @@ extension EndToEndTests.Databases {
       func redis(_ name: String, _ words: String) async throws -> String {
         try await lab.output(name, "REDISCLI_AUTH=lab timeout 3 redis-cli -e \(words)")
       }
-      // One that is cut off hears of no majority, but there is one.
+      // A sentinel that is cut off sees no majority, although there is one.
       for name in lost { try await lab.fault(left, "drop-from", name) }
       try await Task.sleep(for: .seconds(8))
       let second = try await belay.run("plan recover \(left) \(names)", exits: 4)

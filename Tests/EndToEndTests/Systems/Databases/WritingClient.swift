@@ -5,11 +5,11 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-  /// The databases that people run, as real servers in a lab.
+  /// Real database servers in a lab.
   @Suite struct Databases {}
 }
 
-/// What became of the writes of a client that wrote all the time.
+/// The results of a client that wrote continuously.
 struct Writes: CustomStringConvertible {
   var acknowledged: Int
   var failed: Int

@@ -84,7 +84,7 @@ extension EndToEndTests.Databases {
     }
 
     /// Of four members one stops early, and two are lost for good. The last one has every acknowledged write.
-    @Test("guarantee 2: an ensemble starts anew from the newest survivor", .timeLimit(.minutes(10)))
+    @Test("guarantee 2: an ensemble is rebuilt from the newest survivor", .timeLimit(.minutes(10)))
     func recover() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
@@ -93,7 +93,7 @@ extension EndToEndTests.Databases {
         #expect(refused.says(why), "\(refused)")
       }
       _ = try await lab.leader(belay)
-      // The client runs on the last node, which has to live.
+      // The client runs on the last node, which must stay up.
       let members = try await belay.run("status", exits: 0).out.matches(of: /(n\d) +(?:member|leader)/).map {
         String($0.1)
       }.sorted(by: >)
@@ -103,7 +103,7 @@ extension EndToEndTests.Databases {
       let others = dead.joined(separator: ",")
       var run = ""
       _ = try await lab.whileWriting {
-        // One that is cut off hears of no majority, but there is one.
+        // A sentinel that is cut off sees no majority, although there is one.
         for name in dead + [keep] { try await lab.fault(old, "drop-from", name) }
         try await lab.waitUntil(belay, "status", says: "\(old)  member  un")
         try await refuses("\(old) \(keep),\(others)", "$steps.others.nodes")

@@ -72,7 +72,7 @@ extension EndToEndTests.FlareDBAsItIs {
 
     @Test(.timeLimit(.minutes(10))) func expiredCertificatesAreReplacedAtOnce() async throws {
       let (lab, belay) = try await flareDB()
-      // Another CA's certificate on every store: nobody trusts anybody.
+      // Another CA's certificate on every store: all handshakes fail.
       _ = try await lab.output(
         "n1", "standin certificates /srv/standin/lost new; standin certificates /srv/standin/found new")
       for node in lab.members.map(\.name) {

@@ -1,5 +1,5 @@
-/// What FlareDB's runbooks do with certificates: in {same} are new ones of the CA in use, in {new} those of another one, with
-/// a bundle of both; {expiring} ones end within a day; in {swapped} each store has the other's.
+/// FlareDB's runbooks for certificates. {same} has new certificates from the current CA, {new} from another CA, with
+/// a bundle of both CAs; {expiring} expire within a day; in {swapped} each store has another store's.
 extension FlareDBTable {
   static let certificates: [Procedure] = [
     Procedure(
@@ -59,7 +59,7 @@ extension FlareDBTable {
           exit: 4,
           says: ["refused, nothing was changed"]),
         ProcedureFault(
-          what: "certificates of a CA that nobody trusts yet",
+          what: "certificates of a CA that no store trusts yet",
           command: ["run", "flaredb/trust", "--set", "certs={new}"],
           exit: 4, says: ["n1: ", "install its CA first"], calls: ["flaredb-server": 0]),
       ]),
@@ -77,7 +77,7 @@ extension FlareDBTable {
       rollback: .shown(by: "a failure once every store has started again"),
       faults: [
         ProcedureFault(
-          what: "somebody says no", more: ["--deny", "outage"], exit: 4, says: ["outage"],
+          what: "the operator says no", more: ["--deny", "outage"], exit: 4, says: ["outage"],
           calls: ["flaredb-server": 0]),
         ProcedureFault(
           what: "missing SAN: a certificate does not name the address",

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EndToEndTests {
-  /// As the operators' documents have it: flat JSON, no certificates.
+  /// The documented dialect: flat JSON, no certificates.
   @Suite(
     .enabled(if: StandInLab.isPossible, StandInLab.obstacle),
     StandInLab(system: "flaredb", settings: ["speed": "40"]))
@@ -18,7 +18,7 @@ extension EndToEndTests {
   struct FlareDBAsItIs {}
 }
 
-/// The lab, as it is when it was made, and a belay for it.
+/// Resets the lab, and returns a belay for it.
 func flareDB() async throws -> (LabDescription, BelayProgram) {
   let lab = try StandInLab.lab
   try await lab.reset()
@@ -48,7 +48,7 @@ extension LabDescription {
 
   func break_(_ words: String) async throws { try await fault(in: "flaredb", words) }
 
-  /// What changed something: commands that write, requests that are no questions, servers that started.
+  /// The calls that changed something: writing commands and requests, and server starts.
   func flareDBChanges() throws -> [String] {
     try calls().filter { call in
       ["DELETE ", "POST ", "flaredb-server", "firewall-cmd"].contains { call.text.hasPrefix($0) }
@@ -58,7 +58,7 @@ extension LabDescription {
 }
 
 extension BelayProgram.Result {
-  /// Whether it says this, however its lines are wrapped.
+  /// Whether the output has this text, ignoring line breaks.
   func tells(_ text: String) -> Bool {
     (out + " " + err).split(whereSeparator: \.isWhitespace).joined(separator: " ").contains(text)
   }

@@ -1,4 +1,4 @@
-/// What FlareDB's runbooks change, without certificates: three stores on n1 to n3, PD on n1, n4 and n5 spare.
+/// Faults for FlareDB's runbooks, without TLS: three stores on n1 to n3, PD on n1, n4 and n5 spare.
 enum FlareDBTable {
   static let stores: [Procedure] = [
     Procedure(
@@ -34,7 +34,7 @@ enum FlareDBTable {
           what: "PD refuses", trouble: [.standIn("delete-answers 400")], exit: 5,
           says: ["PD refuses to remove the store: can not remove store"], calls: ["DELETE ": 1]),
         ProcedureFault(
-          what: "it is gone already, says PD, and lists it", trouble: [.standIn("delete-answers 410")],
+          what: "PD says that the store is gone, but still lists it", trouble: [.standIn("delete-answers 410")],
           exit: 5,
           says: ["stuck"], calls: ["DELETE ": 1]),
         ProcedureFault(
@@ -45,7 +45,7 @@ enum FlareDBTable {
           what: "its data has a disk of its own", trouble: [.ownDisk("n4", for: "flaredb")], exit: 0,
           says: ["every verification passed"], unchanged: false),
         ProcedureFault(
-          what: "belay is killed in the midst of it", once: "act    drain @", killed: true, exit: 0,
+          what: "belay is killed during it", once: "act    drain @", killed: true, exit: 0,
           says: ["every verification passed"], unchanged: false),
       ]),
     Procedure(
@@ -58,7 +58,7 @@ enum FlareDBTable {
           trouble: [.standIn("metrics n2 refused"), .standIn("pending n2 7")],
           exit: 4, says: ["n2: 7 pending"], calls: ["flaredb-server": 0, "DELETE ": 0]),
         ProcedureFault(
-          what: "PD lets neither the old store go nor, on the way back, the new one",
+          what: "PD refuses to remove the old store, and in the rollback the new one",
           trouble: [.standIn("delete-answers 400")], exit: 6,
           says: ["FAILED leave.drain", "PD refuses to remove the store", "NOT UNDONE join.register.join"],
           unchanged: false,
@@ -73,7 +73,7 @@ enum FlareDBTable {
           trouble: [.run("systemctl stop flaredb", on: "n3", cure: "systemctl start flaredb")], exit: 4,
           says: ["n3 unhealthy"], calls: ["flaredb-server": 0]),
         ProcedureFault(
-          what: "it does not come back, as somebody damaged its settings",
+          what: "it does not restart, because its settings are damaged",
           trouble: [
             .run(
               "sed -i.kept 's/^store_id/[store_id/' /etc/centra-cloud/flaredb.toml", on: "n2",
@@ -94,7 +94,7 @@ enum FlareDBTable {
               cure: "cd /etc/centra-cloud && mv flaredb.toml.kept flaredb.toml")
           ], exit: 5, says: ["FAILED serves"]),
         ProcedureFault(
-          what: "SSH drops in the midst", trouble: [.dropped("n2")], once: "act    start", exit: 0,
+          what: "SSH drops during the act", trouble: [.dropped("n2")], once: "act    start", exit: 0,
           says: ["every verification passed"], unchanged: false),
       ]),
     Procedure(
@@ -154,13 +154,13 @@ enum FlareDBTable {
           what: "no archive is given", command: ["run", "flaredb/install", "--set", "node=n5"], exit: 4,
           says: ["refused, nothing was changed", "flaredb-server"]),
         ProcedureFault(
-          what: "the archive is none", more: ["--set", "archive=/etc/passwd"], exit: 5,
+          what: "the archive is invalid", more: ["--set", "archive=/etc/passwd"], exit: 5,
           says: ["FAILED programs.unpack @n5"]),
       ]),
     Procedure(
       runbook: "flaredb/register",
       command: ["run", "flaredb/register", "--set", "node=n4", "--set", "patience=3s"],
-      // It was started before, so that its data has its number already.
+      // The store has run before, so its data already has its ID.
       prepare: [
         .configured("n4", as: 4, then: "echo 4 | install -o flaredb /dev/stdin /var/lib/flaredb/STORE")
       ],
@@ -183,7 +183,7 @@ enum FlareDBTable {
           what: "the directory cannot be made", more: ["--set", "certs=/proc/certs"], exit: 5,
           says: ["FAILED authority"]),
         ProcedureFault(
-          what: "the CA's key is none", more: ["--set", "certs={broken}"], exit: 5,
+          what: "the CA's key is invalid", more: ["--set", "certs={broken}"], exit: 5,
           says: ["FAILED each.n1.sign"]),
       ]),
   ]
@@ -191,13 +191,13 @@ enum FlareDBTable {
   static let settings: [Procedure] = [
     Procedure(
       runbook: "flaredb/rebalance", command: ["rebalance", "--set", "stalled=2s"],
-      prepare: [.standIn("scheduler-off")], rollback: .shown(by: "regions do not move all the same"),
+      prepare: [.standIn("scheduler-off")], rollback: .shown(by: "the regions still do not move"),
       faults: [
         ProcedureFault(
           what: "a store is full", trouble: [.standIn("disk n2 95"), .run("sleep 1", on: "n2")], exit: 4,
           says: ["refused, nothing was changed"], calls: ["POST /pd/api/v1/config": 0]),
         ProcedureFault(
-          what: "regions do not move all the same", trouble: [.standIn("stuck")], exit: 5,
+          what: "the regions still do not move", trouble: [.standIn("stuck")], exit: 5,
           says: ["FAILED complete", "stuck"], calls: ["POST /pd/api/v1/config/schedule": 4]),
       ]),
     Procedure(
@@ -245,10 +245,10 @@ enum FlareDBTable {
 }
 
 extension Trouble {
-  /// The service is killed, and nobody starts it again until the trouble is over.
+  /// Kills the service. It stays down until the fault is cured.
   static func crashed(_ node: String) -> Trouble { Trouble(node: node, action: .lab(["kill-service"])) }
 
-  /// A store with the first one's settings but for its number and address, which was not started yet.
+  /// A store that has not started yet. It has the first store's settings, except for its ID and address.
   static func configured(_ node: String, as number: Int, then next: String = "true") -> Trouble {
     run(
       """

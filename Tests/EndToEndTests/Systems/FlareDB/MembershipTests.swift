@@ -2,7 +2,7 @@ import Lab
 import Testing
 
 extension EndToEndTests.FlareDB {
-  /// Stores come, take another's place and go (FD1, and the removal of FD3).
+  /// Stores are added, replaced and removed (FD1, and the removal of FD3).
   @Suite struct MembershipTests {
     @Test(.timeLimit(.minutes(10))) func aStoreJoinsIsReplacedAndLeaves() async throws {
       let (lab, belay) = try await flareDB()
@@ -16,7 +16,7 @@ extension EndToEndTests.FlareDB {
         calls.firstIndex { $0.contains("flaredb-client") && $0.contains(" put belay-probe") })
       let get = try #require(calls.firstIndex { !$0.hasPrefix("n4") && $0.contains(" get belay-probe") })
       #expect([started, put, get] == [started, put, get].sorted(), "\(calls)")
-      #expect(!calls.contains { $0.contains("DELETE ") }, "nobody was asked to go: \(calls)")
+      #expect(!calls.contains { $0.contains("DELETE ") }, "belay sent no removal: \(calls)")
 
       let replaced = try await belay.run("replace-node", "n4", "--with", "n5", "--yes")
       #expect(replaced.exit == 0, "\(replaced)")
@@ -41,7 +41,7 @@ extension EndToEndTests.FlareDB {
       #expect(tooFew.exit == 4, "\(tooFew)")
       #expect(tooFew.tells("enough_stores") && tooFew.tells("2 up without it, 3 replicas"), "\(tooFew)")
 
-      // The restart of one store is another matter: two of three copies stay.
+      // The restart of one store is allowed: two of three copies stay.
       try await lab.break_("pending n2 7")
       _ = try await lab.output(  // PD tells the store with one of its next heartbeats
         "n2",
@@ -70,7 +70,7 @@ extension EndToEndTests.FlareDB {
       #expect(replaced.exit == 7 && replaced.tells("leave.quiet on n3"), "\(replaced)")
       let stores = try await lab.output("n1", "standin snapshot | grep ^store")
       #expect(stores.contains("store 4 ") && !stores.contains("store 3 "), "\(stores)")
-      // The machine starts its store again, which must not stay.
+      // The machine starts its store again at boot, so belay must stop it.
       try await lab.fault("n3", "start-host")
       let resumed = try await belay.run("resume", "last")
       #expect(resumed.exit == 0, "\(resumed)")

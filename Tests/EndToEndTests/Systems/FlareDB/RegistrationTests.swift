@@ -4,7 +4,7 @@ import Testing
 extension EndToEndTests.FlareDB {
   /// Stores that do not register (FD2), and what diagnoses say of a cluster.
   @Suite struct RegistrationTests {
-    /// A store started by hand, with the first one's settings but for these.
+    /// A store started by hand, with the first one's settings except for these.
     private func start(_ lab: LabDescription, id: Int, extra: String = "") async throws {
       let first = try lab.node("n1").address, own = try lab.node("n4").address
       let settings = try await lab.output("n1", "cat /etc/centra-cloud/flaredb.toml")
@@ -47,7 +47,7 @@ extension EndToEndTests.FlareDB {
       let found = try await belay.run("diagnose", "flaredb/registration")
       #expect(found.exit == 4 && found.tells("n4 cannot reach PD"), "\(found)")
 
-      // No lab has firewalld: once it is asked, the packets are let through from outside.
+      // Labs have no firewalld. When belay calls its stand-in, the test unblocks the packets.
       let running = try RunningBelay(
         belay,
         ["run", "flaredb/mend-registration", "--set", "node=n4", "--set", "cause=network", "--yes"])

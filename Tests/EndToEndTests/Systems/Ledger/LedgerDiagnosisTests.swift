@@ -3,14 +3,14 @@ import TestSupport
 import Testing
 
 extension EndToEndTests.OnLedger {
-  /// LG1, LG4, LG11 to LG13: what is wrong is found, with evidence and the command that mends it.
+  /// LG1, LG4, LG11 to LG13: belay finds each problem, with evidence and the command that fixes it.
   @Suite struct DiagnosisTests {
     @Test(.timeLimit(.minutes(10))) func whatIsWrongIsFound() async throws {
       let ledger = try await LedgerLab()
       let well = try await ledger.belay.run("diagnose", "lab")
       #expect(well.exit == 0 && well.says("info too_small"), "\(well)")
       #expect(!well.says("warning ") && !well.says("critical "), "\(well)")
-      // An open port is not yet a member that serves.
+      // An open port does not prove that the member serves.
       try await ledger.fault("hang Check")
       let unserved = try await ledger.belay.run("diagnose", "lab")
       #expect(unserved.says("no      entry: "), "\(unserved)")
@@ -57,7 +57,7 @@ extension EndToEndTests.OnLedger {
       #expect(ledger.belay.journalCount() == 0)
     }
 
-    /// A partition names the pair, and what cannot be agreed on is not acted on.
+    /// The finding for a partition names both nodes. belay does not act while the members disagree.
     @Test(.timeLimit(.minutes(10))) func partitionsAndRivals() async throws {
       let ledger = try await LedgerLab("actual")
       let leader = try ledger.leader()

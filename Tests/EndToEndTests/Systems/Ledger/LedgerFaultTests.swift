@@ -4,7 +4,7 @@ import Testing
 
 extension EndToEndTests.OnLedger {
   @Suite struct FaultTests {
-    /// LG13: who is asked leads no more by the time the request comes, and answers with exit status 0 all the same.
+    /// LG13: the node is no longer the leader when the request arrives, but still answers with exit status 0.
     @Test(.timeLimit(.minutes(10))) func aRedirectionIsSeenAndFollowedOnce() async throws {
       let ledger = try await LedgerLab("actual")
       let first = try ledger.leader()
@@ -15,7 +15,7 @@ extension EndToEndTests.OnLedger {
       #expect(added.exit == 0 && added.says("Not the leader, redirect to leader"), "\(added)")
       #expect(try ledger.changes().map { $0.prefix(2) } == [Substring(first), Substring(other)])
 
-      // Leadership goes to the very node that is to leave: nothing is removed.
+      // Leadership goes to the leaving node: nothing is removed.
       try await ledger.fault("move-leader \(target)")
       let members = try await ledger.members()
       let aborted = try await ledger.run("remove-node", target, "--set", "settle=0s")
@@ -25,7 +25,7 @@ extension EndToEndTests.OnLedger {
       #expect(try await ledger.members() == members)
     }
 
-    /// One of three answers what nobody can read: it counts as unknown, and two healthy ones may not lose one.
+    /// One of three members sends an unreadable answer. Its health is unknown, so neither healthy member may leave.
     @Test(.timeLimit(.minutes(10))) func whatCannotBeReadIsUnknown() async throws {
       let ledger = try await LedgerLab()
       let leader = try ledger.leader()
@@ -37,7 +37,7 @@ extension EndToEndTests.OnLedger {
         #expect(
           result.says("it would leave 1 healthy of 2 voters, and a quorum needs 2"), "\(kind): \(result)")
       }
-      // When nobody can be read it says where: which question, and the line of its answer.
+      // If all answers are unreadable, belay names the question and the line of the answer.
       try await ledger.fault("answers half")
       let nobody = try await ledger.run("remove-node", others[1], "--set", "least=2")
       #expect(nobody.exit == 4 && nobody.unwrapped.contains("info: the output is not JSON"), "\(nobody)")
@@ -45,7 +45,7 @@ extension EndToEndTests.OnLedger {
       #expect(try await ledger.isUnchanged())
     }
 
-    /// The way back is judged as the way there is: without a quorum nothing is undone, and what is owed is done later.
+    /// Guards check undos too: without a quorum the undo stays pending, and a later rollback does it.
     @Test(.timeLimit(.minutes(10))) func aQuorumThatIsLostInTheRollbackLeavesADebt() async throws {
       let ledger = try await LedgerLab()
       let leader = try ledger.leader()

@@ -12,13 +12,13 @@ extension EndToEndTests {
   struct OnLedger {}
 }
 
-/// A Ledger cluster as it was in the beginning, and belay to work on it.
+/// A freshly reset Ledger cluster, and a belay for it.
 struct LedgerLab {
   let lab: LabDescription
   let belay: BelayProgram
   let before: String
 
-  /// What runs the nodes, as the inventory says it.
+  /// How the nodes run, according to the inventory.
   enum Platform: String { case units, containers, pods }
 
   /// `profile` is how the server behaves. A noisy one is slow, and prints what no document shows.
@@ -69,7 +69,7 @@ struct LedgerLab {
 
   func leader() throws -> String { try lab.ledgerLeader() }
 
-  /// What changes the membership or leadership, as `n1: JoinCluster n4`: who sent it and whom it is about.
+  /// The requests that change membership or leadership, with sender and target: `n1: JoinCluster n4`.
   func changes() throws -> [String] {
     try lab.calls().compactMap { call in
       guard
@@ -82,7 +82,7 @@ struct LedgerLab {
 }
 
 extension LabDescription {
-  /// Who leads, as the servers know it.
+  /// The leader according to the servers.
   func ledgerLeader() throws -> String {
     let truth = try JSONReader.parse(
       try readFile(Path.join(files.shared, "truth.json"), limit: 1 << 20))

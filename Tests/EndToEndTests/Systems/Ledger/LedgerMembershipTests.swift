@@ -6,7 +6,7 @@ extension EndToEndTests.OnLedger {
   @Suite struct MembershipTests {
     @Test(.timeLimit(.minutes(10))) func aMemberIsReplacedDeadOrAlive() async throws {
       let ledger = try await LedgerLab("actual")
-      // The one that leads hands over first: this version can only stop it until another one is elected.
+      // The leader hands over first. In this version, belay must stop it until another member is elected.
       let old = try ledger.leader()
       let living = try await ledger.run(
         "replace-node", old, "--with", "n4", "--set", "settle=0s")
@@ -18,7 +18,7 @@ extension EndToEndTests.OnLedger {
       let leader = try ledger.leader()
       #expect(leader != old)
 
-      // A dead one leaves first, or the new one would raise the quorum of those who are left.
+      // A dead member leaves first. Otherwise the new one would raise the quorum while a voter is down.
       let dead = try #require(expected.first { $0 != leader && $0 != "n4" })
       try await ledger.lab.fault(dead, "stop-service")
       let replaced = try await ledger.run("replace-node", dead, "--with", "n5", "--set", "settle=0s")

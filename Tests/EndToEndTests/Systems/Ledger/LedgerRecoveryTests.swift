@@ -4,7 +4,7 @@ import Testing
 
 extension EndToEndTests.OnLedger {
   @Suite struct RecoveryTests {
-    /// LG10, to its end; what goes wrong before it stands in the table.
+    /// A complete run of LG10. The table covers the failures.
     @Test(.timeLimit(.minutes(10))) func aSplitClusterStartsAnewFromTheNodeWithMost() async throws {
       let ledger = try await LedgerLab()
       let phrase = "start anew from n1 and lose what only n2,n3 have"
@@ -48,7 +48,7 @@ extension EndToEndTests.OnLedger {
       #expect(try await ledger.members() == ["n1", "n2", "n3"])
     }
 
-    /// LG7: a server that knows no request for it is stopped until another one leads.
+    /// LG7: if the server has no transfer request, belay stops it until another member is the leader.
     @Test(.timeLimit(.minutes(10))) func leadershipMovesByAnElection() async throws {
       let ledger = try await LedgerLab("actual")
       let first = try ledger.leader()

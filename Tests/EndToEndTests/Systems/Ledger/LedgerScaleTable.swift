@@ -1,5 +1,5 @@
 extension LedgerTable {
-  /// Once the rehearsal is over {follower} leads: the first of the others is asked to.
+  /// After the rehearsal {follower} is the leader, because belay chooses the first of the other members.
   static let leadership: [Procedure] = [
     Procedure(
       runbook: "ledger/transfer-leadership", command: ["transfer-leadership", "{leader}"],
@@ -15,17 +15,17 @@ extension LedgerTable {
           trouble: [.standIn("no-transfer")], exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["TransferLeadership": 1]),
         ProcedureFault(
-          what: "the server says that it did, and did not: an election does it",
+          what: "the server reports success but does nothing: an election does it",
           trouble: [.standIn("false-success")], exit: 0, says: ["every verification passed"],
           unchanged: false, calls: ["TransferLeadership": 1]),
         ProcedureFault(
-          what: "SSH to the leader drops in the midst", trouble: [.dropped("{leader}")],
+          what: "SSH to the leader drops during the act", trouble: [.dropped("{leader}")],
           once: "act    transfer", exit: 0,
           says: ["every verification passed"], calls: ["TransferLeadership": 1]),
       ])
   ]
 
-  /// Several at once, one after the other: what has joined or left before the fault goes the same way back.
+  /// Several nodes in one run. A rollback also undoes the joins and removals before the fault.
   static let scale: [Procedure] = [
     Procedure(
       runbook: "ledger/scale-out",
@@ -53,16 +53,16 @@ extension LedgerTable {
           what: "another member is down", trouble: [.stopped("{other}")], exit: 4,
           says: ["Every member serves"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "nobody says that no migration is under way",
+          what: "the operator does not confirm that migrations have finished",
           command: ["scale-in", "n4,n5", "--set", "settle=0s", "--deny", "calm"], exit: 4,
           says: ["Have all migrations and recoveries finished?"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
+          what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED one.n4.member.leave", "still lists it, and answered:"], calls: ["LeaveCluster": 2]),
       ]),
   ]
 
-  /// As the server is: who does not lead redirects with exit status 0, a node that joins votes at once.
+  /// Like the real server: a follower redirects with exit status 0, and a new node votes at once.
   static let actual: [Procedure] = [
     Procedure(
       runbook: "ledger/replace-node",
@@ -91,7 +91,7 @@ extension LedgerTable {
       ]),
   ]
 
-  /// Through kubectl: what a pod leaves in its volume is no part of the state.
+  /// Through kubectl. The comparison of states ignores the volumes of pods.
   static let kubernetes: [Procedure] = [
     Procedure(
       runbook: "ledger/transfer-leadership", command: ["transfer-leadership", "{leader}"],
@@ -107,10 +107,10 @@ extension LedgerTable {
       rollback: .rehearsed("one.n5.node.keep_pod"),
       faults: [
         ProcedureFault(
-          what: "another pod would start than the one that was meant", command: ["scale-out", "n5,n4"],
+          what: "the wrong pod would start", command: ["scale-out", "n5,n4"],
           exit: 4, says: ["is \"ledger-3\", $inputs.node.pod is \"ledger-4\""], calls: ["kubectl scale": 0]),
         ProcedureFault(
-          what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
+          what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED one.n4.node.join", "does not list it"], calls: ["LeaveCluster": 0]),
       ]),
     Procedure(
@@ -120,7 +120,7 @@ extension LedgerTable {
       rollback: .rehearsed("one.n4.member.stop_pod"),
       faults: [
         ProcedureFault(
-          what: "another pod would stop than the one that was meant",
+          what: "the wrong pod would stop",
           command: ["scale-in", "n4,n5", "--approve", "calm"], exit: 4,
           says: ["is \"ledger-4\", $inputs.node.pod is \"ledger-3\""],
           calls: ["kubectl scale": 0]),
@@ -163,10 +163,10 @@ extension LedgerTable {
           what: "the log of the new one does not grow", trouble: [.standIn("stuck n4")],
           more: ["--set", "patience=4s"], exit: 5, says: ["FAILED add.caught_up"], calls: ["LeaveCluster": 1]),
         ProcedureFault(
-          what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
+          what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED add.join", "does not list it, and answered:"]),
         ProcedureFault(
-          what: "nothing else", exit: 0, says: ["every verification passed"], unchanged: false,
+          what: "no other fault", exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["JoinCluster": 1, "LeaveCluster": 1]),
       ])
   ]
@@ -183,11 +183,11 @@ extension LedgerTable {
       rollback: .rehearsed("back"),
       faults: [
         ProcedureFault(
-          what: "nobody has said what will be lost",
+          what: "the confirmation phrase is missing",
           command: ["split-brain", "n1", "n2,n3", "--approve", "sure"], exit: 4,
           says: ["start anew from n1 and lose what only n2,n3 have"]),
         ProcedureFault(
-          what: "how much data one of them has is unknown, and not the least",
+          what: "the index of one node is unknown, which must not count as 0",
           trouble: [.standIn("metrics-off n3")], exit: 4, says: ["and n3: start ledger there first"]),
         ProcedureFault(
           what: "the backup is older than its target",

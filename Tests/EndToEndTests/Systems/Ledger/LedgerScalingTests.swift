@@ -35,7 +35,7 @@ extension EndToEndTests.OnLedger {
       #expect(resumed.exit == 0, "\(run.output)\n\(resumed)")
 
       #expect(try await ledger.members() == ["n1", "n2", "n3"])
-      // Each was asked for once, though the controller had to begin again.
+      // Each request was sent once, although belay was restarted.
       #expect(
         try ledger.changes().suffix(2) == ["\(leader): LeaveCluster 4", "\(leader): LeaveCluster 5"])
       #expect(try ledger.leader() == leader)
@@ -56,7 +56,7 @@ extension EndToEndTests.OnLedger {
         let match = try #require(text.firstMatch(of: /T(\d+):(\d+):([\d.]+)Z/))
         return (Double(match.1) ?? 0) * 3600 + (Double(match.2) ?? 0) * 60 + (Double(match.3) ?? 0)
       }
-      // Whoever was killed before it was journaled has the receipt's word for it instead.
+      // If belay was killed before it journaled the outcome, the outcome comes from the receipt.
       let done = try (try? moment("finished", first)) ?? moment("settled", first)
       let next = try moment("intended", second)
       return next < done ? next + 86400 - done : next - done

@@ -1,4 +1,4 @@
-/// What Ledger's runbooks change, in a cluster as its document assumes: {leader} leads, {follower} and {other} do not.
+/// Faults for Ledger's runbooks, with the documented server. {leader} is the leader; {follower} and {other} follow it.
 enum LedgerTable {
   static let members: [Procedure] = [
     Procedure(
@@ -19,7 +19,7 @@ enum LedgerTable {
             .ownDisk("n4", for: "ledger"),
           ], more: ["--rehearse-failure", "start:after"], exit: 5, says: ["a failure was rehearsed"]),
         ProcedureFault(
-          what: "a partition lets nothing of it through to one member", trouble: [.deaf("{other}", to: "n4")],
+          what: "a partition separates it from one member", trouble: [.deaf("{other}", to: "n4")],
           exit: 4, says: ["reach", "{other}"], calls: ["JoinCluster": 0]),
       ]),
     Procedure(
@@ -68,7 +68,7 @@ enum LedgerTable {
       rollback: .rehearsed("keep"),
       faults: [
         ProcedureFault(
-          what: "the leader tells no metrics, which is not 0", trouble: [.standIn("metrics-off {leader}")],
+          what: "the leader reports no metrics, which must not count as 0", trouble: [.standIn("metrics-off {leader}")],
           exit: 4, says: ["The leader reports its commit index"], calls: ["JoinCluster": 0]),
         ProcedureFault(
           what: "the join hangs", trouble: [.standIn("hang JoinCluster")], exit: 5,
@@ -81,7 +81,7 @@ enum LedgerTable {
           what: "the server spells its fields as the document reads them", trouble: [.standIn("snake")],
           exit: 0, says: ["every verification passed"], unchanged: false, calls: ["JoinCluster": 1]),
         ProcedureFault(
-          what: "SSH to the leader drops in the midst of the join", trouble: [.dropped("{leader}")],
+          what: "SSH to the leader drops during the join", trouble: [.dropped("{leader}")],
           once: "act    join", exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["JoinCluster": 1]),
       ]),
@@ -95,16 +95,16 @@ enum LedgerTable {
           exit: 4, says: ["it would leave 1 healthy of 2 voters, and a quorum needs 2"],
           calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "less voters than production needs would be left", command: ["remove-node", "{follower}"],
+          what: "fewer voters than production needs would be left", command: ["remove-node", "{follower}"],
           exit: 4, says: ["Enough voters stay"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
           what: "two leaders", trouble: [.standIn("two-leaders {follower} {other}")], exit: 4,
           says: ["do not agree on"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
+          what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED leave", "{leader} still lists it, and answered:"], calls: ["LeaveCluster": 2]),
         ProcedureFault(
-          what: "the leader's answer is lost, though it did", trouble: [.standIn("lost-answer LeaveCluster")],
+          what: "the leader's answer is lost, but the request succeeded", trouble: [.standIn("lost-answer LeaveCluster")],
           exit: 0, says: ["every verification passed"], unchanged: false, calls: ["LeaveCluster": 1]),
         ProcedureFault(
           what: "no member shows how many writes wait",
@@ -128,7 +128,7 @@ enum LedgerTable {
           what: "the others answer half a line", trouble: [.standIn("answers half {other}")], exit: 4,
           says: ["quorum needs 2"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "SSH to the leader drops in the midst", trouble: [.dropped("{leader}")],
+          what: "SSH to the leader drops during the act", trouble: [.dropped("{leader}")],
           once: "act    leave", exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["LeaveCluster": 1]),
       ]),
@@ -141,10 +141,10 @@ enum LedgerTable {
       rollback: .irreversible(because: "a dead voter that came back would only raise the quorum"),
       faults: [
         ProcedureFault(
-          what: "it lives", command: ["force-remove", "{follower}"], exit: 4, says: ["It does not serve"],
+          what: "the member is alive", command: ["force-remove", "{follower}"], exit: 4, says: ["It does not serve"],
           calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "nobody has said what is given up", command: ["force-remove", "{other}"], exit: 4,
+          what: "the confirmation phrase is missing", command: ["force-remove", "{other}"], exit: 4,
           says: ["give up {other} and everything that only it holds"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
           what: "the leader has no nc, so that belay cannot tell whether it reaches the dead one",
@@ -157,10 +157,10 @@ enum LedgerTable {
               "systemd-run --quiet --unit=holder nc -lk 50051", on: "{other}", cure: "systemctl stop holder")
           ], exit: 4, says: ["{leader} still reaches it"], calls: ["LeaveCluster": 0]),
         ProcedureFault(
-          what: "the server says that it did, and did not", trouble: [.standIn("false-success")], exit: 5,
+          what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED remove", "still lists it"]),
         ProcedureFault(
-          what: "the answer is lost, though it did", trouble: [.standIn("lost-answer LeaveCluster")], exit: 0,
+          what: "the answer is lost, but the request succeeded", trouble: [.standIn("lost-answer LeaveCluster")], exit: 0,
           says: ["every verification passed"], unchanged: false, calls: ["LeaveCluster": 1]),
       ]),
   ]

@@ -2,7 +2,7 @@ import Lab
 import Testing
 
 extension EndToEndTests {
-  /// A node that stands alone, and two that do not run yet.
+  /// A standalone node, and two that do not run yet.
   @Suite(
     .enabled(if: StandInLab.isPossible, StandInLab.obstacle),
     StandInLab(system: "stemedb", members: 1, spares: 3))

@@ -2,7 +2,7 @@ import Lab
 import Testing
 
 extension EndToEndTests.StemeDBTests {
-  /// ST0, ST6, ST9: what is wrong, or soon will be, is found with evidence and the command that mends it.
+  /// ST0, ST6, ST9: belay finds current and upcoming problems, with evidence and the command that fixes them.
   @Suite struct DiagnosisTests {
     @Test(.timeLimit(.minutes(10))) func whatIsWrongIsFound() async throws {
       let lab = try StandInLab.lab
@@ -51,7 +51,7 @@ extension EndToEndTests.StemeDBTests {
       }
     }
 
-    /// One-way, too: a partition names the pair. Nothing is removed while it lasts, and who is silent is not well.
+    /// The finding names both nodes of a partition, even a one-way one. It blocks removals. Unreachable members are unhealthy.
     @Test(.timeLimit(.minutes(10))) func aPartitionNamesThePair() async throws {
       let lab = try StandInLab.lab
       try await lab.reset()

@@ -1,4 +1,4 @@
-/// What stands around a StemeDB cluster: load balancers, a cloud, and the first step from one node to three.
+/// The services around a StemeDB cluster: load balancers, a cloud, and the first step from one node to three.
 enum StemeDBEdgeTable {
   static let balancer: [Procedure] = [
     Procedure(
@@ -12,7 +12,7 @@ enum StemeDBEdgeTable {
               cure: "mv /var/tmp/key /etc/nginx/tls/stemedb.key")
           ], exit: 4, says: ["/etc/nginx/tls/stemedb.key is missing"]),
         ProcedureFault(
-          what: "nginx would not load what is there already",
+          what: "the current nginx configuration is invalid",
           trouble: [
             .run(
               "echo 'server { listen 443 ssl; ssl_certificate /nowhere; }' > /etc/nginx/conf.d/bad.conf",
@@ -39,7 +39,7 @@ enum StemeDBEdgeTable {
     "--set", "image=ami-1", "--set", "subnet=subnet-1", "--set", "group=sg-0001",
   ]
 
-  /// Played by a recording `aws` on the machine that belay runs on.
+  /// Imitated by a recording `aws` on the machine that belay runs on.
   static let cloud: [Procedure] = [
     Procedure(
       runbook: "stemedb/firewall", command: ["firewall"] + groups, rollback: .rehearsed("open"),
@@ -108,10 +108,10 @@ enum StemeDBEdgeTable {
             .run("mount -t tmpfs -o nr_inodes=2 tmpfs /var/backups", on: "n1", cure: "umount /var/backups")
           ], exit: 5, says: ["FAILED copy"]),
         ProcedureFault(
-          what: "the copies do not come", trouble: [.standIn("copy-rate 0")], exit: 5,
+          what: "the data is not copied", trouble: [.standIn("copy-rate 0")], exit: 5,
           says: ["FAILED complete", "stuck: "]),
         ProcedureFault(
-          what: "somebody writes all the time: one assertion may be on its way",
+          what: "a client writes all the time, so the counts may differ by one",
           trouble: [.standIn("writes 2")], exit: 0, says: ["every verification passed"], unchanged: false),
       ])
   ]

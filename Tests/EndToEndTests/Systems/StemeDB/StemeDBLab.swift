@@ -10,7 +10,7 @@ extension EndToEndTests {
 }
 
 extension LabDescription {
-  /// belay with the lab's inventory, in which each first text stands as the second.
+  /// belay with the lab's inventory, after these text replacements.
   func stemedb(_ changes: (String, String)...) async throws -> BelayProgram {
     var belay = try belay()
     var inventory = try FixtureFiles.read(files.inventory)
@@ -25,7 +25,7 @@ extension LabDescription {
     return belay
   }
 
-  /// What the cluster is, and what each node has of its own.
+  /// The state of the cluster and of each node.
   func stemeDBState() async throws -> String {
     try await withThrowingTaskGroup(of: (String, String).self) { group in
       group.addTask { ("", try await snapshot()) }
@@ -45,7 +45,7 @@ extension LabDescription {
     }
   }
 
-  /// Waits until `n1` lists the members so.
+  /// Waits until `n1` reports this list of members.
   func waitForMembers(_ wanted: String) async throws {
     var seen = ""
     for _ in 0..<150 {

@@ -2,7 +2,7 @@ import Lab
 import Testing
 
 extension EndToEndTests.StemeDBTests {
-  /// What must not happen, does not: nothing is asked of the servers but what they know.
+  /// belay refuses unsafe changes, and sends the servers only read requests.
   @Suite struct RefusalTests {
     /// A member that sends an invalid answer is unhealthy. belay then refuses to remove a member.
     @Test(

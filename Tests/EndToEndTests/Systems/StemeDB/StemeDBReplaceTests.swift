@@ -4,7 +4,7 @@ import Testing
 
 extension EndToEndTests.StemeDBTests {
   @Suite struct ReplaceTests {
-    /// A dead member, a controller that is killed between the removal and the end, and one that goes on.
+    /// Replaces a dead member. belay is killed after the removal, and resumes the run.
     @Test(.timeLimit(.minutes(10))) func whatAKillInterruptsIsResumedAndNothingIsDoneTwice() async throws {
       let lab = try StandInLab.lab
       try await lab.reset()
@@ -32,7 +32,7 @@ extension EndToEndTests.StemeDBTests {
       #expect(try await belay.run("journal", "verify", "last").exit == 0)
     }
 
-    /// At its time limit a drain asks a person. After a no the members are as they were, though the servers still drain.
+    /// When a drain times out, belay asks the operator. After a no, the members are unchanged and the drain continues.
     @Test(.timeLimit(.minutes(10))) func aDrainThatDoesNotEndAsks() async throws {
       let lab = try StandInLab.lab
       try await lab.reset()

@@ -1,4 +1,4 @@
-/// What StemeDB's runbooks change. Nobody leads; n1 to n3 are members, n5 balances load.
+/// Faults for StemeDB's runbooks. There is no leader; n1 to n3 are members, and n5 is the load balancer.
 enum StemeDBTable {
   private static let fourth = ["--override", "four_nodes", "--because", "a test"]
 
@@ -12,17 +12,17 @@ enum StemeDBTable {
           what: "the members say that they have no quorum", trouble: [.standIn("no-quorum")], exit: 4,
           says: ["install.before.serves"], calls: ["/cluster/sync": 0]),
         ProcedureFault(
-          what: "nobody has said why there are to be four", command: ["add-node", "n4"], exit: 4,
+          what: "a fourth member without an override", command: ["add-node", "n4"], exit: 4,
           says: ["four_nodes: StemeDB supports three nodes"]),
         ProcedureFault(
           what: "there is data of another membership",
           trouble: [.run("mkdir -p /data/db; touch /data/db/x", on: "n4", cure: "rm -r /data/db")], exit: 4,
           says: ["there is data in /data/db"]),
         ProcedureFault(
-          what: "the copies do not come", trouble: [.standIn("copy-rate 0")], more: ["--set", "patience=3s"],
+          what: "the data is not copied", trouble: [.standIn("copy-rate 0")], more: ["--set", "patience=3s"],
           exit: 5, says: ["FAILED enter.works.counts"]),
         ProcedureFault(
-          what: "SSH drops in the midst of the start, gossip is slow, and in doubt for a while",
+          what: "SSH drops during the start, gossip is slow, and in doubt for a while",
           trouble: [.standIn("gossip-slow 1"), .standIn("flap node4 3"), .dropped("n4")],
           once: "act    enter.join", more: ["--set", "settle=20s"], exit: 0,
           says: ["every verification passed"],
@@ -42,7 +42,7 @@ enum StemeDBTable {
           trouble: [.run("mkdir -p /data/db; touch /data/db/x", on: "n4", cure: "rm -r /data/db")], exit: 4,
           says: ["there is data in /data/db"], calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
-          what: "the new one crashes once it has joined: it is taken out again, the old one stays owed",
+          what: "the new one crashes once it has joined: it is removed again, and the old one stays removed",
           trouble: [.standIn("crash node4 1")], exit: 6, says: ["leave.remove cannot be undone"],
           unchanged: false),
       ]),
@@ -71,11 +71,11 @@ enum StemeDBTable {
           says: ["sole_copy: n3 may hold the only copy", "1 shards have no other copy"], unchanged: false,
           calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
-          what: "the server answers that it cannot, and does it all the same",
+          what: "the server reports an error, but removes the member",
           trouble: [.standIn("answer node1 /admin/cluster/remove 500")], exit: 6,
           says: ["FAILED remove", "missing: node3 n3"], unchanged: false),
         ProcedureFault(
-          what: "it drains and drains, and nobody wants to wait longer", trouble: [.standIn("drain-stuck")],
+          what: "the drain times out, and the operator stops waiting", trouble: [.standIn("drain-stuck")],
           more: ["--deny", "ask"], exit: 5, says: ["did not approve"], unchanged: false,
           calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
@@ -83,11 +83,11 @@ enum StemeDBTable {
           trouble: [.unreachable("n3"), .run("sleep 3", on: "n1")], more: ["--timeout", "1s"], exit: 7,
           says: ["quiet"], unchanged: false, calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
-          what: "SSH drops in the midst of the removal", trouble: [.dropped("n1")],
+          what: "SSH drops during the removal", trouble: [.dropped("n1")],
           once: "act    remove", exit: 0, says: ["every verification passed"], unchanged: false,
           calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
-          what: "belay is killed in the midst", once: "act    remove", killed: true, exit: 0,
+          what: "belay is killed during the act", once: "act    remove", killed: true, exit: 0,
           says: ["every verification passed"], unchanged: false),
       ]),
     Procedure(
@@ -96,14 +96,14 @@ enum StemeDBTable {
       rollback: .irreversible(because: "data that had no other copy is gone"),
       faults: [
         ProcedureFault(
-          what: "nobody has said what is lost", command: ["force-remove", "n3"], exit: 4,
+          what: "the confirmation phrase is missing", command: ["force-remove", "n3"], exit: 4,
           says: ["lose what only n3 holds"], calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
           what: "another member answers with a page of a proxy",
           trouble: [.standIn("answer node2 /cluster/members html")], exit: 4, says: ["others_serve"],
           calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
-          what: "SSH drops in the midst", trouble: [.dropped("n1")], once: "act    remove", exit: 0,
+          what: "SSH drops during the act", trouble: [.dropped("n1")], once: "act    remove", exit: 0,
           says: ["every verification passed"], unchanged: false),
       ]),
   ]
@@ -160,7 +160,7 @@ enum StemeDBTable {
       rollback: .rehearsed("boot"),
       faults: [
         ProcedureFault(
-          what: "what is offered is not what the members run",
+          what: "the download is not the members' program",
           trouble: [
             .run(
               "cd /srv/standin/releases; cp v0.1.0/*.gz /var/tmp/kept; cp v0.2.0/*.gz v0.1.0/", on: "n4",
@@ -185,7 +185,7 @@ enum StemeDBTable {
           says: ["did not move: moving", "is still moving"], unchanged: false,
           calls: ["/shards/rebalance": 1]),
         ProcedureFault(
-          what: "SSH drops in the midst of a move", trouble: [.dropped("n1")], once: "act    move", exit: 0,
+          what: "SSH drops during a move", trouble: [.dropped("n1")], once: "act    move", exit: 0,
           says: ["every verification passed"], unchanged: false, calls: ["/shards/rebalance": 4]),
       ]),
   ]
@@ -200,16 +200,16 @@ enum StemeDBTable {
           what: "the members say that they have no quorum", trouble: [.standIn("no-quorum")], exit: 4,
           says: ["install.before.serves"]),
         ProcedureFault(
-          what: "the copies do not come", trouble: [.standIn("copy-rate 0")], more: ["--set", "patience=3s"],
+          what: "the data is not copied", trouble: [.standIn("copy-rate 0")], more: ["--set", "patience=3s"],
           exit: 5, says: ["FAILED enter.works.counts"]),
         ProcedureFault(
-          what: "nothing", exit: 0, says: ["every verification passed"], unchanged: false),
+          what: "no fault", exit: 0, says: ["every verification passed"], unchanged: false),
       ])
   ]
 }
 
 extension Trouble {
-  /// Killed, and taken for dead by the others.
+  /// Kills the member, and waits until the others see it as down.
   static func dead(_ node: String) -> Trouble {
     run("systemctl kill --signal=KILL stemedb-api; sleep 2.5", on: node, cure: "systemctl start stemedb-api")
   }

@@ -28,7 +28,7 @@ extension ProcedureStage {
     begin: { lab in
       try await lab.reset()
       var belay = try await lab.stemedb()
-      // The stand-in plays `aws` on this machine too.
+      // The stand-in imitates `aws` on this machine too.
       let tools = belay.scratch.path(of: "tools")
       try makeDirectory(tools)
       let script = Path.join(BelayProgram.packageRoot, "lab/standins/stemedb.py")
