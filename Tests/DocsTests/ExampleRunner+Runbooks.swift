@@ -103,7 +103,7 @@ extension ExampleRunner {
     return tasks.map { task in
       switch task.place {
       case .node(let name): name.rawValue
-      case .leader(let now): "whoever leads then, now \(now?.rawValue ?? "nobody")"
+      case .leader(let now): "the leader at that time, now \(now?.rawValue ?? "none")"
       case .anyOf(let names): "one of \(names.map(\.rawValue).joined(separator: ", "))"
       case .belay: "nowhere"
       }
