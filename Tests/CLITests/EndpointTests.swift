@@ -122,7 +122,7 @@ import Transport
   }
 
   @Test(arguments: ["token", "certified", "touched", "bound", "proxied", "hidden", "revoked"])
-  func whatLibsshCannotDoIsForTheOpenSSHClient(host: String) async throws {
+  func settingsThatLibsshLacksSelectOpenSSH(host: String) async throws {
     #expect(try await endpoint(host, config: try writeConfig()).client == .openssh)
   }
 

@@ -22,7 +22,7 @@ import Testing
     #expect(!known.out.contains("whose keys signed"), "\(known)")
   }
 
-  @Test func withoutAListTheKeysAreCheckedAndNobodyIsNamed() async throws {
+  @Test func withoutAListKeysAreCheckedButNotNamed() async throws {
     let bench = try EvidenceBench()
     try await bench.approvedRun()
     let result = try await bench.verify()
@@ -34,7 +34,7 @@ import Testing
       "\(result)")
   }
 
-  @Test func whoIsNotOnTheListDoesNotCount() async throws {
+  @Test func anUnlistedSignerDoesNotCount() async throws {
     let bench = try EvidenceBench()
     try await bench.approvedRun()
     try bench.bench.allow(["alice", "carol"].map { try bench.bench.line($0) })

@@ -205,7 +205,7 @@ import Testing
     let page = String(decoding: try unpacked.bytes("VERIFY.md"), as: UTF8.self)
     #expect(page.contains("- `./mark.yaml: it has changed"))
     #expect(page.contains("There is no seal in this bundle"))
-    #expect(try await unpacked.failures().count == 1, "nobody says who may approve")
+    #expect(try await unpacked.failures().count == 1, "the list of signers is missing")
     try bench.bench.allow(
       ["alice", "bob"].map { try bench.bench.line($0, options: EvidenceBench.namespaces) })
     unpacked.variables["SIGNERS"] = scratch.path(of: "signers")
@@ -236,7 +236,7 @@ import Testing
     #expect(page.contains("```sh\n\(ChainScript.text)```"))
   }
 
-  @Test func whatATarHasNoRoomForIsRefused() {
+  @Test func entriesBeyondTarLimitsAreRefused() {
     var archive = UstarArchive(modified: -5)
     let taken = [String(repeating: "n", count: 100), String(repeating: "n", count: 101), "", "a\u{0}b"].map {
       archive.add($0, [1])

@@ -53,7 +53,7 @@ import Testing
     #expect(try await bench.verify("--head", "the.seal").exit == 0)
   }
 
-  @Test func whatIsNoGoodSealCountsForNothing() async throws {
+  @Test func anInvalidSealDoesNotCount() async throws {
     let bench = try EvidenceBench()
     try await bench.run()
     _ = try await bench.seal()

@@ -114,7 +114,7 @@ import Testing
     _ = FixtureProcess.reap(holder)
   }
 
-  @Test func anIncompleteRecordThatNobodyFinishesIsSaid() async throws {
+  @Test func anAbandonedIncompleteRecordIsReported() async throws {
     let bench = try EvidenceBench()
     let (path, holder) = try await heldJournal(bench, then: "true")
     _ = try bench.bench.scratch.write("", to: "go")

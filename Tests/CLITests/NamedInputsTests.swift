@@ -51,7 +51,7 @@ import Testing
     ("{ others: { type: nodes } }", "others=n1,,n2", "with commas between them"),
     ("{ where: { type: cluster } }", "where=other", "the cluster that is worked on, orders"),
   ])
-  func whatDoesNotFitIsAUsageError(declarations: String, set: String, says: String) {
+  func invalidInputIsAUsageError(declarations: String, set: String, says: String) {
     do {
       _ = try resolve(declarations, ["--set", set])
       Issue.record("\(set) was accepted")

@@ -14,7 +14,7 @@ import Testing
 
   /// Only that machine has the act's receipt, and what it changed.
   @Test(.enabled(if: geteuid() == 0, "needs root to give a process another host name"))
-  func whatRanOnTheControllerIsUndoneThere() async throws {
+  func controllerActsAreUndoneOnTheirMachine() async throws {
     let bench = try ApprovalBench()
     let database = try Self.server.get().newDatabase()
     func belay(on host: String, _ words: String...) async throws -> ApprovalBench.Ended {

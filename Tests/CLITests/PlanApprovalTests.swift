@@ -40,7 +40,7 @@ import Testing
   }
 
   @Test("guarantee 9: only a colleague's valid approval of this plan counts")
-  func whatDoesNotCount() async throws {
+  func invalidApprovals() async throws {
     let bench = try ApprovalBench()
     try await bench.plan()
     try await bench.plan("--set", "what=two", to: "other.plan")

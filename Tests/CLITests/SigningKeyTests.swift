@@ -76,7 +76,7 @@ import Testing
     #expect(try listDirectory(bench.scratch.path(of: "the.plan.approvals")).count == 1)
   }
 
-  @Test func aPlanThatNobodyCouldApproveIsNotWritten() async throws {
+  @Test func aPlanWithoutPossibleApproversIsNotWritten() async throws {
     let bench = try ApprovalBench()
     let words = [
       "plan", "./mark.yaml", "--out", "p", "--key", try bench.keyFile("alice"), "--allowed-signers",

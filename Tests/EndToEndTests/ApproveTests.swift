@@ -66,7 +66,7 @@ import Testing
     #expect(result.out.contains("that was one") && marks(belay) == wanted, "\(result)")
   }
 
-  @Test func nobodyInTimeIsANo() async throws {
+  @Test func aTimeoutCountsAsNo() async throws {
     let belay = try belay()
     let text = String(decoding: try readFile(belay.scratch.path(of: "two.yaml"), limit: 9999), as: UTF8.self)
     _ = try belay.scratch.write(text.replacing("30s", with: "200ms"), to: "two.yaml")

@@ -63,7 +63,7 @@ extension EndToEndTests.OnOneLab {
       #expect(try await logins(lab) == before + 1)
     }
 
-    @Test(.timeLimit(.minutes(10))) func nobodyThereIsSaidNodeByNode() async throws {
+    @Test(.timeLimit(.minutes(10))) func eachUnreachableNodeIsNamed() async throws {
       let lab = try EtcdLab.lab
       let (belay, inventory, _) = try withOwnFiles(lab)
       _ = try belay.scratch.write(

@@ -157,7 +157,7 @@ import Testing
     #expect(result.says("n22: { address: ADDRESS, state: spare }"), "\(result)")
   }
 
-  @Test func nobodyAnswersIsUnreachable() async throws {
+  @Test func noAnswerMeansUnreachable() async throws {
     let belay = try program(Self.sample.replacing("clusters:", with: "ssh: { port: 9 }\nclusters:"))
     let result = try await belay.run("add-node", "n2", "--yes")
     #expect(result.exit == 10 && result.says("nothing was changed"), "\(result)")

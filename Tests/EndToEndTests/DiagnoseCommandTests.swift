@@ -72,7 +72,7 @@ import Testing
     #expect(try await belay.run("diagnose").exit == 2)
   }
 
-  @Test func aClusterThatNobodyReachesIsUnreachable() async throws {
+  @Test func anUnreachableClusterIsReported() async throws {
     var belay = try BelayProgram()
     belay.inventory = try belay.scratch.write(
       "ssh: { port: 9 }\nclusters: { orders: { system: etcd, nodes: { n1: { address: 127.0.0.1 } } } }\n",

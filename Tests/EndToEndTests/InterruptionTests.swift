@@ -11,7 +11,7 @@ extension EndToEndTests.OnOneLab {
     static var moments: [Range<Int>] { [50..<900, 900..<3000, 3000..<9000] }
 
     @Test(.timeLimit(.minutes(10)), arguments: moments.indices)
-    func whatAKillInterruptsIsResumed(moment: Int) async throws {
+    func aKilledRunIsResumed(moment: Int) async throws {
       let lab = try EtcdLab.lab
       let belay = try lab.belay()
       let members = try await lab.memberList()

@@ -7,7 +7,7 @@ import Testing
 extension EndToEndTests.OnOneLab {
   /// Runs on a real cluster that are undone after they have ended.
   @Suite struct RollbackLabTests {
-    @Test(.timeLimit(.minutes(10))) func whatIsOwedToANodeThatIsOffIsSettledWhenItIsBack() async throws {
+    @Test(.timeLimit(.minutes(10))) func aPendingUndoRunsWhenItsNodeIsBack() async throws {
       let lab = try EtcdLab.lab
       let belay = try lab.belay()
       let members = try await lab.memberList()
@@ -32,7 +32,7 @@ extension EndToEndTests.OnOneLab {
       #expect(try await belay.run("runs", "--owed").out.isEmpty)
     }
 
-    @Test(.timeLimit(.minutes(10))) func aFinishedAddNodeIsTakenBackOnceAnotherLeads() async throws {
+    @Test(.timeLimit(.minutes(10))) func aFinishedAddNodeIsRolledBackOnceAnotherLeads() async throws {
       let lab = try EtcdLab.lab
       let belay = try lab.belay()
       let members = try await lab.memberList()

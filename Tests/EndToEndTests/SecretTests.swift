@@ -134,7 +134,7 @@ import Testing
     ("token", 4, "cannot be hidden"),
     ("finished", 4, "cannot be hidden"),
   ])
-  func whatCannotBeHiddenIsRefused(secret: String, exit: Int, says: String) async throws {
+  func aSecretThatCannotBeHiddenIsRefused(secret: String, exit: Int, says: String) async throws {
     let belay = try belay()
     _ = try belay.scratch.write(secret + "\n", to: "secret")
     // The first step would fail: it is not reached, or its plan is refused.

@@ -134,7 +134,7 @@ import Testing
     #expect(marks(belay) == ["one", "two", "three"])
   }
 
-  @Test(.timeLimit(.minutes(10))) func whatIsKilledIsUndoneByRollbackToo() async throws {
+  @Test(.timeLimit(.minutes(10))) func aKilledRunCanBeRolledBack() async throws {
     let belay = try belay()
     let run = try await begin(belay)
     run.signal(SIGKILL)

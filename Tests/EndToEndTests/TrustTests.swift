@@ -54,7 +54,7 @@ import Testing
     #expect(silent.exit == 10, "\(silent)")
   }
 
-  @Test func whatLooksSaysOnceHowToTrust() async throws {
+  @Test func readOnlyCommandsSayOnceHowToTrust() async throws {
     let server = try SSHDFixture()
     let belay = try program(server)
     for words in [["status"], ["exec", "lab", "--", "true"]] {

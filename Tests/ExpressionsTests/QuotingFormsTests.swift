@@ -26,7 +26,7 @@ import Testing
   }
 
   /// Otherwise the table would prove nothing.
-  @Test func everyFormOfTheTableRunsAValueThatNobodyChecks() throws {
+  @Test func everyFormOfTheTableRunsAnUncheckedValue() throws {
     let forms = formsThatRunText.filter(canBeTried)
     let scripts = forms.map { form in
       let own = form.split(separator: "$${").joined(separator: "${")

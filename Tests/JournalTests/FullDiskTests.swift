@@ -34,7 +34,7 @@ struct FullDiskTests {
     #expect(try JournalReader.read(path).steps == ["s2"])
   }
 
-  @Test func whatWasNotNeededIsGivenBack() throws {
+  @Test func unusedSpaceIsReleased() throws {
     let disk = try SmallDisk(kibibytes: 8192)
     let path = disk.path(of: "runs/j")
     let writer = try JournalWriter.create(path, binding: [:])

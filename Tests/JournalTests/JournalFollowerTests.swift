@@ -92,7 +92,7 @@ import Testing
     #expect(try follower.writer() == .free)
   }
 
-  @Test func whatIsNoFileIsRefused() throws {
+  @Test func aNonFileIsRefused() throws {
     #expect(throws: JournalError.self) { _ = try JournalFollower(directory.path) }
     #expect(throws: JournalError.self) { _ = try JournalFollower(directory.path(of: "none")) }
   }

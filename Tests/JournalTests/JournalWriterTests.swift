@@ -45,7 +45,7 @@ import Testing
     try writer.append(Sample.entry(1))
   }
 
-  @Test func nobodyElseMayLook() throws {
+  @Test func onlyTheOwnerCanRead() throws {
     let previousMask = umask(0)
     defer { umask(previousMask) }
     try Sample.write(path, records: 1)
@@ -155,7 +155,7 @@ import Testing
   }
 
   @Test(arguments: ["/dev/null", "/"])
-  func whatIsNoFileIsNoJournal(path: String) {
+  func aJournalMustBeAFile(path: String) {
     #expect(throws: JournalError.self) { try JournalReader.inspect(path) }
     #expect(throws: JournalError.self) { try JournalWriter.open(path) }
   }

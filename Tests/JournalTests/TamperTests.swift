@@ -97,7 +97,7 @@ import Testing
     }
   }
 
-  @Test func whatCameAfterTheSavedHeadIsSaidToBeUnproven() throws {
+  @Test func recordsAfterTheSavedHeadAreUnproven() throws {
     let lines = Sample.lines(try Sample.write(path, records: 12))
     let early = try JournalReader.read(path).records[4].head
     let report = try verify(Sample.joined(lines), expecting: early)

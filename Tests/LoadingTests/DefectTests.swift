@@ -20,7 +20,7 @@ import Testing
   }
 
   @Test(arguments: Defect.all.map(\.number))
-  func whatCanBeKnownIsCaughtAtItsLine(_ number: Int) throws {
+  func detectableDefectsAreCaughtAtTheirLines(_ number: Int) throws {
     let defect = try #require(Defect.all.first { $0.number == number })
     for expected in defect.caught {
       let lines = try found(in: expected.file).filter { $0.code == expected.rule }.map { $0.location?.line }

@@ -76,7 +76,7 @@ import Testing
     ("dialects: { v1: {}, v2: { observe: { view: '.status | nope(1)' } } }", ["bad-query"]),
     ("dialects: { v1: {}, v2: { node: { leave: '${prot}' } } }", ["unknown-field"]),
   ])
-  func whatIsWrongIsSaidOnce(_ dialects: String, _ codes: [String]) {
+  func anErrorIsReportedOnce(_ dialects: String, _ codes: [String]) {
     #expect(load(dialects).diagnostics.map(\.code) == codes)
   }
 

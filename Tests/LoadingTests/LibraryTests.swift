@@ -80,7 +80,7 @@ import Testing
       to: "b/etcd/\(name).yaml")
   }
 
-  @Test func whatIsUsedIsLoadedToo() throws {
+  @Test func calledRunbooksAreLoadedToo() throws {
     try fill()
     try caller("grow", uses: "add-node")
     let result = library.loadRunbook("etcd/grow")
@@ -167,7 +167,7 @@ import Testing
     #expect(library.loadRunbook("etcd/add-node").diagnostics.map(\.code) == ["bad-template"])
   }
 
-  @Test func whatIsNoTextFileIsNamed() throws {
+  @Test func nonTextFilesAreReported() throws {
     _ = try scratch.write([0xFF, 0xFE, 0x61, 0x00], to: "utf16")
     _ = try scratch.write(Array("a: 1\nb: caf".utf8) + [0xE9, 0x0A], to: "latin1")
     _ = try scratch.write([0x7F, 0x45, 0x4C, 0x46, 0x00], to: "binary")

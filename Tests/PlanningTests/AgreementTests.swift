@@ -92,7 +92,7 @@ extension Observation {
       ("one member answers for two nodes", [view("a"), view("b", as: "a"), unreachable("c")], "both answer"),
       ("no member answers", [unreachable("a"), silent("b")], "no member answered"),
       ("no node lists the members", [learnerView("a"), learnerView("b")], "lists the members"),
-      ("only those answer who are not in the list", [view("x"), view("y")], "only 0 of 3"),
+      ("only unlisted members answer", [view("x"), view("y")], "only 0 of 3"),
     ] as [(String, [NodeReport], String)])
   func noMembership(_ name: String, _ reports: [NodeReport], _ reason: String) {
     let seen = agree(reports)
@@ -155,7 +155,7 @@ extension Observation {
     #expect(spare(view("a"), view("b", leader: nil), view("c", leader: nil)) < 0)
   }
 
-  @Test func aLeaderOutsideTheListLeadsNobody() {
+  @Test func anUnlistedLeaderDoesNotCount() {
     #expect(agree(["a", "b", "c"].map { view($0, leader: "z") }).membership?.leader == nil)
   }
 

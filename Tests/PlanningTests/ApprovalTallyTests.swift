@@ -48,7 +48,7 @@ import Testing
       !tally(1, [alice, robert, link]).isEnough, "a signer who also has the author's name is the author")
   }
 
-  @Test func withoutAProvenAuthorNobodyCounts() {
+  @Test func withoutAProvenAuthorNoApprovalCounts() {
     let bob = signature(.approve, "bob", key: "B")
     #expect(!tally(1, [bob]).isEnough)
     #expect(!tally(1, author: nil, [alice, bob]).isEnough)

@@ -50,7 +50,7 @@ import Testing
     #expect(plan.refusals.first?.step == StepID("second"))
   }
 
-  @Test func nobodyNeedsToLeadWhereNobodyVotes() throws {
+  @Test func aSystemWithoutVotesNeedsNoLeader() throws {
     let plan = try gossip.plan(stops, system: system("", votes: false))
     #expect(plan.isApplyable, "\(plan.refusals)")
     #expect(plan.before?.membership?.leader == nil)
@@ -60,7 +60,7 @@ import Testing
   }
 
   @Test(
-    "a member that cannot be identified is not an error in the runbook",
+    "without an agreed membership the plan is refused, but the runbook has no error",
     arguments: ["members", "any(members)"])
   func withoutAgreementASelectionRefuses(_ selector: String) throws {
     var split = gossip
@@ -94,7 +94,7 @@ import Testing
     #expect(plan.warnings == ["gone: odd: four are no safer than three ($after.members | length % 2 is 0)"])
   }
 
-  @Test func whatCannotBeJudgedIsNotAllowedEvenIfItWouldOnlyWarn() throws {
+  @Test func aGuardThatCannotBeEvaluatedRefusesEvenAsAWarning() throws {
     let broken =
       "odd: { on: stop, require: '$target.name + 1 > 2', because: x, severity: warning }"
     let plan = try gossip.plan(stops, system: system(broken))

@@ -117,7 +117,7 @@ import Testing
     #expect(try before.plan().digest() == scenario.plan().digest(), "\(name)")
   }
 
-  @Test func whoIsToLeadInsteadIsAPartOfTheReview() throws {
+  @Test func theNextLeaderIsPartOfTheReview() throws {
     let leaving = EtcdScenario.removeNode.changed {
       $0.voters = ["n1", "n2", "n3", "n5"]
       $0.leader = "n3"

@@ -49,7 +49,7 @@ import Testing
     #expect(try EtcdScenario.removeNode.changed { $0.unreachable = ["n3"] }.plan().isApplyable)
   }
 
-  @Test func whatANodeIsTheClusterSays() throws {
+  @Test func theClusterDecidesTheStateOfANode() throws {
     let joined = try EtcdScenario("etcd/add-node", ["node": "n2"]).plan()
     #expect(joined.refusals.contains { $0.reason == "n2 is a member of the cluster already" })
     let absent = try EtcdScenario("etcd/remove-node", ["node": "n5"]).plan()

@@ -128,7 +128,7 @@ private struct Oracle {
     }
   }
 
-  @Test func aLearnerOfWhichNobodyKnowsHowFarItIsWillNotBePromoted() {
+  @Test func aLearnerWithUnknownProgressIsNotPromoted() {
     let members = [
       GuardedMember(name: "a", isVoter: true, health: .healthy, isLeader: true),
       GuardedMember(name: "l", isVoter: false, health: .healthy, isLeader: false),

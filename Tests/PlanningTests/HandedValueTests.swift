@@ -69,7 +69,7 @@ import Testing
   }
 
   @Test(arguments: cases.indices)
-  func whatIsHandedOverIsChecked(_ index: Int) throws {
+  func passedValuesAreChecked(_ index: Int) throws {
     let item = Self.cases[index]
     do {
       let plan = try plan(item)
@@ -150,7 +150,7 @@ import Testing
     "{ for: { x: members }, when: 'false', steps: { c: { use: ask, with: { it: '${x}', count: 50 } } } }",
     "{ for: { x: members }, when: 'false', steps: { c: { for: { y: 'spares & ${x}' }, steps: { d: { diagnose: t, at: '${y}', run: uptime } } } } }",
   ])
-  func whatIsSkippedIsNotJudged(step: String) throws {
+  func skippedStepsAreNotChecked(step: String) throws {
     func plan(_ step: String) throws -> Plan {
       try PaperCluster().plan(
         PaperCluster.Library(

@@ -42,7 +42,7 @@ import Testing
   }
 
   /// Without an agreed membership the plan is refused, but the runbook has no errors.
-  @Test func membersNobodyAgreesOnAreNoMistakeOfTheRunbook() throws {
+  @Test func disagreeingMembersAreNotARunbookError() throws {
     var cluster = PaperCluster()
     cluster.unreachable = ["n1", "n2", "n3"]
     let step = "ask: { diagnose: t, at: any(members), run: uptime }"

@@ -23,7 +23,7 @@ import Testing
     #expect(silence.refusals.map(\.reason) == ["timed out"])
   }
 
-  @Test func whatIsKnownLaterIsNamedOnce() throws {
+  @Test func lateValuesAreNamedOnce() throws {
     let later = try EtcdScenario.addNode.plan().knownLater
     #expect(later.contains("where join runs") && later.contains("${node.member.id}"), "\(later)")
     #expect(Set(later).count == later.count)

@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test(arguments: [Effect.Kind.stop, .wipe])
-  func whoIsStoppedNeitherServesNorLeads(_ kind: Effect.Kind) {
+  func aStoppedMemberNeitherServesNorLeads(_ kind: Effect.Kind) {
     let stopped = three.applying(kind, to: node("a"))
     #expect(stopped.leader == nil)
     #expect(stopped.member(of: node("a"))?.health == .unhealthy)

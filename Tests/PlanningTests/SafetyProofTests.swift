@@ -101,7 +101,7 @@ import Testing
     #expect(!oneByOne.concerns.contains { $0.hasPrefix("unlucky-order") })
   }
 
-  @Test func whatARollbackCannotPutBackIsSaid() throws {
+  @Test func theLimitsOfARollbackAreReported() throws {
     let plan = try PaperCluster(voters: ["n1", "n2", "n3", "n4"]).plan(
       Self.act("gone", "remove", "n4", Self.final))
     #expect(plan.concerns == ["not-restored gone"])
@@ -110,7 +110,7 @@ import Testing
         == "a rollback at the end leaves the cluster without n4: 3 voters, quorum 2")
   }
 
-  @Test func whatIsTooMuchToProveIsSaid() throws {
+  @Test func anIncompleteProofIsReported() throws {
     // Eighteen independent branches on nineteen voters have too many orders to check.
     let voters = (1...19).map { "v\($0)" }
     let before = Membership(

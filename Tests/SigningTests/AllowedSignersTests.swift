@@ -21,7 +21,7 @@ import Testing
   @Test(arguments: [
     "", "\u{0}\u{1}", "a b c d", String(repeating: "\"", count: 1000), "x AAAA", "# a b AAAA",
   ])
-  func oddLinesNameNobody(text: String) {
+  func oddLinesMatchNoHost(text: String) {
     #expect(AllowedSigners(path: "x", bytes: Array(text.utf8)).entries.isEmpty)
   }
 }

@@ -35,7 +35,7 @@ extension EndToEndTests.FlareDB {
       #expect(try await belay.run("journal", "verify", "last").exit == 0)
     }
 
-    @Test(.timeLimit(.minutes(10))) func whatWouldCostDataIsRefusedBeforeThePDIsAsked() async throws {
+    @Test(.timeLimit(.minutes(10))) func dataLossIsRefusedBeforePDIsAsked() async throws {
       let (lab, belay) = try await flareDB()
       let tooFew = try await belay.run("remove-node", "n3", "--yes")
       #expect(tooFew.exit == 4, "\(tooFew)")

@@ -74,7 +74,7 @@ extension EndToEndTests.FlareDB {
       #expect(found.exit == 0, "\(found)")
     }
 
-    @Test(.timeLimit(.minutes(10))) func whatIsWrongIsFoundWithWhatMendsIt() async throws {
+    @Test(.timeLimit(.minutes(10))) func problemsAreFoundWithTheirFixes() async throws {
       let (lab, belay) = try await flareDB()
       try await start(lab, id: 4, extra: "\n[tls]\ncert_file = \"/x\"\nkey_file = \"/x\"\nca_file = \"/x\"\n")
       let mixed = try await belay.run("diagnose", "flaredb/registration")

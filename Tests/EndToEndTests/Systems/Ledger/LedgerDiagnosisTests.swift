@@ -5,7 +5,7 @@ import Testing
 extension EndToEndTests.OnLedger {
   /// LG1, LG4, LG11 to LG13: belay finds each problem, with evidence and the command that fixes it.
   @Suite struct DiagnosisTests {
-    @Test(.timeLimit(.minutes(10))) func whatIsWrongIsFound() async throws {
+    @Test(.timeLimit(.minutes(10))) func problemsAreFound() async throws {
       let ledger = try await LedgerLab()
       let well = try await ledger.belay.run("diagnose", "lab")
       #expect(well.exit == 0 && well.says("info too_small"), "\(well)")

@@ -26,7 +26,7 @@ extension EndToEndTests.OnLedger {
     }
 
     /// One of three members sends an unreadable answer. Its health is unknown, so neither healthy member may leave.
-    @Test(.timeLimit(.minutes(10))) func whatCannotBeReadIsUnknown() async throws {
+    @Test(.timeLimit(.minutes(10))) func unreadableAnswersCountAsUnknown() async throws {
       let ledger = try await LedgerLab()
       let leader = try ledger.leader()
       let others = ["n1", "n2", "n3"].filter { $0 != leader }

@@ -4,7 +4,7 @@ import Testing
 extension EndToEndTests.StemeDBTests {
   /// ST0, ST6, ST9: belay finds current and upcoming problems, with evidence and the command that fixes them.
   @Suite struct DiagnosisTests {
-    @Test(.timeLimit(.minutes(10))) func whatIsWrongIsFound() async throws {
+    @Test(.timeLimit(.minutes(10))) func problemsAreFound() async throws {
       let lab = try StandInLab.lab
       try await lab.reset()
       let belay = try await lab.stemedb()

@@ -5,7 +5,7 @@ import Testing
 extension EndToEndTests.StemeDBTests {
   @Suite struct ReplaceTests {
     /// Replaces a dead member. belay is killed after the removal, and resumes the run.
-    @Test(.timeLimit(.minutes(10))) func whatAKillInterruptsIsResumedAndNothingIsDoneTwice() async throws {
+    @Test(.timeLimit(.minutes(10))) func aKilledRunIsResumedAndNothingIsDoneTwice() async throws {
       let lab = try StandInLab.lab
       try await lab.reset()
       try await lab.fault("n2", "kill-service")
