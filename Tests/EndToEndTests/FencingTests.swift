@@ -9,7 +9,8 @@ extension EndToEndTests.OnOneLab {
   /// Two operators who share only the nodes.
   @Suite struct FencingTests {
     @Test(
-      "guarantee 8: a suspended belay that lost its lock does nothing after it wakes up", .timeLimit(.minutes(10)))
+      "guarantee 8: a suspended belay that lost its lock does nothing after it wakes up",
+      .timeLimit(.minutes(10)))
     func stoppedRobbedAndWoken() async throws {
       let lab = try EtcdLab.lab
       let (first, second) = (try lab.belay(), try lab.belay())

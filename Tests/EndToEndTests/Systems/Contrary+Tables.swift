@@ -6,7 +6,8 @@ extension Contrary {
       moves: [
         .restart("systemctl restart chainfire"), .run("add-node n4", exit: 4, says: "reach"),
         .set("gossip: u, metrics_port: 9191"),
-        .diagnose("chainfire/latency --set over=1s", says: "write latency p50, p95, p99:", not: "shows no metrics"),
+        .diagnose(
+          "chainfire/latency --set over=1s", says: "write latency p50, p95, p99:", not: "shows no metrics"),
         .run("add-node n4"),
       ])
   ]

@@ -111,7 +111,8 @@ extension ChainfireTable {
       rollback: .rehearsed("votes"),
       faults: [
         ProcedureFault(
-          what: "the confirmation phrase is missing", command: ["split-brain", "n3", "--set", "losers=n1,n2"],
+          what: "the confirmation phrase is missing",
+          command: ["split-brain", "n3", "--set", "losers=n1,n2"],
           exit: 4,
           says: ["discard what only n1,n2 have written and keep n3"]),
         ProcedureFault(

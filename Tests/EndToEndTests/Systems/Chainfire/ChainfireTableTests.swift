@@ -5,7 +5,8 @@ extension EndToEndTests.ChainfireTests {
   @Suite struct TableTests {
     @Test(
       .timeLimit(.minutes(10)),
-      arguments: ChainfireTable.members + ChainfireTable.upkeep + ChainfireTable.data + ChainfireTable.profiles)
+      arguments: ChainfireTable.members + ChainfireTable.upkeep + ChainfireTable.data
+        + ChainfireTable.profiles)
     func endsAsTheTableSays(_ procedure: Procedure) async throws {
       try await ProcedureRehearsal(procedure, on: .chainfire)
     }
@@ -24,7 +25,8 @@ extension EndToEndTests.ChainfireTLSTests {
 extension EndToEndTests.CoverageTests {
   @Test func chainfireIsShownUnderFaults() async throws {
     try await expectComplete(
-      ChainfireTable.members + ChainfireTable.upkeep + ChainfireTable.data + ChainfireTable.profiles + ChainfireTable.certificates,
+      ChainfireTable.members + ChainfireTable.upkeep + ChainfireTable.data + ChainfireTable.profiles
+        + ChainfireTable.certificates,
       of: "chainfire")
   }
 }

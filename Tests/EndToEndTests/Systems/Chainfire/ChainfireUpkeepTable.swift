@@ -10,7 +10,8 @@ extension ChainfireTable {
           what: "the data of one member is damaged", trouble: [.standIn("corrupt minor", on: "n2")], exit: 4,
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
-          what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")], exit: 5,
+          what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")],
+          exit: 5,
           says: ["FAILED restart @n2", "does not show its leader"]),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),

@@ -154,7 +154,9 @@ extension EndToEndTests.Databases {
     }
 
     /// Only n4 is synchronous. When it is lost with the leader, Patroni elects none of the others.
-    @Test("guarantee 2: the newest survivor becomes the leader when Patroni elects none", .timeLimit(.minutes(10)))
+    @Test(
+      "guarantee 2: the newest survivor becomes the leader when Patroni elects none", .timeLimit(.minutes(10))
+    )
     func recover() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()

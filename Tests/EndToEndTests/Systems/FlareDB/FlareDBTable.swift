@@ -34,7 +34,8 @@ enum FlareDBTable {
           what: "PD refuses", trouble: [.standIn("delete-answers 400")], exit: 5,
           says: ["PD refuses to remove the store: can not remove store"], calls: ["DELETE ": 1]),
         ProcedureFault(
-          what: "PD says that the store is gone, but still lists it", trouble: [.standIn("delete-answers 410")],
+          what: "PD says that the store is gone, but still lists it",
+          trouble: [.standIn("delete-answers 410")],
           exit: 5,
           says: ["stuck"], calls: ["DELETE ": 1]),
         ProcedureFault(

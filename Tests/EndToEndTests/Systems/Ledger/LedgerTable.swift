@@ -68,7 +68,8 @@ enum LedgerTable {
       rollback: .rehearsed("keep"),
       faults: [
         ProcedureFault(
-          what: "the leader reports no metrics, which must not count as 0", trouble: [.standIn("metrics-off {leader}")],
+          what: "the leader reports no metrics, which must not count as 0",
+          trouble: [.standIn("metrics-off {leader}")],
           exit: 4, says: ["The leader reports its commit index"], calls: ["JoinCluster": 0]),
         ProcedureFault(
           what: "the join hangs", trouble: [.standIn("hang JoinCluster")], exit: 5,
@@ -104,7 +105,8 @@ enum LedgerTable {
           what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED leave", "{leader} still lists it, and answered:"], calls: ["LeaveCluster": 2]),
         ProcedureFault(
-          what: "the leader's answer is lost, but the request succeeded", trouble: [.standIn("lost-answer LeaveCluster")],
+          what: "the leader's answer is lost, but the request succeeded",
+          trouble: [.standIn("lost-answer LeaveCluster")],
           exit: 0, says: ["every verification passed"], unchanged: false, calls: ["LeaveCluster": 1]),
         ProcedureFault(
           what: "no member shows how many writes wait",
@@ -141,7 +143,8 @@ enum LedgerTable {
       rollback: .irreversible(because: "a dead voter that came back would only raise the quorum"),
       faults: [
         ProcedureFault(
-          what: "the member is alive", command: ["force-remove", "{follower}"], exit: 4, says: ["It does not serve"],
+          what: "the member is alive", command: ["force-remove", "{follower}"], exit: 4,
+          says: ["It does not serve"],
           calls: ["LeaveCluster": 0]),
         ProcedureFault(
           what: "the confirmation phrase is missing", command: ["force-remove", "{other}"], exit: 4,
@@ -160,7 +163,8 @@ enum LedgerTable {
           what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED remove", "still lists it"]),
         ProcedureFault(
-          what: "the answer is lost, but the request succeeded", trouble: [.standIn("lost-answer LeaveCluster")], exit: 0,
+          what: "the answer is lost, but the request succeeded",
+          trouble: [.standIn("lost-answer LeaveCluster")], exit: 0,
           says: ["every verification passed"], unchanged: false, calls: ["LeaveCluster": 1]),
       ]),
   ]
