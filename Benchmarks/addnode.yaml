@@ -10,7 +10,7 @@
       ansible.builtin.shell: "! systemctl is-active --quiet etcd && [ ! -e /var/lib/etcd/default/member ]"
       changed_when: false
 
-    - name: The members that the new one starts from
+    - name: List the current members
       ansible.builtin.shell: etcdctl member list | awk -F', ' '{ printf "%s=%s,", $3, $4 }'
       delegate_to: "{{ groups.members[0] }}"
       register: members

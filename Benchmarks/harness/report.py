@@ -10,7 +10,7 @@ from harness import addnode
 TITLES = {
     "start-up": "Start-up", "connect": "Connect to many nodes and run one command on each", "fleet": "A large fleet",
     "bastion": "Behind one bastion", "add-node": "Add a member to a cluster of etcd", "peers": "Other tools",
-    "planning": "Planning", "checking": "Checking", "journal": "The journal", "acts": "What is kept of an act",
+    "planning": "Planning", "checking": "Checking", "journal": "The journal", "acts": "Overhead of an act",
     "store": "The store of a team"}
 INTRODUCTION = """# What belay costs
 
@@ -260,7 +260,7 @@ def journal_table(journal):
 def acts_table(acts):
     yield "Acts one after the other on one node by `belay run`, each with its intent and outcome in the journal, synced, and under a"
     yield "receipt and the cluster's token on the node; beside the C program on libssh, which runs the same commands over one"
-    yield "connection and keeps nothing. What a run costs once is taken off; medians of turns that are compared in pairs. The last"
+    yield "connection and keeps nothing. The fixed cost of a run is subtracted; medians of turns that are compared in pairs. The last"
     yield "are asked of a member of a lab's cluster of etcd. An act pays the same milliseconds however long it takes itself."
     yield ""
     yield "| act | alone, ms | by belay, ms | added, ms (least) | ÷ alone (least) | commands sent for each | acts × turns |"

@@ -1,7 +1,7 @@
 import Model
 import Transport
 
-/// What the OpenSSH client says when it cannot log in.
+/// Errors for a failed login of the OpenSSH client.
 extension SSHEndpoint {
   func noAnswer(within limit: Duration) -> TransportFailure {
     failure(
@@ -57,7 +57,7 @@ extension SSHEndpoint {
 }
 
 extension TransportFailure {
-  /// libssh could not log in, and then the OpenSSH client could not either. What that says of a host key comes first.
+  /// libssh could not log in, and then the OpenSSH client could not either. Its error about a host key wins.
   func also(_ other: TransportFailure) -> TransportFailure {
     if [.hostKeyUnknown, .hostKeyChanged, .cancelled].contains(other.kind) { return other }
     return TransportFailure(node: node, kind: kind, message: "\(message); \(other.message)", help: help)
