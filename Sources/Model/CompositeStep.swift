@@ -77,12 +77,15 @@ extension Sequence<BatchSize> {
 }
 
 extension Step {
-  /// Whether the step only contains other steps, as a loop or a call.
-  package var isComposite: Bool {
-    switch body {
-    case .loop, .call: true
-    case .run, .builtIn, .query: false
-    }
+  package var loop: StepLoop? { if case .loop(let loop) = body { loop } else { nil } }
+  package var call: RunbookCall? { if case .call(let call) = body { call } else { nil } }
+
+  /// Whether the step only contains other steps.
+  package var isComposite: Bool { loop != nil || call != nil }
+
+  /// Whether the step is an act or contains one.
+  package var containsAnAct: Bool {
+    (loop?.steps ?? call?.runbook.steps)?.contains(where: \.containsAnAct) ?? (role == .act)
   }
 }
 
@@ -91,23 +94,6 @@ extension Runbook {
   package var plainSteps: [Step] { Runbook.plain(steps) }
 
   package static func plain(_ steps: [Step]) -> [Step] {
-    steps.flatMap { step -> [Step] in
-      switch step.body {
-      case .loop(let loop): plain(loop.steps)
-      case .call: []
-      case .run, .builtIn, .query: [step]
-      }
-    }
-  }
-}
-
-extension Step {
-  /// Whether the step is an act or contains one.
-  package var containsAnAct: Bool {
-    switch body {
-    case .loop(let loop): loop.steps.contains(where: \.containsAnAct)
-    case .call(let call): call.runbook.steps.contains(where: \.containsAnAct)
-    case .run, .builtIn, .query: role == .act
-    }
+    steps.flatMap { $0.isComposite ? plain($0.loop?.steps ?? []) : [$0] }
   }
 }

@@ -35,6 +35,10 @@ package struct Diagnostic: Hashable, Codable, Sendable {
     self.help = help
     self.notes = notes
   }
+
+  package func at(_ location: SourceLocation) -> Diagnostic {
+    Diagnostic(severity, code, message, at: location, help: help, notes: notes)
+  }
 }
 
 /// Throws diagnostics where belay cannot continue.

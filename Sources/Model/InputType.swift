@@ -62,8 +62,8 @@ package enum InputType: Hashable, Sendable {
 package struct InputDeclaration: Sendable {
   package var name: String
   package var type: InputType
-  package var limits: InputLimits
-  package var help: String
+  package var limits = InputLimits()
+  package var help = ""
   /// As an operator would type it on the command line.
   package var defaultText: String?
   package var location: SourceLocation
@@ -73,15 +73,9 @@ package struct InputDeclaration: Sendable {
   /// `default: none`: the operator may leave the nodes out.
   package var isOptional: Bool { type.isOfNodes && defaultText == Self.noNode }
 
-  package init(
-    name: String, type: InputType, limits: InputLimits = InputLimits(), help: String, defaultText: String?,
-    location: SourceLocation
-  ) {
+  package init(name: String, type: InputType, location: SourceLocation) {
     self.name = name
     self.type = type
-    self.limits = limits
-    self.help = help
-    self.defaultText = defaultText
     self.location = location
   }
 }

@@ -40,6 +40,9 @@ package struct Step: Sendable {
   package var mayBeEmpty = false
   package var location: SourceLocation
 
+  package var command: ScalarText? { if case .run(let command) = body { command } else { nil } }
+  package var undoCommand: UndoCommand? { if case .command(let undo)? = rollback { undo } else { nil } }
+
   package init(
     id: StepID, role: Role, title: ScalarText, location: SourceLocation, at: Located<Selector>? = nil,
     each: EachClause? = nil, needs: [Located<StepID>]? = nil, when: ScalarText? = nil,

@@ -30,13 +30,6 @@ package final class Problems {
     report(Diagnostic(.error, code, message, at: location, help: help, notes: notes))
   }
 
-  package func warning(
-    _ code: String, _ message: String, at location: SourceLocation?, help: String? = nil,
-    notes: [Diagnostic.Note] = []
-  ) {
-    report(Diagnostic(.warning, code, message, at: location, help: help, notes: notes))
-  }
-
   /// All diagnostics, in the order of the text.
   package func sorted() -> [Diagnostic] {
     var all = diagnostics.enumerated()

@@ -36,8 +36,7 @@ extension InputDeclaration {
         return nil
       }
       return InputDeclaration(
-        name: entry.key.value, type: inputType(type, state: nil, choices: []), help: "", defaultText: nil,
-        location: entry.key.location)
+        name: entry.key.value, type: inputType(type, state: nil, choices: []), location: entry.key.location)
     }
     return shape.read(entry.value, "the input \(quoted(entry.key.value))", problems)
   }
@@ -68,8 +67,9 @@ extension InputDeclaration {
         help: "add \"choices: [a, b]\"")
     }
     var input = InputDeclaration(
-      name: name, type: inputType(typeName, state: state, choices: choices ?? []), help: help ?? "",
-      defaultText: standard?.text, location: key.location)
+      name: name, type: inputType(typeName, state: state, choices: choices ?? []), location: key.location)
+    input.help = help ?? ""
+    input.defaultText = standard?.text
     input.limits.pattern = checkedPattern(pattern, problems)
     input.limits.min = input.bound("min", bounds.min, problems)
     input.limits.max = input.bound("max", bounds.max, problems)

@@ -22,7 +22,7 @@ package func loadInventory(_ files: [SourceFile], home: String?) -> LoadResult<I
     }
   }
   let inventory = Inventory(clusters: followDependencies(clusters, problems))
-  duplicateAddressRule(inventory).forEach(problems.report)
+  for cluster in clusters { checkAddresses(of: cluster, problems) }
   lint(inventory, in: files).forEach(problems.report)
   return LoadResult(inventory, problems, sources: files)
 }

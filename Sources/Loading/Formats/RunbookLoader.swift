@@ -103,8 +103,7 @@ struct RunbookReader {
     }
     runbook.findings = findings ?? []
     let unreadable = inputs.filter { $0.declaration == nil }.map(\.name)
-    let ruleContext = RuleContext(runbook, context, written: steps, unreadableInputs: Set(unreadable))
-    checkRules(runbook, ruleContext).forEach(problems.report)
+    RunbookRules(runbook, context, problems, written: steps, unreadableInputs: Set(unreadable)).check()
     return runbook
   }
 

@@ -55,9 +55,7 @@ struct SystemReader {
   private func check(_ system: ClusterSystem) {
     var said: Set<Diagnostic> = []
     for variant in [system] + system.dialects.dropFirst().compactMap({ system.speaking($0.name) }) {
-      for diagnostic in checkRules(variant) where said.insert(diagnostic).inserted {
-        problems.report(diagnostic)
-      }
+      SystemRules(system: variant) { if said.insert($0).inserted { problems.report($0) } }.check()
     }
   }
 

@@ -31,3 +31,17 @@ func followDependencies(_ clusters: [Cluster], _ problems: Problems) -> [Cluster
     return followed
   }
 }
+
+/// Warns of two nodes with the same address. This is almost always a typo, and one machine would count as two members.
+func checkAddresses(of cluster: Cluster, _ problems: Problems) {
+  let first = Dictionary(cluster.nodes.map { ($0.address, $0) }) { first, _ in first }
+  for node in cluster.nodes {
+    guard let other = first[node.address], other.name != node.name else { continue }
+    problems.report(
+      Diagnostic(
+        .warning, "duplicate-address",
+        "the nodes \"\(other.name)\" and \"\(node.name)\" have the same address \(node.address)",
+        at: node.location, help: "check which machine each of them is",
+        notes: [.init("\"\(other.name)\" is here", at: other.location)]))
+  }
+}
