@@ -10,6 +10,7 @@ package struct MappingReader {
   package private(set) var unreadable: Set<String> = []
 
   private let problems: Problems
+  private let recorded: SchemaRecorder.Mapping?
   private let entries: [YAMLEntry]
   private var known: [String] = []
   private var missing: [(keys: [String], diagnostic: Diagnostic)] = []
@@ -22,7 +23,7 @@ package struct MappingReader {
         help: node.isList ? "write \"key: value\" without a dash before it" : nil)
       return nil
     }
-    problems.recorder?.beginMapping(at: node.location)
+    self.recorded = problems.recorder?.beginMapping(at: node.location)
     self.location = node.location
     self.subject = subject
     self.problems = problems
@@ -52,13 +53,13 @@ package struct MappingReader {
 
   /// Reported at the end, unless one of the keys is present but misspelt.
   package mutating func reportMissing(_ keys: [String], _ diagnostic: Diagnostic) {
-    problems.recorder?.require(oneOf: keys, inMappingAt: location)
+    recorded?.required.append(keys)
     missing.append((keys, diagnostic))
   }
 
   /// The value of a key, for readers that need more than a `Shape`.
   package mutating func node(_ key: String) -> YAMLNode? {
-    if let recorder = problems.recorder { return recorder.property(key, ofMappingAt: location) }
+    if let recorded { return problems.recorder?.property(key, of: recorded) }
     known.append(key)
     return entries.first { $0.key.value == key }?.value
   }
@@ -74,7 +75,6 @@ package struct MappingReader {
 
   /// Reports unknown and missing keys. Call it once, after reading the last key.
   package mutating func finish() {
-    problems.recorder?.closeMapping(at: location)
     let absent = known.filter { !has($0) }
     for entry in entries where !known.contains(entry.key.value) {
       let key = entry.key.value

@@ -5,25 +5,34 @@ package import Model
 ///
 /// While a `Problems` has a recorder, every node is a probe. Its location is the index of a place in this recorder.
 package final class SchemaRecorder {
-  private enum Fact {
-    case schema(Value.Object)
-    case mapping(MappingFact)
-    case entries(key: Int, value: Int, count: ClosedRange<Int>)
-  }
-
-  private struct MappingFact {
-    var properties: [(key: String, place: Int)] = []
-    /// At least one key of each group is required.
-    var required: [[String]] = []
-    /// True after the reader has asked for its last key: other keys are invalid.
-    var isClosed = false
-  }
-
-  private struct Place {
-    var facts: [Fact] = []
+  fileprivate final class Place {
+    /// Evaluated at the end, when the readers have asked for everything below this place.
+    var alternatives: [() -> Value.Object] = []
     var isRefused = false
     /// For a key: the names that it may have.
     var name: Value.Object?
+
+    var schema: Value.Object { SchemaRecorder.union(alternatives.map { $0() }) }
+  }
+
+  /// The keys that a `MappingReader` asks for.
+  final class Mapping {
+    fileprivate var properties: [(key: String, value: Place)] = []
+    /// At least one key of each group is required.
+    var required: [[String]] = []
+
+    fileprivate var schema: Value.Object {
+      var schema: Value.Object = ["type": "object"]
+      schema["properties"] = .object(Value.Object(properties.map { ($0.key, .object($0.value.schema)) }))
+      let single = required.filter { $0.count == 1 }.joined()
+      if !single.isEmpty { schema["required"] = .array(single.map { .string($0) }) }
+      let choices: [Value] = required.filter { $0.count > 1 }.map { keys in
+        ["anyOf": .array(keys.map { ["required": [.string($0)]] })]
+      }
+      if !choices.isEmpty { schema["allOf"] = .array(choices) }
+      schema["additionalProperties"] = false
+      return schema
+    }
   }
 
   private var places: [Place] = []
@@ -31,77 +40,55 @@ package final class SchemaRecorder {
   /// Stops at shapes that contain themselves. Each level is tried three times, so a larger limit would be slow.
   private static let depthLimit = 6
   /// Any scalar, because most readers use its text as written.
-  package init() {}
-
   package static let scalar: Value.Object = ["type": ["string", "number", "boolean"]]
+
+  package init() {}
 
   /// A node that stands for any valid content.
   package func probe(_ content: YAMLNode.Content = .refused) -> YAMLNode {
-    YAMLNode(content: content, location: newPlace())
-  }
-
-  private func newPlace() -> SourceLocation {
     places.append(Place())
-    return SourceLocation(file: "schema", line: places.count, column: 1)
+    return YAMLNode(content: content, location: SourceLocation(file: "schema", line: places.count, column: 1))
   }
 
-  private func index(_ location: SourceLocation) -> Int? {
-    places.indices.contains(location.line - 1) ? location.line - 1 : nil
-  }
-
-  private func change(_ location: SourceLocation, _ change: (inout Place) -> Void) {
-    if let index = index(location) { change(&places[index]) }
-  }
+  private func place(_ probe: SourceLocation) -> Place { places[probe.line - 1] }
 
   // MARK: Recording
 
-  package func learn(_ schema: Value.Object, at location: SourceLocation) {
-    change(location) { $0.facts.append(.schema(schema)) }
+  func learn(_ schema: Value.Object, at location: SourceLocation) {
+    place(location).alternatives.append { schema }
   }
 
   /// The reader does not accept this kind of node here.
-  package func refuse(_ location: SourceLocation) { change(location) { $0.isRefused = true } }
+  func refuse(_ location: SourceLocation) { place(location).isRefused = true }
 
-  package func learnName(_ schema: Value.Object, at key: SourceLocation) { change(key) { $0.name = schema } }
+  package func learnName(_ schema: Value.Object, at key: SourceLocation) { place(key).name = schema }
 
-  func beginMapping(at location: SourceLocation) {
-    change(location) { $0.facts.append(.mapping(MappingFact())) }
+  func beginMapping(at location: SourceLocation) -> Mapping {
+    let mapping = Mapping()
+    place(location).alternatives.append { mapping.schema }
+    return mapping
   }
 
   /// A probe for the value of a key.
-  func property(_ key: String, ofMappingAt location: SourceLocation) -> YAMLNode {
+  func property(_ key: String, of mapping: Mapping) -> YAMLNode {
     let node = probe()
-    changeMapping(at: location) { mapping in
-      mapping.properties.append((key, node.location.line - 1))
-    }
+    mapping.properties.append((key, place(node.location)))
     return node
-  }
-
-  func require(oneOf keys: [String], inMappingAt location: SourceLocation) {
-    changeMapping(at: location) { $0.required.append(keys) }
-  }
-
-  func closeMapping(at location: SourceLocation) { changeMapping(at: location) { $0.isClosed = true } }
-
-  private func changeMapping(at location: SourceLocation, _ change: (inout MappingFact) -> Void) {
-    self.change(location) { place in
-      for index in place.facts.indices.reversed() {
-        guard case .mapping(var mapping) = place.facts[index] else { continue }
-        change(&mapping)
-        place.facts[index] = .mapping(mapping)
-        return
-      }
-    }
   }
 
   /// One entry that stands for all entries with names chosen by the author.
   package func entry(ofMappingAt location: SourceLocation, count: ClosedRange<Int>) -> YAMLEntry {
-    let key = newPlace()
-    let value = probe()
-    change(location) {
-      $0.facts.append(.entries(key: key.line - 1, value: value.location.line - 1, count: count))
+    let entry = YAMLEntry(key: Located("name", at: probe().location), value: probe())
+    let (key, value) = (place(entry.key.location), place(entry.value.location))
+    place(location).alternatives.append {
+      var schema: Value.Object = ["type": "object"]
+      if let name = key.name { schema["propertyNames"] = .object(name) }
+      schema["additionalProperties"] = .object(value.schema)
+      if count.lowerBound > 0 { schema["minProperties"] = .integer(count.lowerBound) }
+      if count.upperBound < .max { schema["maxProperties"] = .integer(count.upperBound) }
+      return schema
     }
-    return YAMLEntry(key: Located("name", at: key), value: value)
+    return entry
   }
 
   // MARK: Results
@@ -124,54 +111,15 @@ package final class SchemaRecorder {
     for (content, unlearnt) in kinds {
       let node = probe(content)
       read(node)
-      guard let index = index(node.location), !places[index].isRefused || !places[index].facts.isEmpty else {
-        isAnything = false
-        continue
-      }
-      let learnt = alternatives(of: places[index])
-      isAnything = isAnything && learnt.isEmpty
-      accepted += learnt.isEmpty ? [unlearnt()] : learnt
+      let learnt = place(node.location).alternatives.map { $0() }
+      let takesAll = learnt.isEmpty && !place(node.location).isRefused
+      isAnything = isAnything && takesAll
+      accepted += takesAll ? [unlearnt()] : learnt
     }
     return isAnything ? [:] : Self.union(accepted)
   }
 
-  package func schema(at location: SourceLocation) -> Value.Object {
-    index(location).map { Self.union(alternatives(of: places[$0])) } ?? [:]
-  }
-
-  private func schema(_ place: Int) -> Value { .object(Self.union(alternatives(of: places[place]))) }
-
-  private func alternatives(of place: Place) -> [Value.Object] {
-    place.facts.map { fact in
-      switch fact {
-      case .schema(let schema): schema
-      case .mapping(let mapping): schema(of: mapping)
-      case .entries(let key, let value, let count): schema(key: key, value: value, count: count)
-      }
-    }
-  }
-
-  private func schema(of mapping: MappingFact) -> Value.Object {
-    var schema: Value.Object = ["type": "object"]
-    schema["properties"] = .object(Value.Object(mapping.properties.map { ($0.key, self.schema($0.place)) }))
-    let single = mapping.required.filter { $0.count == 1 }.joined()
-    if !single.isEmpty { schema["required"] = .array(single.map { .string($0) }) }
-    let choices: [Value] = mapping.required.filter { $0.count > 1 }.map { keys in
-      ["anyOf": .array(keys.map { ["required": [.string($0)]] })]
-    }
-    if !choices.isEmpty { schema["allOf"] = .array(choices) }
-    if mapping.isClosed { schema["additionalProperties"] = false }
-    return schema
-  }
-
-  private func schema(key: Int, value: Int, count: ClosedRange<Int>) -> Value.Object {
-    var schema: Value.Object = ["type": "object"]
-    if let name = places[key].name { schema["propertyNames"] = .object(name) }
-    schema["additionalProperties"] = self.schema(value)
-    if count.lowerBound > 0 { schema["minProperties"] = .number(Double(count.lowerBound)) }
-    if count.upperBound < .max { schema["maxProperties"] = .number(Double(count.upperBound)) }
-    return schema
-  }
+  package func schema(at location: SourceLocation) -> Value.Object { place(location).schema }
 
   /// A schema that accepts any of these, without duplicates.
   package static func union(_ schemas: [Value.Object]) -> Value.Object {
