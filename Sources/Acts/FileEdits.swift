@@ -9,23 +9,20 @@ struct FileEdits {
   /// Whether to create a missing file.
   var creates: Bool
 
-  init?(_ keys: inout MappingReader, path: ScalarText?, _ problems: Problems) {
+  init?(_ keys: inout MappingReader, path: ScalarText?) {
     let format = keys.optional("format", Shape<SettingsFormat>.choice)
     let creates = keys.optional("create", .flag)
     let set = keys.optional("set", .settings)
     let remove = keys.optional("remove", .list(of: Shape<WrittenSetting>.removal))
     guard keys.has("set") || keys.has("remove") else {
-      for key in ["format", "create"] where keys.has(key) {
-        problems.error(
-          "misplaced-key", "\"\(key)\" belongs to \"set\" and \"remove\"", at: keys.location(of: key))
-      }
+      for key in ["format", "create"] { keys.forbid(key, "belongs to \"set\" and \"remove\"") }
       return nil
     }
     guard let path else { return nil }
     guard let format = format ?? SettingsFormat(fileName: path.text) else {
       if !keys.has("format") {
         let formats = SettingsFormat.allCases.map(\.rawValue).joined(separator: ", ")
-        problems.error(
+        keys.problems.error(
           "missing-format", "the name \(quoted(path.text)) does not say which format the file has",
           at: path.location, help: "add \"format:\" with one of \(formats)")
       }

@@ -8,7 +8,7 @@ package struct Cluster: Sendable {
   package var name: ClusterName
   package var system: Located<SystemName>
   package var nodes: [Node]
-  package var groups: [NodeGroup]
+  package var groups: [NodeGroup] = []
   /// The clusters that this one needs, directly or through others. A run locks them too.
   package var depends: [Located<ClusterName>] = []
   /// Nil if plans need no approval.
@@ -20,18 +20,10 @@ package struct Cluster: Sendable {
   package var queue = QueueSettings()
   package var location: SourceLocation
 
-  package init(
-    name: ClusterName, system: Located<SystemName>, nodes: [Node], groups: [NodeGroup] = [],
-    approvals: ApprovalRule? = nil, dialect: Located<String>? = nil, notify: String? = nil,
-    location: SourceLocation
-  ) {
+  package init(name: ClusterName, system: Located<SystemName>, nodes: [Node], location: SourceLocation) {
     self.name = name
     self.system = system
     self.nodes = nodes
-    self.groups = groups
-    self.approvals = approvals
-    self.dialect = dialect
-    self.notify = notify
     self.location = location
   }
 
@@ -112,16 +104,5 @@ package struct SSHSettings: Hashable, Codable, Sendable {
     self.client = client
     self.become = become
     self.jump = jump
-  }
-
-  /// These settings, with missing keys taken from `outer`.
-  package func inheriting(_ outer: SSHSettings) -> SSHSettings {
-    SSHSettings(
-      host: host ?? outer.host, port: port ?? outer.port, user: user ?? outer.user,
-      identityFiles: identityFiles ?? outer.identityFiles,
-      knownHostsFiles: knownHostsFiles ?? outer.knownHostsFiles, useAgent: useAgent ?? outer.useAgent,
-      connectTimeoutSeconds: connectTimeoutSeconds ?? outer.connectTimeoutSeconds,
-      configFile: configFile ?? outer.configFile, client: client ?? outer.client,
-      become: become ?? outer.become, jump: jump ?? outer.jump)
   }
 }

@@ -4,10 +4,10 @@ package struct Runbook: Sendable {
   package var summary: String
   /// The command name: `belay VERB NODE` runs this runbook on clusters of its system.
   package var verb: String?
-  package var covers: [String]
-  package var inputs: [InputDeclaration]
+  package var covers: [String] = []
+  package var inputs: [InputDeclaration] = []
   /// In the order of the file.
-  package var steps: [Step]
+  package var steps: [Step] = []
   /// The confirmation phrase for the whole runbook, like a step's `danger:`.
   package var danger: ScalarText?
   /// The input with members that are lost for good. The cluster is locked without them.
@@ -16,16 +16,9 @@ package struct Runbook: Sendable {
   package var findings: [Finding] = []
   package var location: SourceLocation
 
-  package init(
-    name: RunbookName, summary: String, verb: String?, covers: [String], inputs: [InputDeclaration],
-    steps: [Step], location: SourceLocation
-  ) {
+  package init(name: RunbookName, summary: String, location: SourceLocation) {
     self.name = name
     self.summary = summary
-    self.verb = verb
-    self.covers = covers
-    self.inputs = inputs
-    self.steps = steps
     self.location = location
   }
 

@@ -13,14 +13,14 @@ package struct Step: Sendable {
   /// Nil means the step above. An empty list means that the step can start at once.
   package var needs: [Located<StepID>]?
   package var when: ScalarText?
-  package var body: StepBody
-  package var parse: OutputFormat
+  package var body = StepBody.query
+  package var parse = OutputFormat.text
   package var expect: ScalarText?
-  package var out: [OutValue]
+  package var out: [OutValue] = []
   package var effect: Effect?
   package var rollback: Rollback?
   package var landed: ScalarText?
-  package var idempotent: Bool
+  package var idempotent = false
   package var retries: Retries?
   package var poll: Poll?
   package var timeout: DurationText?
@@ -43,35 +43,11 @@ package struct Step: Sendable {
   package var command: ScalarText? { if case .run(let command) = body { command } else { nil } }
   package var undoCommand: UndoCommand? { if case .command(let undo)? = rollback { undo } else { nil } }
 
-  package init(
-    id: StepID, role: Role, title: ScalarText, location: SourceLocation, at: Located<Selector>? = nil,
-    each: EachClause? = nil, needs: [Located<StepID>]? = nil, when: ScalarText? = nil,
-    body: StepBody = .query, parse: OutputFormat = .text, expect: ScalarText? = nil, out: [OutValue] = [],
-    effect: Effect? = nil, rollback: Rollback? = nil, landed: ScalarText? = nil, idempotent: Bool = false,
-    retries: Retries? = nil, poll: Poll? = nil, timeout: DurationText? = nil, serial: [BatchSize]? = nil,
-    maxFailures: BatchSize? = nil
-  ) {
+  package init(id: StepID, role: Role, title: ScalarText, location: SourceLocation) {
     self.id = id
     self.role = role
     self.title = title
     self.location = location
-    self.at = at
-    self.each = each
-    self.needs = needs
-    self.when = when
-    self.body = body
-    self.parse = parse
-    self.expect = expect
-    self.out = out
-    self.effect = effect
-    self.rollback = rollback
-    self.landed = landed
-    self.idempotent = idempotent
-    self.retries = retries
-    self.poll = poll
-    self.timeout = timeout
-    self.serial = serial
-    self.maxFailures = maxFailures
   }
 }
 

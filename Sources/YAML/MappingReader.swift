@@ -9,7 +9,7 @@ package struct MappingReader {
   /// Keys with an invalid value. They are already reported, so they do not count as missing.
   package private(set) var unreadable: Set<String> = []
 
-  private let problems: Problems
+  package let problems: Problems
   private let recorded: SchemaRecorder.Mapping?
   private let entries: [YAMLEntry]
   private var known: [String] = []
@@ -38,11 +38,7 @@ package struct MappingReader {
   }
 
   package mutating func required<Result>(_ key: String, _ shape: Shape<Result>) -> Result? {
-    if !has(key) {
-      let help = "add \"\(key):\" with \(shape.expected)"
-      reportMissing(
-        [key], Diagnostic(.error, "missing-key", "\(subject) has no \"\(key)\"", at: location, help: help))
-    }
+    require(oneOf: [key], "has no \"\(key)\"", help: "add \"\(key):\" with \(shape.expected)")
     return optional(key, shape)
   }
 
@@ -51,10 +47,26 @@ package struct MappingReader {
     Dictionary(entries.map { ($0.key.value, $0.key.location) }) { first, _ in first }
   }
 
-  /// Reported at the end, unless one of the keys is present but misspelt.
-  package mutating func reportMissing(_ keys: [String], _ diagnostic: Diagnostic) {
+  /// `finish` reports it if all of these keys are missing, unless one is only misspelt. `problem` follows the subject.
+  package mutating func require(
+    oneOf keys: [String], code: String = "missing-key", _ problem: String, at place: SourceLocation? = nil,
+    help: String
+  ) {
+    guard !keys.contains(where: has) else { return }
     recorded?.required.append(keys)
-    missing.append((keys, diagnostic))
+    missing.append(
+      (keys, Diagnostic(.error, code, "\(subject) \(problem)", at: place ?? location, help: help)))
+  }
+
+  /// Reports the key if it is present. `reason` follows its name.
+  package func forbid(_ key: String, _ reason: @autoclosure () -> String, help: String? = nil) {
+    guard has(key) else { return }
+    problems.error("misplaced-key", "\"\(key)\" \(reason())", at: location(of: key), help: help)
+  }
+
+  /// The entries below a key, whose names the author chooses.
+  package mutating func entries(of key: String) -> [YAMLEntry] {
+    node(key).map { readEntries($0, "\"\(key)\"", problems) } ?? []
   }
 
   /// The value of a key, for readers that need more than a `Shape`.
@@ -93,6 +105,16 @@ package struct MappingReader {
   }
 }
 
+/// Reads a mapping with `body`, then reports its unknown and missing keys.
+/// `body` must ask for all keys before it returns, also if one is invalid.
+package func readMapping<Result>(
+  _ node: YAMLNode, _ subject: String, _ problems: Problems, _ body: (inout MappingReader) -> Result?
+) -> Result? {
+  guard var keys = MappingReader(node, subject, problems) else { return nil }
+  defer { keys.finish() }
+  return body(&keys)
+}
+
 /// Names that other tools use for belay's keys.
 private let otherNames: [String: [String]] = [
   "hosts": ["at", "nodes"], "shell": ["run"], "command": ["run"], "cmd": ["run"], "register": ["out"],
@@ -101,11 +123,6 @@ private let otherNames: [String: [String]] = [
   "ansible_host": ["address"], "ansible_user": ["ssh"], "ansible_port": ["ssh"], "port": ["ssh"],
   "user": ["ssh"], "tasks": ["steps"], "description": ["summary", "help"],
 ]
-
-extension YAMLNode {
-  fileprivate var isList: Bool { if case .sequence = content { true } else { false } }
-  fileprivate var isNothing: Bool { if case .scalar(let scalar) = content { scalar.isNull } else { false } }
-}
 
 /// The entries of a mapping whose keys are chosen by the author.
 /// `atLeast` is only for the schema; the caller reports missing entries.
@@ -117,7 +134,7 @@ package func readEntries(
       node, subject, expected: "a mapping of names to values",
       help: node.isList
         ? "give each element a name in place of its dash"
-        : node.isNothing ? "indent the lines below that belong to it" : nil)
+        : node.scalar?.isNull == true ? "indent the lines below that belong to it" : nil)
     return []
   }
   if let recorder = problems.recorder {

@@ -17,6 +17,14 @@ package struct Shape<Result> {
     self.body = read
   }
 
+  /// A value with several forms, each with its own schema.
+  package init(
+    _ expected: String, forms: @escaping (Problems) -> [Value.Object],
+    read: @escaping (YAMLNode, String, Problems) -> Result?
+  ) {
+    self.init(expected, schema: { SchemaRecorder.union(forms($0)) }, read: read)
+  }
+
   /// Reports errors itself. The second argument is the value's name in messages.
   package func read(_ node: YAMLNode, _ name: String, _ problems: Problems) -> Result? {
     if let recorder = problems.recorder {
@@ -35,16 +43,28 @@ package struct Shape<Result> {
 
   /// A value written as one scalar. `parse` returns nil if the text is invalid.
   package static func scalar(
-    _ expected: String, help: String? = nil, schema: Value.Object = SchemaRecorder.scalar,
-    parse: @escaping (YAMLScalar, SourceLocation) -> Result?
+    _ expected: String, help: @escaping (YAMLScalar?) -> String? = { _ in nil },
+    schema: Value.Object = SchemaRecorder.scalar, parse: @escaping (YAMLScalar) -> Result?
   ) -> Shape {
     Shape(expected, schema: { _ in schema }) { node, name, problems in
-      if case .scalar(let scalar) = node.content, !scalar.isNull, let value = parse(scalar, node.location) {
-        return value
-      }
-      problems.mismatch(node, name, expected: expected, help: help)
+      if let scalar = node.scalar, !scalar.isNull, let value = parse(scalar) { return value }
+      problems.mismatch(node, name, expected: expected, help: help(node.scalar))
       return nil
     }
+  }
+
+  /// One of these values, by its name.
+  package static func oneOf(_ values: [Result], named name: @escaping (Result) -> String) -> Shape {
+    let names = values.map(name)
+    return .scalar(
+      "one of \(names.joined(separator: ", "))", help: { $0.flatMap { didYouMean($0.text, among: names) } },
+      schema: ["enum": .array(names.map { .string($0) })],
+      parse: { scalar in values.first { name($0) == scalar.text } })
+  }
+
+  package static func mapping(_ expected: String, _ body: @escaping (inout MappingReader) -> Result?) -> Shape
+  {
+    Shape(expected) { node, name, problems in readMapping(node, name, problems, body) }
   }
 
   package func map<Mapped>(_ transform: @escaping (Result) -> Mapped) -> Shape<Mapped> {
@@ -59,15 +79,13 @@ extension Problems {
     guard !node.isRefused else { return }
     if let recorder {
       // Another scalar may be valid, unless only a mapping or a list is expected.
-      let isScalar = if case .scalar = node.content { true } else { false }
       let takesScalars =
         !(expected.hasPrefix("a mapping") || expected.hasPrefix("a list")) || expected.contains(", or ")
-      if !isScalar || !takesScalars { recorder.refuse(node.location) }
+      if node.scalar == nil || !takesScalars { recorder.refuse(node.location) }
       return
     }
-    let isScalar = if case .scalar(let scalar) = node.content { !scalar.isNull } else { false }
     error(
-      isScalar ? "bad-value" : "wrong-type", "\(name) must be \(expected), found \(node.found)",
+      node.text != nil ? "bad-value" : "wrong-type", "\(name) must be \(expected), found \(node.found)",
       at: node.location, help: help)
   }
 }
@@ -75,36 +93,34 @@ extension Problems {
 extension Shape where Result == ScalarText {
   /// Any scalar, as written: `run: true` is the command `true`.
   package static var text: Shape {
-    .scalar("a text") { scalar, place in ScalarText(scalar.text, at: place, layout: scalar.layout) }
+    Shape<YAMLScalar>.scalar("a text", parse: { $0 }).located()
+      .map { ScalarText($0.value.text, at: $0.location, layout: $0.value.layout) }
   }
 }
 
 extension Shape where Result == String {
-  package static var string: Shape { .scalar("a text") { scalar, _ in scalar.text } }
+  package static var string: Shape { .scalar("a text", parse: \.text) }
 
   /// `missing: ok`
   package static var ok: Shape { matching("ok", schema: ["const": "ok"]) { $0 == "ok" } }
 
   package static func matching(
-    _ expected: String, help: String? = nil, schema: Value.Object = SchemaRecorder.scalar,
-    _ isValid: @escaping (String) -> Bool
+    _ expected: String, schema: Value.Object, _ isValid: @escaping (String) -> Bool
   ) -> Shape {
-    .scalar(expected, help: help, schema: schema) { scalar, _ in isValid(scalar.text) ? scalar.text : nil }
+    .scalar(expected, schema: schema) { isValid($0.text) ? $0.text : nil }
   }
+}
+
+extension Shape where Result: Identifier {
+  package static var name: Shape { Shape<String>.string.map { Result($0) } }
 }
 
 extension Shape where Result == Bool {
   package static var flag: Shape {
-    Shape("true or false", schema: { _ in ["type": "boolean"] }) { node, name, problems in
-      guard case .scalar(let scalar) = node.content, case .bool(let flag) = scalar.coreValue else {
-        let isLegacy = if case .scalar(let scalar) = node.content { scalar.isLegacyBoolean } else { false }
-        problems.mismatch(
-          node, name, expected: "true or false",
-          help: isLegacy ? "yes, no, on and off are texts here: write true or false" : nil)
-        return nil
-      }
-      return flag
-    }
+    let help = "yes, no, on and off are texts here: write true or false"
+    return .scalar(
+      "true or false", help: { $0?.isLegacyBoolean == true ? help : nil }, schema: ["type": "boolean"],
+      parse: { if case .bool(let flag) = $0.coreValue { flag } else { nil } })
   }
 }
 
@@ -119,7 +135,7 @@ extension Shape where Result == Int {
       "type": ["integer", "string"], "pattern": "^[0-9]+$", "minimum": .number(Double(range.lowerBound)),
     ]
     if range.upperBound != .max { schema["maximum"] = .number(Double(range.upperBound)) }
-    return .scalar(expected, schema: schema) { scalar, _ in
+    return .scalar(expected, schema: schema) { scalar in
       let isNumber = scalar.text.utf8.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
       let quoted = isNumber ? Int(scalar.text) : nil
       let number: Int? = if case .int(let plain) = scalar.coreValue { plain } else { quoted }
@@ -132,25 +148,14 @@ extension Shape where Result == Duration {
   package static var duration: Shape {
     .scalar(
       "a duration such as 500ms, 30s, 2m or 1m30s", schema: Names.schema(pattern: Names.durationPattern)
-    ) { scalar, _ in
+    ) { scalar in
       Duration(written: scalar.text).flatMap { $0 > .zero ? $0 : nil }
     }
   }
 }
 
 extension Shape where Result: RawRepresentable & CaseIterable, Result.RawValue == String {
-  package static var choice: Shape {
-    let names = Result.allCases.map(\.rawValue)
-    let expected = "one of \(names.joined(separator: ", "))"
-    let schema: Value.Object = ["enum": .array(names.map { .string($0) })]
-    return Shape(expected, schema: { _ in schema }) { node, name, problems in
-      guard case .scalar(let scalar) = node.content, let value = Result(rawValue: scalar.text) else {
-        problems.mismatch(node, name, expected: expected, help: didYouMean(node, among: names))
-        return nil
-      }
-      return value
-    }
-  }
+  package static var choice: Shape { oneOf(Array(Result.allCases)) { $0.rawValue } }
 }
 
 extension Shape where Result: Sendable {
@@ -178,20 +183,25 @@ extension Shape {
     }
   }
 
+  /// A mapping whose keys are chosen by the author. Invalid entries are left out.
+  package static func entries<Element>(_ expected: String, _ read: @escaping (YAMLEntry) -> Element?) -> Shape
+  where Result == [Element] {
+    Shape(expected) { node, name, problems in readEntries(node, name, problems).compactMap(read) }
+  }
+
   /// One value, or a list of them.
   package static func oneOrMore<Element>(of element: Shape<Element>) -> Shape where Result == [Element] {
     let expected = "\(element.expected) or a list of them"
-    let schema = { (problems: Problems) -> Value.Object in
-      SchemaRecorder.union([element.describedSchema(problems), list(of: element).describedSchema(problems)])
-    }
-    return Shape(expected, schema: schema) { node, name, problems in
-      if case .sequence = node.content { return list(of: element).read(node, name, problems) }
+    let forms = { [element.describedSchema($0), list(of: element).describedSchema($0)] }
+    return Shape(expected, forms: forms) { node, name, problems in
+      if node.isList { return list(of: element).read(node, name, problems) }
       return element.read(node, name, problems).map { [$0] }
     }
   }
 }
 
-package func didYouMean(_ node: YAMLNode, among candidates: some Sequence<String>) -> String? {
-  guard case .scalar(let scalar) = node.content else { return nil }
-  return didYouMean(scalar.text, among: candidates)
+extension YAMLEntry {
+  package func read<Result>(_ shape: Shape<Result>, _ problems: Problems) -> Result? {
+    shape.read(value, quoted(key.value), problems)
+  }
 }

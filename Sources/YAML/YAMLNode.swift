@@ -33,7 +33,15 @@ package struct YAMLNode: Sendable {
     }
   }
 
-  package var isRefused: Bool { if case .refused = content { true } else { false } }
+  package var scalar: YAMLScalar? { if case .scalar(let scalar) = content { scalar } else { nil } }
+
+  /// A scalar as written; nil for null.
+  package var text: ScalarText? {
+    scalar.flatMap { $0.isNull ? nil : ScalarText($0.text, at: location, layout: $0.layout) }
+  }
+
+  var isList: Bool { if case .sequence = content { true } else { false } }
+  var isRefused: Bool { if case .refused = content { true } else { false } }
 }
 
 package struct YAMLEntry: Sendable {

@@ -8,15 +8,15 @@ import Testing
   private let place = Model.SourceLocation(file: "x.yaml", line: 1, column: 1)
 
   private func runbook(_ steps: [Step]) -> Runbook {
-    Runbook(
-      name: RunbookName("etcd/try"), summary: "Try it.", verb: nil, covers: [], inputs: [], steps: steps,
-      location: place)
+    var runbook = Runbook(name: RunbookName("etcd/try"), summary: "Try it.", location: place)
+    runbook.steps = steps
+    return runbook
   }
 
   private func step(_ id: String, _ role: Step.Role, _ title: String, needs: [String]? = nil) -> Step {
-    Step(
-      id: StepID(id), role: role, title: ScalarText(title, at: place), location: place,
-      needs: needs.map { $0.map { Located(StepID($0), at: place) } })
+    var step = Step(id: StepID(id), role: role, title: ScalarText(title, at: place), location: place)
+    step.needs = needs.map { $0.map { Located(StepID($0), at: place) } }
+    return step
   }
 
   private var example: Runbook {

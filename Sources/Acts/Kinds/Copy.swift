@@ -11,21 +11,19 @@ struct CopyAct: WrittenAct {
   var owner: String?
 
   static func shape(_ files: RunbookFiles) -> Shape<Self> {
-    Shape("a mapping with \"from\" and \"path\"") { node, name, problems in
-      guard var keys = MappingReader(node, name, problems) else { return nil }
+    .mapping("a mapping with \"from\" and \"path\"") { keys in
       let from = keys.required(
         "from", Shape<ScalarText>("the path of a file here", read: Shape<ScalarText>.text.read))
       let path = keys.required("path", .text)
       let mode = keys.optional("mode", .fileMode)
       let owner = keys.optional("owner", .fileOwner)
-      keys.finish()
       guard var from, let path else { return nil }
       do throws(FileProblem) {
         // A path with references is looked up later, when the values are known.
         if !from.text.contains("${") { from = ScalarText(try files.path(from.text), at: from.location) }
         return Self(from: from, path: path, mode: mode, owner: owner)
       } catch {
-        problems.report(error.diagnostic(at: from.location))
+        keys.problems.report(error.diagnostic(at: from.location))
         return nil
       }
     }

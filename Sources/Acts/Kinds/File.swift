@@ -15,31 +15,26 @@ package struct FileAct: WrittenAct {
   var owner: String?
 
   package static func shape(_ files: RunbookFiles) -> Shape<Self> {
-    Shape("a mapping with \"path\" and \"template\", \"content\" or \"set\"") { node, name, problems in
-      guard var keys = MappingReader(node, name, problems) else { return nil }
+    .mapping("a mapping with \"path\" and \"template\", \"content\" or \"set\"") { keys in
       let path = keys.required("path", .text)
       let template = keys.optional("template", Shape<String>.string.located())
       let content = keys.optional("content", .text)
       let mode = keys.optional("mode", .fileMode)
       let owner = keys.optional("owner", .fileOwner)
-      let edits = FileEdits(&keys, path: path, problems)
+      let edits = FileEdits(&keys, path: path)
       let sources = ["template", "content", "set", "remove"]
-      if !sources.contains(where: keys.has) {
-        keys.reportMissing(
-          sources,
-          Diagnostic(
-            .error, "missing-key", "\(name) has neither \"template\" nor \"content\"", at: keys.location,
-            help: "add \"template:\" with a file's name in templates/, \"content:\" with the text, "
-              + "or \"set:\" with single settings"))
-      }
-      keys.finish()
+      keys.require(
+        oneOf: sources, "has neither \"template\" nor \"content\"",
+        help: "add \"template:\" with a file's name in templates/, \"content:\" with the text, "
+          + "or \"set:\" with single settings")
       let written = sources.filter(keys.has)
       if let first = written.first, let other = written.dropFirst().first, (first, other) != ("set", "remove")
       {
-        problems.error(
-          "misplaced-key", "\(name) has both \"\(first)\" and \"\(other)\"", at: keys.location(of: other))
+        keys.problems.error(
+          "misplaced-key", "\(keys.subject) has both \"\(first)\" and \"\(other)\"",
+          at: keys.location(of: other))
       }
-      let text = content ?? template.flatMap { templateText($0, files, problems) }
+      let text = content ?? template.flatMap { templateText($0, files, keys.problems) }
       guard let path, text != nil || edits != nil else { return nil }
       return Self(
         path: path, content: text, template: template?.value, edits: edits, mode: mode, owner: owner)

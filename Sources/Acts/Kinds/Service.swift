@@ -11,21 +11,14 @@ package struct ServiceAct: WrittenAct {
   var enabled: Bool?
 
   package static func shape(_ files: RunbookFiles) -> Shape<Self> {
-    Shape("a mapping with \"name\" and \"state\" or \"enabled\"") { node, name, problems in
-      guard var keys = MappingReader(node, name, problems) else { return nil }
+    .mapping("a mapping with \"name\" and \"state\" or \"enabled\"") { keys in
       let unit = keys.required("name", .text)
       let state = keys.optional("state", Shape<ServiceState>.choice)
       let enabled = keys.optional("enabled", .flag)
-      if !keys.has("state"), !keys.has("enabled") {
-        keys.reportMissing(
-          ["state", "enabled"],
-          Diagnostic(
-            .error, "missing-key", "\(name) has neither \"state\" nor \"enabled\"", at: keys.location,
-            help:
-              "add \"state:\" with started, stopped, restarted or reloaded, or \"enabled:\" with true or false"
-          ))
-      }
-      keys.finish()
+      keys.require(
+        oneOf: ["state", "enabled"], "has neither \"state\" nor \"enabled\"",
+        help:
+          "add \"state:\" with started, stopped, restarted or reloaded, or \"enabled:\" with true or false")
       guard let unit, state != nil || enabled != nil else { return nil }
       return Self(name: unit, state: state, enabled: enabled)
     }

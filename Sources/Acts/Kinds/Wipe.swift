@@ -13,24 +13,21 @@ struct WipeAct: WrittenAct {
   var because: String
 
   static func shape(_ files: RunbookFiles) -> Shape<Self> {
-    Shape("a mapping with \"path\", \"service\" and \"archive\"") { node, name, problems in
-      guard var keys = MappingReader(node, name, problems) else { return nil }
+    .mapping("a mapping with \"path\", \"service\" and \"archive\"") { keys in
       let path = keys.required("path", .text)
       let service = keys.required("service", .text)
       let archive = keys.required(
         "archive", Shape<ScalarText>("a directory on the node, or none", read: Shape<ScalarText>.text.read))
       let because = keys.optional("because", .string)
-      keys.finish()
       guard let path, let service, let archive else { return nil }
       let keeps = archive.text != "none"
-      if keeps == keys.has("because") {
-        problems.error(
-          keeps ? "misplaced-key" : "missing-because",
-          keeps
-            ? "\"because\" belongs to \"archive: none\"" : "\(name) keeps nothing and does not say why",
-          at: keys.location(of: keeps ? "because" : "archive"),
-          help: keeps ? nil : "add \"because:\" with the reason, or \"archive:\" with a directory on the node"
-        )
+      if keeps {
+        keys.forbid("because", "belongs to \"archive: none\"")
+      } else if !keys.has("because") {
+        keys.problems.error(
+          "missing-because", "\(keys.subject) keeps nothing and does not say why",
+          at: keys.location(of: "archive"),
+          help: "add \"because:\" with the reason, or \"archive:\" with a directory on the node")
       }
       return Self(path: path, service: service, archive: keeps ? archive : nil, because: because ?? "")
     }

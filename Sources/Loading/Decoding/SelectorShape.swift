@@ -21,11 +21,10 @@ extension Shape where Result == Located<Selector> {
   private static func single(
     _ node: YAMLNode, _ name: String, _ expected: String, _ problems: Problems
   ) -> Selector? {
-    guard case .scalar(let scalar) = node.content, !scalar.isNull else {
+    guard let text = node.text else {
       problems.mismatch(node, name, expected: expected)
       return nil
     }
-    let text = ScalarText(scalar.text, at: node.location, layout: scalar.layout)
     do throws(SelectorParser.Failure) {
       return try SelectorParser.parse(text.text)
     } catch {

@@ -78,3 +78,16 @@ func mayList(_ path: String) -> Bool {
 
 func isFile(_ path: String) -> Bool { fileKind(path) == .file }
 func isDirectory(_ path: String) -> Bool { fileKind(path) == .directory }
+
+/// Unlike `Path.join`, it drops a leading `./`. Messages and the digest of a plan contain these paths.
+func join(_ directory: String, _ path: String) -> String {
+  let path = path.hasPrefix("./") ? String(path.dropFirst(2)) : path
+  if directory.isEmpty || directory == "." { return path }
+  return directory.hasSuffix("/") ? directory + path : directory + "/" + path
+}
+
+/// The directory of a path; empty for a plain file name.
+func parent(of path: String) -> String {
+  guard let slash = path.lastIndex(of: "/") else { return "" }
+  return slash == path.startIndex ? "/" : String(path[..<slash])
+}

@@ -3,71 +3,64 @@ import Expressions
 import Model
 
 extension InputDeclaration {
-  private enum TypeName: String, CaseIterable {
-    case node, nodes, cluster, string, int, bool, duration, size, percent, choice, secret
+  /// The types without their state and choices.
+  private static var bareType: Shape<InputType> {
+    let types: [InputType] = [
+      .node(state: nil), .nodes(state: nil), .cluster, .string, .int, .bool, .duration, .size, .percent,
+      .choice([]), .secret,
+    ]
+    return .oneOf(types, named: \.name)
   }
 
   /// Keys that only some types support.
-  private static let keysOfTypes: [(key: String, types: [TypeName])] = [
-    ("state", [.node, .nodes]), ("choices", [.choice]), ("pattern", [.string, .secret]),
+  private static let keysOfTypes: [(key: String, types: [InputType])] = [
+    ("state", [.node(state: nil), .nodes(state: nil)]), ("choices", [.choice([])]),
+    ("pattern", [.string, .secret]),
     ("min", [.int, .duration, .size, .percent]), ("max", [.int, .duration, .size, .percent]),
   ]
 
   /// `node: { type: node, state: spare, help: … }`, or only `node: node`.
   static func read(_ entry: YAMLEntry, _ problems: Problems) -> InputDeclaration? {
-    let whole = Shape<InputDeclaration>("a mapping of keys to values") { node, _, problems in
-      read(node, of: entry.key, problems)
-    }
-    let schema = { (problems: Problems) in
-      SchemaRecorder.union([
-        Shape<TypeName>.choice.describedSchema(problems), whole.describedSchema(problems),
-      ])
-    }
-    let shape = Shape<InputDeclaration>("a type, or a mapping with it", schema: schema) {
-      node, name, problems in
-      guard case .scalar(let scalar) = node.content, !scalar.isNull else {
-        return whole.read(node, name, problems)
-      }
-      guard let type = Shape<TypeName>.choice.read(node, name, problems) else { return nil }
-      guard type != .choice else {
+    let whole = Shape.mapping("a mapping of keys to values") { read(&$0, of: entry.key, problems) }
+    let forms = { [bareType.describedSchema($0), whole.describedSchema($0)] }
+    let shape = Shape<Self>("a type, or a mapping with it", forms: forms) { node, name, problems in
+      guard node.text != nil else { return whole.read(node, name, problems) }
+      guard let type = bareType.read(node, name, problems) else { return nil }
+      guard !type.isChoice else {
         problems.error(
           "missing-key", "\(name) has no \"choices\"", at: node.location,
           help: "write { type: choice, choices: [a, b] }")
         return nil
       }
-      return InputDeclaration(
-        name: entry.key.value, type: inputType(type, state: nil, choices: []), location: entry.key.location)
+      return InputDeclaration(name: entry.key.value, type: type, location: entry.key.location)
     }
     return shape.read(entry.value, "the input \(quoted(entry.key.value))", problems)
   }
 
-  private static func read(_ node: YAMLNode, of key: Located<String>, _ problems: Problems)
-    -> InputDeclaration?
+  private static func read(_ keys: inout MappingReader, of name: Located<String>, _ problems: Problems)
+    -> Self?
   {
-    let name = key.value
-    guard var keys = MappingReader(node, "the input \(quoted(name))", problems) else { return nil }
-    let typeName = keys.required("type", Shape<TypeName>.choice)
+    let type = keys.required("type", bareType)
     let state = keys.optional("state", Shape<NodeState>.choice)
     let choices = keys.optional("choices", .list(of: .string))
     let pattern = keys.optional("pattern", .text)
     let bounds = (min: keys.optional("min", .text), max: keys.optional("max", .text))
     let help = keys.optional("help", .string)
     let standard = keys.optional("default", .text)
-    keys.finish()
 
-    guard let typeName else { return nil }
-    for (key, types) in keysOfTypes where keys.has(key) && !types.contains(typeName) {
-      let words = types.map(\.rawValue).joined(separator: ", ")
-      problems.error(
-        "misplaced-key", "\"\(key)\" belongs to an input of type \(words)", at: keys.location(of: key))
+    guard let type else { return nil }
+    for (key, types) in keysOfTypes where !types.contains(type) {
+      keys.forbid(key, "belongs to an input of type \(types.map(\.name).joined(separator: ", "))")
     }
-    if typeName == .choice, choices?.isEmpty ?? !keys.has("choices") {
+    if type.isChoice, choices?.isEmpty ?? !keys.has("choices") {
       problems.error(
         "missing-key", "\(keys.subject) has no \"choices\"", at: keys.location,
         help: "add \"choices: [a, b]\"")
     }
-    var input = InputDeclaration(
-      name: name, type: inputType(typeName, state: state, choices: choices ?? []), location: key.location)
+    var input = InputDeclaration(name: name.value, type: type, location: name.location)
+    if input.isNode { input.type = .node(state: state) }
+    if input.isNodes { input.type = .nodes(state: state) }
+    if type.isChoice { input.type = .choice(choices ?? []) }
     input.help = help ?? ""
     input.defaultText = standard?.text
     input.limits.pattern = checkedPattern(pattern, problems)
@@ -81,22 +74,6 @@ extension InputDeclaration {
       input.checkDefault(standard, problems)
     }
     return input
-  }
-
-  private static func inputType(_ name: TypeName, state: NodeState?, choices: [String]) -> InputType {
-    switch name {
-    case .node: .node(state: state)
-    case .nodes: .nodes(state: state)
-    case .cluster: .cluster
-    case .string: .string
-    case .int: .int
-    case .bool: .bool
-    case .duration: .duration
-    case .size: .size
-    case .percent: .percent
-    case .choice: .choice(choices)
-    case .secret: .secret
-    }
   }
 
   private static func checkedPattern(_ text: ScalarText?, _ problems: Problems) -> String? {

@@ -9,7 +9,9 @@ package func loadInventory(_ files: [SourceFile], home: String?) -> LoadResult<I
   var firstPlaces: [ClusterName: SourceLocation] = [:]
   for file in files {
     guard let root = YAMLReader.read(file, problems) else { continue }
-    for cluster in InventoryReader(path: file.path, home: home, problems: problems).read(root) {
+    for cluster in InventoryReader(directory: parent(of: file.path), home: home, problems: problems).read(
+      root)
+    {
       if let first = firstPlaces[cluster.name] {
         problems.error(
           "duplicate-cluster", "the cluster \"\(cluster.name)\" is defined twice", at: cluster.location,
@@ -27,108 +29,89 @@ package func loadInventory(_ files: [SourceFile], home: String?) -> LoadResult<I
   return LoadResult(inventory, problems, sources: files)
 }
 
-/// Settings that the inventory, a cluster and a node inherit from each other.
+/// Settings that a cluster inherits from its inventory. A node inherits the first two from its cluster.
 private struct Inherited {
   var ssh = SSHSettings()
   var variables = Value.Object()
-
-  func overridden(by inner: Inherited) -> Inherited {
-    var merged = self
-    merged.ssh = inner.ssh.inheriting(ssh)
-    for (key, value) in inner.variables.entries { merged.variables[key] = value }
-    return merged
-  }
+  var approvals: ApprovalRule?
+  var notify: String?
+  var queue = QueueSettings()
 }
 
 struct InventoryReader {
-  let path: String
+  /// Relative paths start at the inventory's directory, not at the working directory.
+  let directory: String
   let home: String?
   let problems: Problems
 
+  private static let mostApprovals = 20
+
   func read(_ root: YAMLNode) -> [Cluster] {
-    guard var keys = MappingReader(root, "the inventory", problems) else { return [] }
-    let settings = readSettings(&keys)
-    let approvals = readApprovals(&keys)
-    let notify = keys.optional("notify", .string)
-    let queue = readQueue(&keys, inheriting: QueueSettings())
-    let clusters = keys.required(
-      "clusters",
-      Shape("a mapping of names to clusters") { node, name, problems in
-        readEntries(node, name, problems).compactMap { readCluster($0, settings, approvals, notify, queue) }
-      })
-    keys.finish()
-    return clusters ?? []
+    readMapping(root, "the inventory", problems) { keys in
+      var settings = readNodeSettings(&keys, inheriting: Inherited())
+      readRunSettings(&keys, into: &settings)
+      return keys.required(
+        "clusters", .entries("a mapping of names to clusters") { readCluster($0, settings) })
+    } ?? []
   }
 
-  private func readSettings(_ keys: inout MappingReader) -> Inherited {
-    let reader = SSHSettingsReader(directory: parent(of: path), home: home, problems: problems)
-    let ssh = keys.node("ssh").map { reader.read($0, "\"ssh\" of \(keys.subject)") }
-    let variables = keys.node("vars").map(readVariables)
-    return Inherited(ssh: ssh ?? SSHSettings(), variables: variables ?? [:])
+  private func readSection(
+    _ key: String, of outer: inout MappingReader, _ body: (inout MappingReader) -> Void
+  ) {
+    guard let node = outer.node(key) else { return }
+    readMapping(node, "\"\(key)\" of \(outer.subject)", problems) { body(&$0) }
   }
 
-  private func readApprovals(_ keys: inout MappingReader) -> ApprovalRule? {
-    let paths = SSHSettingsReader(directory: parent(of: path), home: home, problems: problems).path
-    return keys.node("approvals").flatMap {
-      ApprovalRuleReader(path: paths, problems: problems).read($0, "\"approvals\" of \(keys.subject)")
+  private func readNodeSettings(_ keys: inout MappingReader, inheriting outer: Inherited) -> Inherited {
+    var settings = outer
+    readSection("ssh", of: &keys) { settings.ssh = readSSH(&$0, inheriting: outer.ssh) }
+    for entry in keys.entries(of: "vars") {
+      checkNodeVariable(entry.key, problems)
+      guard let value = entry.value.plainValue(quoted(entry.key.value), problems) else { continue }
+      settings.variables[entry.key.value] = value
+    }
+    return settings
+  }
+
+  private func readRunSettings(_ keys: inout MappingReader, into settings: inout Inherited) {
+    readSection("approvals", of: &keys) { keys in
+      let required = keys.required("required", .int(1...Self.mostApprovals))
+      let signers = keys.required("allowed_signers", path)
+      guard let required, let signers else { return }
+      settings.approvals = ApprovalRule(required: required, allowedSigners: signers)
+    }
+    settings.notify = keys.optional("notify", .string) ?? settings.notify
+    readSection("queue", of: &keys) { [outer = settings.queue] keys in
+      let expected = "days, hours and a time zone, such as Mon-Fri 02:00-04:00 Europe/Berlin"
+      let window = Shape.scalar(expected, parse: { MaintenanceWindow($0.text) })
+      settings.queue.windows = keys.optional("window", .oneOrMore(of: window)) ?? outer.windows
+      settings.queue.site = keys.optional("site", .string) ?? outer.site
+      settings.queue.runsPerSite = keys.optional("runs_per_site", .int(1...1000)) ?? outer.runsPerSite
     }
   }
 
-  private func readQueue(_ outer: inout MappingReader, inheriting inherited: QueueSettings) -> QueueSettings {
-    guard let node = outer.node("queue"),
-      var keys = MappingReader(node, "\"queue\" of \(outer.subject)", problems)
-    else { return inherited }
-    let window = Shape.scalar("days, hours and a time zone, such as Mon-Fri 02:00-04:00 Europe/Berlin") {
-      scalar, _ in
-      MaintenanceWindow(scalar.text)
-    }
-    var queue = inherited
-    queue.windows = keys.optional("window", .oneOrMore(of: window)) ?? queue.windows
-    queue.site = keys.optional("site", .string) ?? queue.site
-    queue.runsPerSite = keys.optional("runs_per_site", .int(1...1000)) ?? queue.runsPerSite
-    keys.finish()
-    return queue
-  }
-
-  private func readVariables(_ node: YAMLNode) -> Value.Object {
-    let entries = readEntries(node, "\"vars\"", problems)
-    return Value.Object(
-      entries.compactMap { entry in
-        checkNodeVariable(entry.key, problems)
-        return entry.value.plainValue(quoted(entry.key.value), problems).map { (entry.key.value, $0) }
-      })
-  }
-
-  private func readCluster(
-    _ entry: YAMLEntry, _ outer: Inherited, _ rule: ApprovalRule?, _ notify: String?, _ queue: QueueSettings
-  ) -> Cluster? {
+  private func readCluster(_ entry: YAMLEntry, _ outer: Inherited) -> Cluster? {
     checkNodeName(entry.key, "the cluster")
-    guard var keys = MappingReader(entry.value, "the cluster \(quoted(entry.key.value))", problems) else {
-      return nil
+    return readMapping(entry.value, "the cluster \(quoted(entry.key.value))", problems) { keys in
+      let system = keys.required("system", Shape<String>.systemName.map { SystemName($0) }.located())
+      let dialect = keys.optional("dialect", Shape<String>.string.located())
+      var settings = readNodeSettings(&keys, inheriting: outer)
+      let nodes = keys.required("nodes", .entries("a mapping of names to nodes") { readNode($0, settings) })
+      let depends = keys.optional("depends", .list(of: Shape<ClusterName>.name.located()))
+      let groups = keys.entries(of: "groups").compactMap { readGroup($0, of: nodes ?? []) }
+      readRunSettings(&keys, into: &settings)
+      guard let system else { return nil }
+      var cluster = Cluster(
+        name: ClusterName(entry.key.value), system: system, nodes: withBastions(nodes ?? []),
+        location: entry.key.location)
+      cluster.dialect = dialect
+      cluster.depends = depends ?? []
+      cluster.groups = groups
+      cluster.approvals = settings.approvals
+      cluster.notify = settings.notify
+      cluster.queue = settings.queue
+      return cluster
     }
-    let system = keys.required("system", Shape<String>.systemName.located())
-    let dialect = keys.optional("dialect", Shape<String>.string.located())
-    let settings = outer.overridden(by: readSettings(&keys))
-    let nodes = keys.required(
-      "nodes",
-      Shape("a mapping of names to nodes") { node, name, problems in
-        readEntries(node, name, problems).compactMap { readNode($0, settings) }
-      }
-    ).map(withBastions)
-    let depends = keys.optional("depends", .list(of: Shape<String>.string.located()))
-    let groups = keys.node("groups").map { readGroups($0, nodes: nodes ?? []) }
-    let approvals = readApprovals(&keys) ?? rule
-    let notify = keys.optional("notify", .string) ?? notify
-    let queue = readQueue(&keys, inheriting: queue)
-    keys.finish()
-    guard let system else { return nil }
-    var cluster = Cluster(
-      name: ClusterName(entry.key.value), system: Located(SystemName(system.value), at: system.location),
-      nodes: nodes ?? [], groups: groups ?? [], approvals: approvals, dialect: dialect, notify: notify,
-      location: entry.key.location)
-    cluster.depends = (depends ?? []).map { Located(ClusterName($0.value), at: $0.location) }
-    cluster.queue = queue
-    return cluster
   }
 
   /// `n1: { address: 192.0.2.1 }`, or only `n1: 192.0.2.1`. Without an address it is the name: `db1.example.com: {}`.
@@ -139,22 +122,16 @@ struct InventoryReader {
         name: NodeName(entry.key.value), address: address, state: state ?? .member, ssh: settings.ssh,
         variables: settings.variables, location: entry.key.location)
     }
-    let mapping = Shape<Node>("a mapping of keys to values") { value, name, problems in
-      guard var keys = MappingReader(value, name, problems) else { return nil }
+    let mapping = Shape<Node>.mapping("a mapping of keys to values") { keys in
       let address = keys.optional("address", .host)
       let state = keys.optional("state", Shape<NodeState>.choice)
-      let settings = outer.overridden(by: readSettings(&keys))
-      keys.finish()
+      let settings = readNodeSettings(&keys, inheriting: outer)
       return keys.has("address") && address == nil
         ? nil : node(address ?? entry.key.value, settings, state: state)
     }
-    let schema = { (problems: Problems) in
-      SchemaRecorder.union([
-        Shape<String>.host.describedSchema(problems), mapping.describedSchema(problems), ["type": "null"],
-      ])
-    }
-    let shape = Shape<Node>("an address, or a mapping with it", schema: schema) { value, name, problems in
-      guard case .scalar(let scalar) = value.content else { return mapping.read(value, name, problems) }
+    let forms = { [Shape<String>.host.describedSchema($0), mapping.describedSchema($0), ["type": "null"]] }
+    let shape = Shape<Node>("an address, or a mapping with it", forms: forms) { value, name, problems in
+      guard let scalar = value.scalar else { return mapping.read(value, name, problems) }
       if scalar.isNull { return node(entry.key.value, outer) }
       return Shape<String>.host.read(value, name, problems).map { node($0, outer) }
     }

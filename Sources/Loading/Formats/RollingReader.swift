@@ -167,8 +167,12 @@ struct RollingReader {
     var act = Step(
       id: transfer.id, role: .act,
       title: ScalarText("Do nothing now; in a rollback, move leadership away from ${node}", at: place),
-      location: transfer.location, at: transfer.at, body: .run(ScalarText("true", at: place)),
-      rollback: .command(undo), idempotent: true, timeout: transfer.timeout)
+      location: transfer.location)
+    act.body = .run(ScalarText("true", at: place))
+    act.rollback = .command(undo)
+    act.idempotent = true
+    act.at = transfer.at
+    act.timeout = transfer.timeout
     act.become = transfer.become
     call.runbook.steps = call.runbook.steps[..<index] + [act]
     var step = step

@@ -63,12 +63,15 @@ struct RunbookReader {
   func read(_ root: YAMLNode, _ context: RunbookContext) -> Runbook? {
     guard var keys = MappingReader(root, "the runbook", problems) else { return nil }
     let name = keys.required("runbook", Shape<String>.runbookName.located())
-    let summary = keys.required("summary", .string)
-    let verb = keys.optional("verb", .verb)
-    let covers = keys.optional("covers", .list(of: .string))
-    let danger = keys.optional("danger", .text)
+    var runbook = Runbook(
+      name: name.map { RunbookName($0.value) } ?? expectedName ?? RunbookName(""),
+      summary: keys.required("summary", .string) ?? "", location: keys.location)
+    runbook.verb = keys.optional("verb", .verb)
+    runbook.covers = keys.optional("covers", .list(of: .string)) ?? []
+    runbook.danger = keys.optional("danger", .text)
     let lost = keys.optional("lost", Shape<String>.string.located())
-    let inputs = keys.node("inputs").map(readInputs) ?? []
+    let inputs = keys.entries(of: "inputs")
+    runbook.inputs = inputs.compactMap(readInput)
     var steps = keys.node("steps").map { readSteps($0, problems, surroundings) } ?? []
     if let node = keys.node("rolling") {
       let reader = RollingReader(
@@ -76,55 +79,58 @@ struct RunbookReader {
         problems: problems, surroundings: surroundings)
       if let loop = reader.read(node, after: steps) { steps.append(loop) }
     }
-    if !keys.has("steps"), !keys.has("rolling") {
-      keys.reportMissing(
-        ["steps", "rolling"],
-        Diagnostic(
-          .error, "missing-key", "the runbook has no \"steps\"", at: keys.location,
-          help: "add \"steps:\" with a mapping of names to steps"))
-    }
-    let findings = keys.node("findings").map { node in
-      readEntries(node, "\"findings\"", problems).compactMap { Finding.read($0, problems) }
-    }
+    keys.require(
+      oneOf: ["steps", "rolling"], "has no \"steps\"", help: "add \"steps:\" with a mapping of names to steps"
+    )
+    runbook.steps = steps.compactMap(\.step)
+    runbook.findings = keys.entries(of: "findings").compactMap(readFinding)
     keys.finish()
-    checkName(name)
+    checkName(name, of: "runbook", is: expectedName?.rawValue, problems)
 
-    var runbook = Runbook(
-      name: name.map { RunbookName($0.value) } ?? expectedName ?? RunbookName(""), summary: summary ?? "",
-      verb: verb, covers: covers ?? [], inputs: inputs.compactMap(\.declaration),
-      steps: steps.compactMap(\.step), location: keys.location)
-    runbook.danger = danger
     runbook.lost = lost?.value
-    if let lost, danger == nil || !runbook.inputs.contains(where: { $0.name == lost.value && $0.isNodes }) {
+    if let lost, runbook.danger == nil || runbook.input(lost.value)?.isNodes != true {
       problems.error(
         "bad-value", "\"lost\" must name an input of type nodes, and the runbook needs a \"danger\"",
         at: lost.location,
         help: "without these members the lock protects less, so the operator must confirm it")
     }
-    runbook.findings = findings ?? []
-    let unreadable = inputs.filter { $0.declaration == nil }.map(\.name)
-    RunbookRules(runbook, context, problems, written: steps, unreadableInputs: Set(unreadable)).check()
+    let unreadable = Set(inputs.map(\.key.value)).subtracting(runbook.inputs.map(\.name))
+    RunbookRules(runbook, context, problems, written: steps, unreadableInputs: unreadable).check()
     return runbook
   }
 
-  private func checkName(_ name: Located<String>?) {
-    guard let name, let expectedName, name.value != expectedName.rawValue else { return }
-    problems.error(
-      "wrong-name", "the file is the runbook \(expectedName) by its path, but its text says \(name.value)",
-      at: name.location, help: "write \"runbook: \(expectedName)\", or move the file")
+  private func readInput(_ entry: YAMLEntry) -> InputDeclaration? {
+    checkIdentifier(entry.key, "the input", problems)
+    if Scope.reservedNames.contains(entry.key.value) {
+      problems.error(
+        "reserved-name", "an input cannot be called \"\(entry.key.value)\": the name is reserved",
+        at: entry.key.location)
+    }
+    return InputDeclaration.read(entry, problems)
   }
 
-  private func readInputs(_ node: YAMLNode) -> [(name: String, declaration: InputDeclaration?)] {
-    readEntries(node, "\"inputs\"", problems).map { entry in
-      checkIdentifier(entry.key, "the input", problems)
-      if Scope.reservedNames.contains(entry.key.value) {
-        problems.error(
-          "reserved-name", "an input cannot be called \"\(entry.key.value)\": the name is reserved",
-          at: entry.key.location)
-      }
-      return (entry.key.value, InputDeclaration.read(entry, problems))
+  /// `down: { severity: critical, when: …, means: …, evidence: […], mend: … }`
+  private func readFinding(_ entry: YAMLEntry) -> Finding? {
+    readDefinition(entry, "the finding", problems) { keys in
+      let severity = keys.optional("severity", Shape<Finding.Severity>.choice)
+      let when = keys.required("when", .text)
+      let means = keys.required("means", .text)
+      let evidence = keys.optional("evidence", .oneOrMore(of: Shape<ScalarText>.text))
+      let mend = keys.optional("mend", .text)
+      guard let when, let means else { return nil }
+      return Finding(
+        name: entry.key.value, severity: severity ?? .warning, when: when, means: means,
+        evidence: evidence ?? [], mend: mend, location: entry.key.location)
     }
   }
+}
+
+/// The name in a runbook or system must be the one that its path implies.
+func checkName(_ name: Located<String>?, of kind: String, is expected: String?, _ problems: Problems) {
+  guard let name, let expected, name.value != expected else { return }
+  problems.error(
+    "wrong-name", "the file is the \(kind) \(expected) by its path, but its text says \(name.value)",
+    at: name.location, help: "write \"\(kind): \(expected)\", or move the file")
 }
 
 /// Reads the steps of a runbook or of a loop.
@@ -159,8 +165,8 @@ extension Shape where Result == String {
   fileprivate static var verb: Shape {
     var schema = Names.schema(pattern: Names.kebabPattern)
     schema["not"] = ["enum": .array(reservedVerbs.sorted().map { .string($0) })]
-    return .scalar("a verb such as add-node that is not a built-in command", schema: schema) { scalar, _ in
-      Names.isKebab(scalar.text) && !reservedVerbs.contains(scalar.text) ? scalar.text : nil
+    return matching("a verb such as add-node that is not a built-in command", schema: schema) {
+      Names.isKebab($0) && !reservedVerbs.contains($0)
     }
   }
 }

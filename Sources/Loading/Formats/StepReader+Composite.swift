@@ -19,8 +19,8 @@ extension StepReader {
       return []
     }
     if !keys.has("for") {
-      problems.error(
-        "misplaced-key", "\"steps\" belongs to a step with \"for\"", at: keys.location(of: "steps"),
+      keys.forbid(
+        "steps", "belongs to a step with \"for\"",
         help: "add \"for: { member: members }\", or write the steps side by side")
     }
     return readSteps(node, problems, surroundings, depth: depth + 1)
@@ -29,13 +29,9 @@ extension StepReader {
   func readLoop(_ keys: inout MappingReader, serial: [BatchSize], inner: [WrittenStep]) -> StepLoop? {
     let onFailure = keys.optional("on_failure", Shape<WhenTurnFails>.choice)
     guard let clause = readVariable(&keys, "for") else { return nil }
-    if !keys.has("steps") {
-      keys.reportMissing(
-        ["steps"],
-        Diagnostic(
-          .error, "missing-key", "\(keys.subject) repeats nothing", at: keys.location(of: "for"),
-          help: "add \"steps:\" with the steps to run for each"))
-    }
+    keys.require(
+      oneOf: ["steps"], "repeats nothing", at: keys.location(of: "for"),
+      help: "add \"steps:\" with the steps to run for each")
     var loop = StepLoop(
       variable: clause.variable, over: clause.over, serial: serial, steps: inner.compactMap(\.step))
     loop.onFailure = onFailure
@@ -43,10 +39,10 @@ extension StepReader {
   }
 
   func readCall(_ keys: inout MappingReader) -> RunbookCall? {
-    let name = keys.optional("use", Shape<String>.runbookName.located())
+    let name = keys.optional("use", Shape<String>.runbookName.map { RunbookName($0) }.located())
     let arguments = readArguments(&keys)
     guard let name else { return nil }
-    let loaded = surroundings.runbooks(name.value)
+    let loaded = surroundings.runbooks(name.value.rawValue)
     guard let callee = loaded.value else {
       keys.markUnreadable("use")
       let first = loaded.diagnostics.first { $0.severity == .error }
@@ -56,22 +52,18 @@ extension StepReader {
         help: first?.location == nil ? first?.help : "`belay check \(name.value)` says more")
       return nil
     }
-    return RunbookCall(
-      name: Located(RunbookName(name.value), at: name.location), arguments: arguments, runbook: callee.runbook
-    )
+    return RunbookCall(name: name, arguments: arguments, runbook: callee.runbook)
   }
 
   /// `with: { node: "${member}" }`
   private func readArguments(_ keys: inout MappingReader) -> [RunbookCall.Argument] {
-    guard let node = keys.node("with") else { return [] }
     if !keys.has("use") {
-      problems.error(
-        "misplaced-key", "\"with\" belongs to a step with \"use\"", at: keys.location(of: "with"),
+      keys.forbid(
+        "with", "belongs to a step with \"use\"",
         help: "add \"use:\" with the runbook that takes these inputs")
     }
-    return readEntries(node, "\"with\"", problems).compactMap { entry in
-      Shape<ScalarText>.text.read(entry.value, quoted(entry.key.value), problems)
-        .map { RunbookCall.Argument(name: entry.key, value: $0) }
+    return keys.entries(of: "with").compactMap { entry in
+      entry.read(.text, problems).map { RunbookCall.Argument(name: entry.key, value: $0) }
     }
   }
 }
@@ -84,8 +76,7 @@ extension Shape where Result == BatchSize {
         ["type": "string", "pattern": "^0*(100|[0-9]{1,2})%$"],
       ]
     ]
-    return .scalar("a number of nodes such as 1, or a share of them such as 25%", schema: schema) {
-      scalar, _ in
+    return .scalar("a number of nodes such as 1, or a share of them such as 25%", schema: schema) { scalar in
       if case .int(let count) = scalar.coreValue, (0...10_000).contains(count) { return .count(count) }
       guard scalar.text.hasSuffix("%"), let percent = Int(scalar.text.dropLast()), (0...100).contains(percent)
       else { return nil }

@@ -10,49 +10,40 @@ struct StepReader {
   var depth = 0
 
   func read(_ node: YAMLNode) -> WrittenStep {
-    var written = WrittenStep(id: StepID(id.value))
-    guard var keys = MappingReader(node, "the step \(quoted(id.value))", problems) else { return written }
+    let name = StepID(id.value)
+    guard var keys = MappingReader(node, "the step \(quoted(id.value))", problems) else {
+      return WrittenStep(id: name)
+    }
+    // Without a role the step is dropped, but the problems of its other keys are still reported.
     let role = readRole(&keys) ?? compositeRole(&keys)
-    let at = keys.optional("at", .selector)
-    let each = readVariable(&keys, "each")
-    let needs = keys.optional("needs", .oneOrMore(of: Shape<String>.string.located()))
-    let when = keys.optional("when", .text)
-    let serial = keys.optional("serial", .oneOrMore(of: .batchSize))
+    let title = role?.title ?? ScalarText("", at: id.location)
+    var step = Step(id: name, role: role?.role ?? .act, title: title, location: id.location)
+    step.at = keys.optional("at", .selector)
+    step.each = readVariable(&keys, "each")
+    step.needs = keys.optional("needs", .oneOrMore(of: Shape<StepID>.name.located()))
+    step.when = keys.optional("when", .text)
+    step.serial = keys.optional("serial", .oneOrMore(of: .batchSize))
     let inner = readInnerSteps(&keys)
-    let body = readBody(&keys, serial: serial ?? [], inner: inner)
-    let maxFailures = keys.optional("max_failures", .batchSize)
-    let parse = keys.optional("parse", .outputFormat)
-    let expect = keys.optional("expect", .text)
-    let out = readOut(&keys)
-    let effect = keys.optional("effect", .effect)
-    let rollback = readRollback(&keys)
-    let landed = keys.optional("landed", .text)
-    let idempotent = keys.optional("idempotent", .flag)
-    let (poll, retries) = readRepetition(&keys)
-    let timeout = keys.optional("timeout", .durationText)
-    let danger = keys.optional("danger", .text)
-    let stdin = keys.optional("stdin", .text)
-    let become = keys.optional("become", .otherUser)
-    let unreachable = keys.optional("unreachable", Shape<WhenUnreachable>.choice)
-    let empty = keys.optional("empty", Shape<String>.ok)
+    step.body = readBody(&keys, serial: step.serial ?? [], inner: inner)
+    step.maxFailures = keys.optional("max_failures", .batchSize)
+    step.parse = keys.optional("parse", .outputFormat) ?? .text
+    step.expect = keys.optional("expect", .text)
+    step.out = keys.entries(of: "out").compactMap(readOutput)
+    step.effect = keys.optional("effect", .effect)
+    step.rollback = readRollback(&keys) ?? impliedRollback(of: step.body)
+    step.landed = keys.optional("landed", .text)
+    step.idempotent = keys.optional("idempotent", .flag) ?? false
+    (step.poll, step.retries) = readRepetition(&keys)
+    step.timeout = keys.optional("timeout", .durationText)
+    step.danger = keys.optional("danger", .text)
+    step.stdin = keys.optional("stdin", .text)
+    step.become = keys.optional("become", .otherUser)
+    step.unreachable = keys.optional("unreachable", Shape<WhenUnreachable>.choice)
+    step.mayBeEmpty = keys.optional("empty", Shape<String>.ok) != nil
     keys.finish()
-
-    written.unreadable = keys.unreadable
-    written.places = keys.places
-    written.inner = inner
-    guard let role else { return written }
-    written.step = Step(
-      id: StepID(id.value), role: role.role, title: role.title, location: id.location, at: at, each: each,
-      needs: needs.map { $0.map { Located(StepID($0.value), at: $0.location) } }, when: when, body: body,
-      parse: parse ?? .text, expect: expect, out: out, effect: effect,
-      rollback: rollback ?? impliedRollback(of: body), landed: landed, idempotent: idempotent ?? false,
-      retries: retries, poll: poll, timeout: timeout, serial: serial, maxFailures: maxFailures)
-    written.step?.danger = danger
-    written.step?.stdin = stdin
-    written.step?.become = become
-    written.step?.unreachable = unreachable
-    written.step?.mayBeEmpty = empty != nil
-    return written
+    return WrittenStep(
+      id: name, step: role == nil ? nil : step, unreadable: keys.unreadable, places: keys.places, inner: inner
+    )
   }
 
   /// The role is a key of its own, and its value is the title.
@@ -60,13 +51,10 @@ struct StepReader {
     let titles = Step.Role.allCases.map { (role: $0, title: keys.optional($0.rawValue, .text)) }
     let written = titles.filter { keys.has($0.role.rawValue) }
     guard let first = written.first else {
-      if keys.has("for") || keys.has("use") { return nil }
       let roles = Step.Role.allCases.map(\.rawValue)
-      keys.reportMissing(
-        roles + ["for", "use"],
-        Diagnostic(
-          .error, "missing-role", "\(keys.subject) does not say what it is", at: id.location,
-          help: "add one of \(roles.joined(separator: ", ")), with the step's title as its value"))
+      keys.require(
+        oneOf: roles + ["for", "use"], code: "missing-role", "does not say what it is", at: id.location,
+        help: "add one of \(roles.joined(separator: ", ")), with the step's title as its value")
       return nil
     }
     for other in written.dropFirst() {
@@ -86,8 +74,7 @@ struct StepReader {
         return nil
       }
       checkIdentifier(entry.key, "the variable", problems)
-      return Shape<Located<Selector>>.selector.read(entry.value, quoted(entry.key.value), problems)
-        .map { EachClause(variable: entry.key.value, over: $0) }
+      return entry.read(.selector, problems).map { EachClause(variable: entry.key.value, over: $0) }
     }
     return keys.optional(key, single)
   }
@@ -110,13 +97,9 @@ struct StepReader {
   }
 
   /// `out: { id: '.member.id' }`
-  private func readOut(_ keys: inout MappingReader) -> [OutValue] {
-    guard let node = keys.node("out") else { return [] }
-    return readEntries(node, "\"out\"", problems).compactMap { entry in
-      checkIdentifier(entry.key, "the output", problems)
-      return Shape<ScalarText>.text.read(entry.value, quoted(entry.key.value), problems)
-        .map { OutValue(name: entry.key.value, query: $0) }
-    }
+  private func readOutput(_ entry: YAMLEntry) -> OutValue? {
+    checkIdentifier(entry.key, "the output", problems)
+    return entry.read(.text, problems).map { OutValue(name: entry.key.value, query: $0) }
   }
 
   /// Either a mapping, or `none` with a reason in `because:`.
@@ -129,9 +112,8 @@ struct StepReader {
           "missing-because", "\(keys.subject) cannot be undone and does not say why",
           at: keys.location(of: "rollback"), help: "add \"because:\" with the reason; plans and runs show it")
       }
-    } else if keys.has("because"), !keys.unreadable.contains("rollback") {
-      problems.error(
-        "misplaced-key", "\"because\" belongs to \"rollback: none\"", at: keys.location(of: "because"))
+    } else if !keys.unreadable.contains("rollback") {
+      keys.forbid("because", "belongs to \"rollback: none\"")
     }
     return rollback
   }
@@ -148,20 +130,16 @@ struct StepReader {
     let times = keys.optional("retries", .int(1...100))
     let left = keys.optional("progress", .text)
     let stalled = keys.optional("stalled", .durationText)
-    let bounds = [
-      "steady": ["within"], "every": ["within", "retries"], "progress": ["within"], "stalled": ["progress"],
-    ]
-    for (key, needed) in bounds.sorted(by: { $0.key < $1.key }) where keys.has(key) {
-      guard !needed.contains(where: { keys.has($0) || keys.unreadable.contains($0) }) else { continue }
-      if needed == ["progress"] {
-        problems.error(
-          "misplaced-key", "\"\(key)\" belongs to \"progress\"", at: keys.location(of: key),
-          help: "add \"progress:\" with a query that says how much is left")
-      } else {
-        problems.error(
-          "unbounded-poll", "\"\(key)\" needs \"within\": how long to poll",
-          at: keys.location(of: key), help: "add \"within:\" with a duration such as 1m")
-      }
+    for key in ["every", "progress", "steady"] where keys.has(key) && !keys.has("within") {
+      if key == "every", keys.has("retries") { continue }
+      problems.error(
+        "unbounded-poll", "\"\(key)\" needs \"within\": how long to poll",
+        at: keys.location(of: key), help: "add \"within:\" with a duration such as 1m")
+    }
+    if !keys.has("progress") {
+      keys.forbid(
+        "stalled", "belongs to \"progress\"",
+        help: "add \"progress:\" with a query that says how much is left")
     }
     let progress = left.map { Poll.Progress(left: $0, stalled: stalled) }
     return (
@@ -187,14 +165,20 @@ func singleEntry(
   if let recorder = problems.recorder {
     return node.entries(problems).map { _ in recorder.entry(ofMappingAt: node.location, count: 1...1) }
   }
-  guard case .mapping(let entries) = node.content, let entry = entries.first, entries.count == 1 else {
-    if case .mapping(let entries) = node.content {
-      problems.error(
-        "wrong-type", "\(name) must be \(expected), found \(entries.count) of them", at: node.location)
-    } else {
-      problems.mismatch(node, name, expected: expected)
-    }
+  guard case .mapping(let entries) = node.content else {
+    problems.mismatch(node, name, expected: expected)
     return nil
   }
-  return entry
+  if entries.count == 1 { return entries[0] }
+  problems.error(
+    "wrong-type", "\(name) must be \(expected), found \(entries.count) of them", at: node.location)
+  return nil
+}
+
+/// Reads an entry such as a guard or a finding: a name that the author chooses, and a mapping.
+func readDefinition<Result>(
+  _ entry: YAMLEntry, _ kind: String, _ problems: Problems, _ body: (inout MappingReader) -> Result?
+) -> Result? {
+  checkIdentifier(entry.key, kind, problems)
+  return readMapping(entry.value, "\(kind) \(quoted(entry.key.value))", problems, body)
 }

@@ -6,15 +6,9 @@ extension Shape where Result == DurationText {
   /// A duration, or a reference to an input that holds one.
   static var durationText: Shape {
     let literal = Shape<Duration>.duration
-    let schema = { (problems: Problems) in
-      SchemaRecorder.union([
-        literal.describedSchema(problems), Names.schema(pattern: Names.referencePattern),
-      ])
-    }
-    return Shape(literal.expected + ", or ${input}", schema: schema) { node, name, problems in
-      if case .scalar(let scalar) = node.content, scalar.text.hasPrefix("${"), scalar.text.hasSuffix("}") {
-        return .reference(ScalarText(scalar.text, at: node.location, layout: scalar.layout))
-      }
+    let forms = { [literal.describedSchema($0), Names.schema(pattern: Names.referencePattern)] }
+    return Shape(literal.expected + ", or ${input}", forms: forms) { node, name, problems in
+      if let text = node.text, text.text.hasPrefix("${"), text.text.hasSuffix("}") { return .reference(text) }
       return literal.read(node, name, problems).map { .literal($0) }
     }
   }
@@ -22,42 +16,25 @@ extension Shape where Result == DurationText {
 
 extension Shape where Result == OutputFormat {
   static var outputFormat: Shape {
-    let words: [String: OutputFormat] = [
+    let words: KeyValuePairs<String, OutputFormat> = [
       "text": .text, "json": .json, "keys": .keys, "table": .table, "prometheus": .prometheus,
     ]
-    let names = ["text", "json", "keys", "table", "prometheus"]
-    let expected = "one of \(names.joined(separator: ", ")), or { lines: 'regular expression' }"
-    let schema = { (problems: Problems) in
-      SchemaRecorder.union([
-        ["enum": .array(names.map { .string($0) })], linesMapping.describedSchema(problems),
-      ])
-    }
-    return Shape(expected, schema: schema) { node, name, problems in
-      switch node.content {
-      case .scalar(let scalar):
-        if let format = words[scalar.text] { return format }
-        let help =
-          scalar.text == "lines"
-          ? "write { lines: '(?<name>…)' }: a regular expression with named groups"
-          : didYouMean(scalar.text, among: names)
-        problems.mismatch(node, name, expected: expected, help: help)
-        return nil
-      default: return linesMapping.read(node, name, problems)
-      }
+    let names = words.map(\.key)
+    let lines = Shape.mapping("{ lines: 'regular expression' }") { $0.required("lines", .linePattern) }
+    let expected = "one of \(names.joined(separator: ", ")), or \(lines.expected)"
+    let word: Value.Object = ["enum": .array(names.map { .string($0) })]
+    return Shape(expected, forms: { [word, lines.describedSchema($0)] }) { node, name, problems in
+      guard let text = node.scalar?.text else { return lines.read(node, name, problems) }
+      if let format = words.first(where: { $0.key == text }) { return format.value }
+      let help =
+        text == "lines"
+        ? "write { lines: '(?<name>…)' }: a regular expression with named groups"
+        : didYouMean(text, among: names)
+      problems.mismatch(node, name, expected: expected, help: help)
+      return nil
     }
   }
 
-  private static var linesMapping: Shape {
-    Shape("{ lines: 'regular expression' }") { node, name, problems in
-      guard var keys = MappingReader(node, name, problems) else { return nil }
-      let format = keys.required("lines", .linePattern)
-      keys.finish()
-      return format
-    }
-  }
-}
-
-extension Shape where Result == OutputFormat {
   private static var linePattern: Shape {
     Shape("a regular expression with named groups") { node, name, problems in
       guard let pattern = Shape<String>.string.read(node, name, problems) else { return nil }
@@ -87,7 +64,7 @@ extension Shape where Result == Effect {
     }
     return Shape(expected, schema: schema) { node, name, problems in
       guard let entry = singleEntry(node, name, expected, problems) else { return nil }
-      let target = Shape<Located<Selector>>.selector.read(entry.value, quoted(entry.key.value), problems)
+      let target = entry.read(.selector, problems)
       guard let kind = Effect.Kind(rawValue: entry.key.value) else {
         problems.error(
           "unknown-effect", "unknown effect \(quoted(entry.key.value))", at: entry.key.location,
@@ -106,27 +83,24 @@ extension Shape where Result == Rollback {
 
   static func rollback(because: String) -> Shape {
     let expected = "none, a command, or a mapping with \"run\" or \"covered-by\""
-    let schema = { (problems: Problems) -> Value.Object in
-      let undo = Shape("how the act is undone") { node, _, problems in mapping(node, problems) }
+    let undo = Shape("how the act is undone") { node, _, problems in readUndo(node, problems) }
+    let forms = { (problems: Problems) -> [Value.Object] in
       var command = Shape<ScalarText>.text.describedSchema(problems)
       command["not"] = ["enum": .array([false] + unclearWords.map { .string($0) })]
-      return SchemaRecorder.union([["const": "none"], command, undo.describedSchema(problems)])
+      return [["const": "none"], command, undo.describedSchema(problems)]
     }
-    return Shape(expected, schema: schema) { node, name, problems in
-      switch node.content {
-      case .scalar(let scalar) where scalar.text == "none": return Rollback.none(because: because)
-      case .scalar(let scalar) where !scalar.isNull && !unclearWords.contains(scalar.text):
-        let run = ScalarText(scalar.text, at: node.location, layout: scalar.layout)
-        return .command(UndoCommand(run: run, effect: nil, at: nil))
-      case .mapping: return mapping(node, problems)
-      default:
+    return Shape(expected, forms: forms) { node, name, problems in
+      if case .mapping = node.content { return undo.read(node, name, problems) }
+      guard let run = node.text, !unclearWords.contains(run.text) else {
         problems.mismatch(node, name, expected: expected)
         return nil
       }
+      return run.text == "none"
+        ? Rollback.none(because: because) : .command(UndoCommand(run: run, effect: nil, at: nil))
     }
   }
 
-  private static func mapping(_ node: YAMLNode, _ problems: Problems) -> Rollback? {
+  private static func readUndo(_ node: YAMLNode, _ problems: Problems) -> Rollback? {
     guard var keys = MappingReader(node, "the rollback", problems) else { return nil }
     let run = keys.optional("run", .text)
     let effect = keys.optional("effect", .effect)
@@ -134,27 +108,21 @@ extension Shape where Result == Rollback {
     let verify = keys.optional("verify", .text)
     let within = keys.optional("within", .durationText)
     let timeout = keys.optional("timeout", .durationText)
-    let cover = keys.optional("covered-by", Shape<String>.string.located())
-    if !keys.has("run"), !keys.has("covered-by") {
-      keys.reportMissing(
-        ["run", "covered-by"],
-        Diagnostic(
-          .error, "missing-key", "the rollback has neither \"run\" nor \"covered-by\"", at: keys.location,
-          help: "add \"run:\" with the command that undoes the act"))
-    }
+    let cover = keys.optional("covered-by", Shape<StepID>.name.located())
+    keys.require(
+      oneOf: ["run", "covered-by"], "has neither \"run\" nor \"covered-by\"",
+      help: "add \"run:\" with the command that undoes the act")
     keys.finish()
 
     if let cover {
-      for key in ["run", "effect", "at", "verify", "within", "timeout"] where keys.has(key) {
-        problems.error(
-          "misplaced-key", "\"\(key)\" has no effect together with \"covered-by\"", at: keys.location(of: key)
-        )
+      for key in ["run", "effect", "at", "verify", "within", "timeout"] {
+        keys.forbid(key, "has no effect together with \"covered-by\"")
       }
-      return .covered(by: Located(StepID(cover.value), at: cover.location))
+      return .covered(by: cover)
     }
-    if keys.has("within"), !keys.has("verify"), !keys.unreadable.contains("verify") {
-      problems.error(
-        "misplaced-key", "\"within\" belongs to \"verify\"", at: keys.location(of: "within"),
+    if !keys.has("verify"), !keys.unreadable.contains("verify") {
+      keys.forbid(
+        "within", "belongs to \"verify\"",
         help: "add \"verify:\" with a query, or limit the command with \"timeout:\"")
     }
     guard let run else { return nil }

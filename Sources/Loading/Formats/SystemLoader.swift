@@ -20,30 +20,22 @@ struct SystemReader {
     guard var keys = MappingReader(root, "the system", problems) else { return nil }
     let name = keys.required("system", Shape<String>.systemName.located())
     let summary = keys.required("summary", .string)
-    let defaults = keys.node("node").map(readNodeDefaults) ?? []
+    let defaults = keys.entries(of: "node").compactMap(readNodeDefault)
     let observe = keys.required(
-      "observe", Shape("a mapping with \"ask\", \"view\" and \"identify\"", read: readObserve))
-    let wipeable = keys.optional("wipe", Shape("a mapping with \"allow\"", read: readWipe)) ?? []
+      "observe", .mapping("a mapping with \"ask\", \"view\" and \"identify\"", readObserve))
+    let wipeable = keys.optional("wipe", .mapping("a mapping with \"allow\"", readWipe)) ?? []
     let hasVotes = keys.optional("votes", .flag) ?? true
     let dataPrograms = keys.optional("data_programs", .list(of: .dataProgram)) ?? []
     let beforeRun = keys.optional("before_run", .text)
-    let guards = keys.node("guards").map { readEntries($0, "\"guards\"", problems) } ?? []
-    let declared = guards.compactMap { SystemGuard.read($0, problems) }
-    let dialects = keys.node("dialects").flatMap { node in
-      observe.map { dialectReader(defaults, $0).read(node) }
-    }
+    let guards = keys.entries(of: "guards").compactMap(readGuard)
+    let dialects = keys.node("dialects").flatMap { node in observe.map { readDialects(node, defaults, $0) } }
     keys.finish()
-    if let name, let expectedName, name.value != expectedName.rawValue {
-      problems.error(
-        "wrong-name", "the file is the system \(expectedName) by its path, but its text says \(name.value)",
-        at: name.location, help: "write \"system: \(expectedName)\", or move the file")
-    }
+    checkName(name, of: "system", is: expectedName?.rawValue, problems)
     guard let name, let summary, let observe else { return nil }
     var written = ClusterSystem(
       name: SystemName(name.value), summary: summary, nodeDefaults: defaults, observe: observe,
       wipeable: wipeable, voting: Voting(hasVotes: hasVotes, trustsLeader: observe.agreement == .leader),
-      guards: declared, dialects: dialects ?? [],
-      location: keys.location)
+      guards: guards, dialects: dialects ?? [], location: keys.location)
     written.dataPrograms = dataPrograms
     written.beforeRun = beforeRun
     let system = written.speaking(dialects?.first?.name) ?? written
@@ -59,49 +51,34 @@ struct SystemReader {
     }
   }
 
-  private func dialectReader(_ defaults: [NodeDefault], _ observe: ObserveRules) -> DialectReader {
-    DialectReader(
-      problems: problems, nodeDefaults: defaults, observe: observe, readNodeDefaults: readNodeDefaults,
-      readQuestions: readQuestions)
-  }
-
   /// `node: { client_port: 2379, client_url: "http://${address}:${client_port}" }`
-  private func readNodeDefaults(_ node: YAMLNode) -> [NodeDefault] {
-    readEntries(node, "\"node\"", problems).compactMap { entry in
-      checkNodeVariable(entry.key, problems)
-      return readDefaultValue(entry.value, quoted(entry.key.value))
-        .map { NodeDefault(name: entry.key.value, value: $0, location: entry.key.location) }
-    }
+  func readNodeDefault(_ entry: YAMLEntry) -> NodeDefault? {
+    checkNodeVariable(entry.key, problems)
+    return readDefaultValue(entry.value, quoted(entry.key.value))
+      .map { NodeDefault(name: entry.key.value, value: $0, location: entry.key.location) }
   }
 
   private func readDefaultValue(_ node: YAMLNode, _ name: String) -> NodeDefaultValue? {
-    if case .scalar(let scalar) = node.content, case .text(let text) = scalar.coreValue {
-      return .text(ScalarText(text, at: node.location, layout: scalar.layout))
-    }
+    if case .text = node.scalar?.coreValue, let text = node.text { return .text(text) }
     return node.plainValue(name, problems).map { .constant($0) }
   }
 
   /// `wipe: { allow: [/var/lib/etcd] }`
-  private func readWipe(_ node: YAMLNode, _ name: String, _ problems: Problems) -> [String]? {
-    guard var keys = MappingReader(node, name, problems) else { return nil }
+  private func readWipe(_ keys: inout MappingReader) -> [String]? {
     let path = Shape<String>.matching(
       "a directory such as /var/lib/etcd", schema: Names.schema(pattern: Names.pathPattern)
     ) { pathProblem($0) == nil }
-    let allow = keys.required("allow", .list(of: path))
-    keys.finish()
-    return allow
+    return keys.required("allow", .list(of: path))
   }
 
-  private func readObserve(_ node: YAMLNode, _ name: String, _ problems: Problems) -> ObserveRules? {
-    guard var keys = MappingReader(node, name, problems) else { return nil }
+  private func readObserve(_ keys: inout MappingReader) -> ObserveRules? {
     let timeout = keys.optional("timeout", .duration)
-    let questions = keys.required("ask", Shape("a mapping of names to commands", read: readQuestions))
+    let questions = keys.required("ask", questions)
     let view = keys.required("view", .text)
     let identify = keys.required("identify", .text)
     let agreement = keys.optional("agreement", Shape<ObserveRules.Agreement>.choice)
     let listsDead = keys.optional("lists_dead", .flag)
     let compare = keys.optional("compare", .text)
-    keys.finish()
     guard let questions, let view, let identify else { return nil }
     var rules = ObserveRules(
       questions: questions, view: view, identify: identify, timeout: timeout ?? .seconds(10))
@@ -111,18 +88,30 @@ struct SystemReader {
     return rules
   }
 
-  private func readQuestions(
-    _ node: YAMLNode, _ name: String, _ problems: Problems
-  ) -> [ObserveRules.Question]? {
-    readEntries(node, name, problems).compactMap { entry in
-      checkIdentifier(entry.key, "the question", problems)
-      guard var keys = MappingReader(entry.value, "the question \(quoted(entry.key.value))", problems) else {
-        return nil
+  var questions: Shape<[ObserveRules.Question]> {
+    .entries("a mapping of names to commands") { entry in
+      readDefinition(entry, "the question", problems) { keys in
+        let run = keys.required("run", .text)
+        let parse = keys.optional("parse", .outputFormat)
+        return run.map { .init(name: entry.key.value, run: $0, parse: parse ?? .text) }
       }
-      let run = keys.required("run", .text)
-      let parse = keys.optional("parse", .outputFormat)
-      keys.finish()
-      return run.map { .init(name: entry.key.value, run: $0, parse: parse ?? .text) }
+    }
+  }
+
+  /// `copies: { on: [stop, remove], require: …, because: …, evidence: …, severity: warning }`
+  private func readGuard(_ entry: YAMLEntry) -> SystemGuard? {
+    readDefinition(entry, "the guard", problems) { keys in
+      let effects = keys.required("on", .oneOrMore(of: Shape<Effect.Kind>.choice))
+      let require = keys.required("require", .text)
+      let because = keys.required("because", .text)
+      let evidence = keys.optional("evidence", .oneOrMore(of: Shape<ScalarText>.text))
+      let severity = keys.optional("severity", Shape<SystemGuard.Severity>.choice)
+      let isOverridable = keys.optional("overridable", .flag) ?? true
+      guard let effects, let require, let because else { return nil }
+      return SystemGuard(
+        name: entry.key.value, effects: effects, require: require, because: because,
+        evidence: evidence ?? [], severity: severity ?? .error, isOverridable: isOverridable,
+        location: entry.key.location)
     }
   }
 }

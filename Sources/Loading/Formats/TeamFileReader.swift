@@ -9,10 +9,8 @@ package struct TeamFile: Sendable {
 
 package func loadTeamFile(_ file: SourceFile) -> LoadResult<TeamFile> {
   let problems = Problems()
-  guard let root = YAMLReader.read(file, problems), var keys = MappingReader(root, file.path, problems) else {
-    return LoadResult(nil, problems, sources: [file])
+  let team = YAMLReader.read(file, problems).flatMap { root in
+    readMapping(root, file.path, problems) { TeamFile(store: $0.optional("store", .string)) }
   }
-  let store = keys.optional("store", .string)
-  keys.finish()
-  return LoadResult(TeamFile(store: store), problems, sources: [file])
+  return LoadResult(team, problems, sources: [file])
 }

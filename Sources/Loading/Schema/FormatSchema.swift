@@ -29,7 +29,7 @@ package enum WrittenFormat: String, CaseIterable, Sendable {
       let reader = RunbookReader(problems: problems, expectedName: nil, surroundings: surroundings)
       _ = reader.read(root, RunbookContext())
     case .system: _ = SystemReader(problems: problems, expectedName: nil).read(root)
-    case .inventory: _ = InventoryReader(path: "", home: nil, problems: problems).read(root)
+    case .inventory: _ = InventoryReader(directory: "", home: nil, problems: problems).read(root)
     }
   }
 }

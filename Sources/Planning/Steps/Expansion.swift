@@ -178,10 +178,9 @@ struct Expansion {
     closing.locals = frame.locals
     closing.locals?.steps = expansion.names
     closing.skipped = frame.skipped
-    let results = Step(
-      id: step.id, role: .diagnose,
-      title: ScalarText("What \(call.name.value) found", at: step.location), location: step.location,
-      out: step.out)
+    let title = ScalarText("What \(call.name.value) found", at: step.location)
+    var results = Step(id: step.id, role: .diagnose, title: title, location: step.location)
+    results.out = step.out
     return [add(results, closing)]
   }
 

@@ -2,38 +2,29 @@ import YAML
 import Model
 
 /// Reads `dialects: { documented: {}, actual: { node: {…}, observe: {…} } }`. Each dialect lists only its differences.
-struct DialectReader {
-  let problems: Problems
-  /// The values that apply unless a dialect overrides them.
-  let nodeDefaults: [NodeDefault]
-  let observe: ObserveRules
-  let readNodeDefaults: (YAMLNode) -> [NodeDefault]
-  let readQuestions: (YAMLNode, String, Problems) -> [ObserveRules.Question]?
-
-  func read(_ node: YAMLNode) -> [SystemDialect] {
+extension SystemReader {
+  func readDialects(_ node: YAMLNode, _ defaults: [NodeDefault], _ observe: ObserveRules) -> [SystemDialect] {
     let entries = readEntries(node, "\"dialects\"", problems)
     if entries.isEmpty {
       problems.error(
         "no-dialect", "\"dialects\" names none", at: node.location, help: "leave it out, or name them")
     }
-    return entries.compactMap(read)
-  }
-
-  private func read(_ entry: YAMLEntry) -> SystemDialect? {
-    checkIdentifier(entry.key, "the dialect", problems)
-    guard var keys = MappingReader(entry.value, "the dialect \(quoted(entry.key.value))", problems) else {
-      return nil
+    return entries.compactMap { entry in
+      readDefinition(entry, "the dialect", problems) { keys in
+        let different = keys.entries(of: "node").compactMap(readNodeDefault)
+        let own = keys.optional("observe", .mapping("a mapping") { readChanges(to: observe, &$0) })
+        // `${node.dialect}` tells a runbook the cluster's dialect.
+        let name = NodeDefault(name: "dialect", value: .constant(.string(entry.key.value)))
+        return SystemDialect(
+          name: entry.key.value, nodeDefaults: merged(different, into: defaults) + [name],
+          observe: own ?? observe)
+      }
     }
-    let different = keys.node("node").map(readNodeDefaults) ?? []
-    let observe = keys.optional("observe", Shape("a mapping", read: readObserve)) ?? self.observe
-    keys.finish()
-    return SystemDialect(
-      name: entry.key.value, nodeDefaults: merged(different, saying: entry.key.value), observe: observe)
   }
 
   /// A dialect may only override existing names. So a runbook can be checked once for all dialects.
-  private func merged(_ different: [NodeDefault], saying dialect: String) -> [NodeDefault] {
-    var defaults = nodeDefaults
+  private func merged(_ different: [NodeDefault], into defaults: [NodeDefault]) -> [NodeDefault] {
+    var defaults = defaults
     for entry in different {
       guard let index = defaults.firstIndex(where: { $0.name == entry.name }) else {
         problems.error(
@@ -44,17 +35,13 @@ struct DialectReader {
       }
       defaults[index] = entry
     }
-    return defaults + [NodeDefault(name: Self.variable, value: .constant(.string(dialect)))]
+    return defaults
   }
 
-  /// `${node.dialect}` tells a runbook the cluster's dialect.
-  static var variable: String { "dialect" }
-
-  private func readObserve(_ node: YAMLNode, _ name: String, _ problems: Problems) -> ObserveRules? {
-    guard var keys = MappingReader(node, name, problems) else { return nil }
+  private func readChanges(to observe: ObserveRules, _ keys: inout MappingReader) -> ObserveRules {
     var observe = observe
     if let timeout = keys.optional("timeout", .duration) { observe.timeout = timeout }
-    for question in keys.optional("ask", Shape("a mapping of names to commands", read: readQuestions)) ?? [] {
+    for question in keys.optional("ask", questions) ?? [] {
       if let index = observe.questions.firstIndex(where: { $0.name == question.name }) {
         observe.questions[index] = question
       } else {
@@ -65,7 +52,6 @@ struct DialectReader {
     if let identify = keys.optional("identify", .text) { observe.identify = identify }
     if let listsDead = keys.optional("lists_dead", .flag) { observe.listsDead = listsDead }
     if let compare = keys.optional("compare", .text) { observe.compare = compare }
-    keys.finish()
     return observe
   }
 }

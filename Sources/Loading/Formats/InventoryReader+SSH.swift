@@ -1,31 +1,23 @@
 import YAML
 import Model
 
-/// Reads `ssh:`. Relative paths start at the inventory's directory, not at the working directory.
-struct SSHSettingsReader {
-  let directory: String
-  let home: String?
-  let problems: Problems
-
-  func read(_ node: YAMLNode, _ subject: String) -> SSHSettings {
-    guard var keys = MappingReader(node, subject, problems) else { return SSHSettings() }
-    let host = keys.optional("host", .host)
-    let port = keys.optional("port", .int(1...65535))
-    let user = keys.optional("user", .user)
-    let identity = keys.optional("identity", .oneOrMore(of: path))
-    let knownHosts = keys.optional("known_hosts", .oneOrMore(of: path))
-    let agent = keys.optional("agent", .flag)
-    let timeout = keys.optional("connect_timeout", .duration)
-    let config = keys.optional("config", configFile)
-    let client = keys.optional("client", Shape<SSHClient>.choice)
-    let become = keys.optional("become", .otherUser)
-    let jump = keys.optional("jump", .oneOrMore(of: jump))
-    keys.finish()
-    return SSHSettings(
-      host: host, port: port, user: user, identityFiles: identity, knownHostsFiles: knownHosts,
-      useAgent: agent, connectTimeoutSeconds: timeout.map { $0 / .seconds(1) }, configFile: config,
-      client: client, become: become,
-      jump: jump?.flatMap { $0.split(separator: ",").map(String.init) })
+extension InventoryReader {
+  func readSSH(_ keys: inout MappingReader, inheriting outer: SSHSettings) -> SSHSettings {
+    let seconds = Shape<Duration>.duration.map { $0 / .seconds(1) }
+    let hops = Shape.oneOrMore(of: jump).map { $0.flatMap { $0.split(separator: ",").map(String.init) } }
+    var ssh = SSHSettings()
+    ssh.host = keys.optional("host", .host) ?? outer.host
+    ssh.port = keys.optional("port", .int(1...65535)) ?? outer.port
+    ssh.user = keys.optional("user", .user) ?? outer.user
+    ssh.identityFiles = keys.optional("identity", .oneOrMore(of: path)) ?? outer.identityFiles
+    ssh.knownHostsFiles = keys.optional("known_hosts", .oneOrMore(of: path)) ?? outer.knownHostsFiles
+    ssh.useAgent = keys.optional("agent", .flag) ?? outer.useAgent
+    ssh.connectTimeoutSeconds = keys.optional("connect_timeout", seconds) ?? outer.connectTimeoutSeconds
+    ssh.configFile = keys.optional("config", configFile) ?? outer.configFile
+    ssh.client = keys.optional("client", Shape<SSHClient>.choice) ?? outer.client
+    ssh.become = keys.optional("become", .otherUser) ?? outer.become
+    ssh.jump = keys.optional("jump", hops) ?? outer.jump
+    return ssh
   }
 
   /// A shell reads these names on their way to the first bastion, so only plain ones are allowed.
@@ -71,25 +63,20 @@ struct SSHSettingsReader {
 
 extension Shape where Result == String {
   static var host: Shape {
-    let host = matching(
-      "a host name or an address", schema: Names.scalarSchema(pattern: Names.hostPattern), Names.isHost)
-    return Shape(host.expected, schema: host.schema) { node, name, problems in
-      guard case .scalar(let scalar) = node.content, let settings = GivenHost(scalar.text).asSettings
-      else {
-        return host.read(node, name, problems)
-      }
-      problems.mismatch(node, name, expected: host.expected, help: "write \(settings)")
-      return nil
-    }
+    .scalar(
+      "a host name or an address",
+      help: { $0.flatMap { GivenHost($0.text).asSettings }.map { "write \($0)" } },
+      schema: Names.scalarSchema(pattern: Names.hostPattern), parse: { Names.isHost($0.text) ? $0.text : nil }
+    )
   }
 
-  /// `true` is what people write who know Ansible. No user is called so.
+  /// Users of Ansible write `true` for root.
   static var otherUser: Shape {
     var schema = Names.scalarSchema(pattern: Names.userPattern)
     schema["not"] = ["enum": [false, "false", "no"]]
     return .scalar(
-      "a user's name, or true for root", help: "leave it out to work as the SSH user", schema: schema
-    ) { scalar, _ in
+      "a user's name, or true for root", help: { _ in "leave it out to work as the SSH user" }, schema: schema
+    ) { scalar in
       switch scalar.text.lowercased() {
       case "true", "yes": "root"
       case "false", "no": nil
@@ -110,17 +97,4 @@ extension GivenHost {
     guard !settings.isEmpty, Names.isHost(host), user.map(Names.isUser) != false else { return nil }
     return "\(host), and `ssh: { \(settings.joined(separator: ", ")) }`"
   }
-}
-
-/// Joins two paths and drops a leading `./`.
-func join(_ directory: String, _ path: String) -> String {
-  let path = path.hasPrefix("./") ? String(path.dropFirst(2)) : path
-  if directory.isEmpty || directory == "." { return path }
-  return directory.hasSuffix("/") ? directory + path : directory + "/" + path
-}
-
-/// The directory of a path; empty for a plain file name.
-func parent(of path: String) -> String {
-  guard let slash = path.lastIndex(of: "/") else { return "" }
-  return slash == path.startIndex ? "/" : String(path[..<slash])
 }
