@@ -1,16 +1,13 @@
 extension Duration {
   /// A duration such as `500ms`, `2s`, `1m30s`, `1h` or `2d`. Each unit appears at most once, the largest first.
   package init?(written text: String) {
-    let units: [(name: String, seconds: Int64)] = [
-      ("d", 86_400), ("h", 3600), ("m", 60), ("s", 1), ("ms", 0),
-    ]
+    let units: [(name: String, seconds: Int)] = [("d", 86_400), ("h", 3600), ("m", 60), ("s", 1), ("ms", 0)]
     var rest = Substring(text)
     var usable = units[...]
     var total = Duration.zero
     while !rest.isEmpty {
       let digits = rest.prefix { $0.isASCII && $0.isNumber }
-      // Nine digits cannot overflow, even as days.
-      guard !digits.isEmpty, digits.count <= 9, let count = Int64(digits) else { return nil }
+      guard let count = shortNumber(digits) else { return nil }
       rest = rest.dropFirst(digits.count)
       let name = rest.prefix { $0.isASCII && $0.isLetter }
       rest = rest.dropFirst(name.count)
@@ -21,9 +18,7 @@ extension Duration {
     guard usable.count < units.count else { return nil }
     self = total
   }
-}
 
-extension Duration {
   package var inSeconds: Double {
     Double(components.seconds) + Double(components.attoseconds) / 1e18
   }

@@ -162,5 +162,3 @@ struct DecimalDigits: Comparable {
     a.signum == b.signum && a.point == b.point && a.digits == b.digits
   }
 }
-
-private func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }

@@ -47,12 +47,7 @@ package enum InputType: Hashable, Sendable {
   }
 
   /// Whether the input may be given without its name on the command line, like `n4` in `belay add-node n4`.
-  package var isPositional: Bool {
-    switch self {
-    case .node, .nodes, .cluster: true
-    default: false
-    }
-  }
+  package var isPositional: Bool { isOfNodes || self == .cluster }
 
   package var isChoice: Bool {
     if case .choice = self { true } else { false }
@@ -72,6 +67,8 @@ package struct InputDeclaration: Sendable {
   package static let noNode = "none"
   /// `default: none`: the operator may leave the nodes out.
   package var isOptional: Bool { type.isOfNodes && defaultText == Self.noNode }
+  package var isNode: Bool { if case .node = type { true } else { false } }
+  package var isNodes: Bool { if case .nodes = type { true } else { false } }
 
   package init(name: String, type: InputType, location: SourceLocation) {
     self.name = name
@@ -97,15 +94,4 @@ package struct InputLimits: Hashable, Sendable {
       self.number = number
     }
   }
-
-  package init(pattern: String? = nil, min: Bound? = nil, max: Bound? = nil) {
-    self.pattern = pattern
-    self.min = min
-    self.max = max
-  }
-}
-
-extension InputDeclaration {
-  package var isNode: Bool { if case .node = type { true } else { false } }
-  package var isNodes: Bool { if case .nodes = type { true } else { false } }
 }

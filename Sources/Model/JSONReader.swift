@@ -134,7 +134,7 @@ package struct JSONReader: ~Copyable {
   private mutating func smallNumber() -> Double? {
     var end = position
     var whole = 0
-    while end < bytes.count, end - position < 10, bytes[end] &- UInt8(ascii: "0") < 10 {
+    while end < bytes.count, end - position < 10, isDigit(bytes[end]) {
       whole = whole * 10 + Int(bytes[end] &- UInt8(ascii: "0"))
       end += 1
     }
@@ -202,20 +202,13 @@ package struct JSONReader: ~Copyable {
   }
 
   private mutating func fourHexDigits() throws(JSONError) -> UInt16 {
-    guard position + 4 <= bytes.count, bytes[position..<position + 4].allSatisfy(isHexDigit),
-      let digits = UInt16(String(decoding: bytes[position..<position + 4], as: UTF8.self), radix: 16)
+    let text = String(decoding: bytes[position...].prefix(4), as: UTF8.self)
+    // `UInt16(_:radix:)` would also accept a sign.
+    guard text.utf8.count == 4, text.utf8.allSatisfy({ isDigit($0) || isLetter($0) }),
+      let digits = UInt16(text, radix: 16)
     else { throw failure("expected four hexadecimal digits after \\u") }
     position += 4
     return digits
-  }
-}
-
-private func isHexDigit(_ byte: UInt8) -> Bool {
-  switch byte {
-  case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "f"),
-    UInt8(ascii: "A")...UInt8(ascii: "F"):
-    true
-  default: false
   }
 }
 
@@ -232,7 +225,7 @@ private func isNumberByte(_ byte: UInt8) -> Bool {
 private func isJSONNumber(_ text: ArraySlice<UInt8>) -> Bool {
   var rest = text
   func digits() -> Int {
-    let count = rest.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }.count
+    let count = rest.prefix(while: isDigit).count
     rest = rest.dropFirst(count)
     return count
   }

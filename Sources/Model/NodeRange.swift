@@ -26,7 +26,7 @@ package struct NodeRange: Hashable, Sendable, CustomStringConvertible {
     let bounds = text[text.index(after: open)..<close].split(separator: "-", omittingEmptySubsequences: false)
     let rest = text[text.index(after: close)...]
     guard bounds.count == 2, !rest.contains(where: { $0 == "[" || $0 == "]" }),
-      let first = NodeRange.number(bounds[0]), let last = NodeRange.number(bounds[1])
+      let first = shortNumber(bounds[0]), let last = shortNumber(bounds[1])
     else { throw refuse("\"\(text)\" is not a range of names") }
     guard first <= last else { throw refuse("\"\(text)\" counts backwards: it holds no name") }
     guard last - first < NodeRange.limit else {
@@ -42,23 +42,13 @@ package struct NodeRange: Hashable, Sendable, CustomStringConvertible {
     width = isPadded ? bounds[0].count : 0
   }
 
-  private static func number(_ text: Substring) -> Int? {
-    guard !text.isEmpty, text.count <= 9, text.allSatisfy({ $0.isASCII && $0.isNumber }) else { return nil }
-    return Int(text)
-  }
-
-  package var names: [NodeName] {
-    numbers.map { number in
-      let digits = String(number)
-      return NodeName(prefix + String(repeating: "0", count: max(0, width - digits.count)) + digits + suffix)
-    }
-  }
+  package var names: [NodeName] { numbers.map { NodeName(prefix + padded($0) + suffix) } }
 
   package var description: String {
-    func written(_ number: Int) -> String {
-      let digits = String(number)
-      return String(repeating: "0", count: max(0, width - digits.count)) + digits
-    }
-    return "\(prefix)[\(written(numbers.lowerBound))-\(written(numbers.upperBound))]\(suffix)"
+    "\(prefix)[\(padded(numbers.lowerBound))-\(padded(numbers.upperBound))]\(suffix)"
+  }
+
+  private func padded(_ number: Int) -> String {
+    String(repeating: "0", count: max(0, width - String(number).count)) + String(number)
   }
 }

@@ -10,13 +10,6 @@ package func shellQuoted(_ text: String) -> String {
 
 /// The same for people who read or type the command: a plain word gets no quotes.
 package func shellWord(_ text: String) -> String {
-  let isPlain = text.utf8.allSatisfy { byte in
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default: "-_./:@,+~".utf8.contains(byte)
-    }
-  }
+  let isPlain = text.utf8.allSatisfy { isAlphanumeric($0, or: "-_./:@,+~") }
   return isPlain && !text.isEmpty ? text : shellQuoted(text)
 }
