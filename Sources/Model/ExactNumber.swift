@@ -5,15 +5,7 @@ package struct ExactNumber: Hashable, Sendable {
   /// The nearest `Double`.
   package let double: Double
 
-  fileprivate init(_ digits: DecimalDigits, nearest double: Double) {
-    text = digits.text
-    self.double = double
-  }
-
   package var isWhole: Bool { !text.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "e") } }
-
-  package static func == (a: Self, b: Self) -> Bool { sameBytes(a.text, b.text) }
-  package func hash(into hasher: inout Hasher) { hasher.combine(text) }
 }
 
 extension ExactNumber: Codable {
@@ -42,7 +34,7 @@ extension Value {
     if isOrdinary || DecimalDigits(double) == digits {
       self = .number(double)
     } else {
-      self = .exact(ExactNumber(digits, nearest: double))
+      self = .exact(ExactNumber(text: digits.text, double: double))
     }
   }
 

@@ -24,11 +24,6 @@ package struct JSONReader: ~Copyable {
     try parse(Array(text.utf8), depthLimit: depthLimit)
   }
 
-  private init(bytes: [UInt8], depthLimit: Int) {
-    self.bytes = bytes
-    self.depthLimit = depthLimit
-  }
-
   private mutating func document() throws(JSONError) -> Value {
     let value = try value(depth: 0)
     skipSpace()

@@ -131,14 +131,6 @@ package struct Retries: Sendable {
 package enum DurationText: Sendable, Equatable {
   case literal(Duration)
   case reference(ScalarText)
-
-  package static func == (a: Self, b: Self) -> Bool {
-    switch (a, b) {
-    case (.literal(let a), .literal(let b)): a == b
-    case (.reference(let a), .reference(let b)): a.text == b.text
-    default: false
-    }
-  }
 }
 
 /// `parse:` in a runbook: how a step's output becomes a value.

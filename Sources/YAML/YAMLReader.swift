@@ -46,12 +46,6 @@ package struct YAMLReader: ~Copyable {
     return nil
   }
 
-  private init(file: SourceFile, problems: Problems, events: consuming YAMLEvents) {
-    self.file = file
-    self.problems = problems
-    self.events = events
-  }
-
   private mutating func next() throws(Stop) -> MarkedEvent {
     do throws(YAMLSyntaxError) {
       return try events.next()

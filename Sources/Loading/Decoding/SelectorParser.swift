@@ -26,8 +26,6 @@ struct SelectorParser {
     return selector
   }
 
-  private init(bytes: [UInt8]) { self.bytes = bytes }
-
   private mutating func difference(depth: Int) throws(Failure) -> Selector {
     var selector = try term(depth: depth)
     var count = depth

@@ -6,13 +6,7 @@ package struct AbsentMember: Codable, Hashable, Sendable {
   /// It may still have a vote, because some clusters drop dead members from the list.
   package var mayVote: Bool
   /// The plan itself adds or removes it, so it does not count as missing.
-  package var isPlanned: Bool
-
-  package init(node: NodeName, mayVote: Bool, isPlanned: Bool = false) {
-    self.node = node
-    self.mayVote = mayVote
-    self.isPlanned = isPlanned
-  }
+  package var isPlanned = false
 }
 
 /// The members that a plan adds or removes. For these, the inventory may differ from the cluster.

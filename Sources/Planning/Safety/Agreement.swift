@@ -80,12 +80,6 @@ package struct Observation: Codable, Hashable, Sendable {
   /// Why there is no agreed membership, and other contradictions.
   package var disagreements: [String]
 
-  package init(reports: [NodeReport], membership: Membership?, disagreements: [String]) {
-    self.reports = reports
-    self.membership = membership
-    self.disagreements = disagreements
-  }
-
   package var unreachableNodes: Set<NodeName> {
     Set(reports.filter { if case .unreachable = $0.answer { true } else { false } }.map(\.node))
   }
