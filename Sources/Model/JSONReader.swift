@@ -2,11 +2,6 @@
 package struct JSONError: Error, Equatable, Sendable {
   package var message: String
   package var offset: Int
-
-  package init(message: String, offset: Int) {
-    self.message = message
-    self.offset = offset
-  }
 }
 
 /// A strict JSON reader with limited depth, because the output of remote commands cannot be trusted.

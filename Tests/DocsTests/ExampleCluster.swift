@@ -1,8 +1,9 @@
 import Expressions
-import Loading
 import Model
 import Planning
 import Platform
+
+@testable import Loading
 
 /// The cluster in the examples of a page. It uses the page's inventory and has no real nodes.
 /// All members agree, and the first one leads.

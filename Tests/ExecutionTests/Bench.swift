@@ -1,13 +1,14 @@
 import Execution
 import Hashing
 import Journal
-import Loading
 import Model
 import Planning
 import Platform
 import TestSupport
 import Testing
 import Transport
+
+@testable import Loading
 
 /// A small made-up cluster with a runbook, from the runbook's text to the run's journal. The nodes are directories in
 /// which real shells run the commands, and a fake transport replaces SSH.

@@ -1,11 +1,12 @@
 import Execution
 import Journal
 import Model
-import Planning
 import Platform
 import TestSupport
 import Testing
 import Transport
+
+@testable import Planning
 
 @Suite struct JournalSchemaTests {
   private let steps = """

@@ -1,9 +1,10 @@
 import Execution
 import Model
-import Planning
 import TestSupport
 import Testing
 import Transport
+
+@testable import Planning
 
 /// Which runs may take a lock, judged by the members' records.
 @Suite struct LockViewTests {

@@ -1,11 +1,12 @@
 import Execution
 import Model
 import Platform
-import Planning
 import Synchronization
 import TestSupport
 import Testing
 import Transport
+
+@testable import Planning
 
 /// Nodes on which each operator has a login. The logins are numeric user ids of this machine.
 private struct Logins: CommandTransport {

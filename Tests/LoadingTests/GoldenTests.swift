@@ -1,7 +1,8 @@
-import Loading
 import Model
 import Report
 import Testing
+
+@testable import Loading
 
 /// Each file has many errors, and belay must find all of them. The recorded text is the output that an operator sees.
 @Suite struct GoldenDiagnosticTests {

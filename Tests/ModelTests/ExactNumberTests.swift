@@ -1,7 +1,8 @@
 import FoundationEssentials
-import Model
 import TestSupport
 import Testing
+
+@testable import Model
 
 /// Identifiers take all of 64 bits. A changed digit names another member.
 @Suite struct ExactNumberTests {

@@ -1,8 +1,8 @@
-import Loading
 import Model
 import Testing
 
 @testable import Planning
+@testable import Loading
 
 /// A cluster without real nodes, for runbooks inside tests. The inventory has n1 to n9; those in `voters` are members.
 struct PaperCluster {

@@ -1,6 +1,7 @@
 import Model
-import Planning
 import Testing
+
+@testable import Planning
 
 @Suite struct ProjectionTests {
   private let three = Membership(

@@ -229,9 +229,4 @@ package struct LoadedRunbook: Sendable {
   package let runbook: Runbook
   /// Nil for a runbook without a system.
   package let system: ClusterSystem?
-
-  package init(runbook: Runbook, system: ClusterSystem?) {
-    self.runbook = runbook
-    self.system = system
-  }
 }

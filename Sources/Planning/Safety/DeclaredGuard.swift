@@ -47,13 +47,6 @@ package struct DeclaredVerdict: Codable, Hashable, Sendable {
   package var reason: String
   package var evidence: [String]
 
-  package init(guardName: String, decision: Decision, reason: String, evidence: [String]) {
-    self.guardName = guardName
-    self.decision = decision
-    self.reason = reason
-    self.evidence = evidence
-  }
-
   /// The verdict for operators, with its evidence.
   package var text: String {
     "\(guardName): \(reason)" + (evidence.isEmpty ? "" : " (\(evidence.joined(separator: "; ")))")

@@ -19,20 +19,6 @@ package struct Member: Codable, Hashable, Sendable {
   /// Everything else from the system's view, for `${node.member.…}`.
   package var record: Value.Object
 
-  package init(
-    id: MemberID, node: NodeName?, name: String, isVoter: Bool, health: Health, isLeader: Bool,
-    index: Int?, record: Value.Object
-  ) {
-    self.id = id
-    self.node = node
-    self.name = name
-    self.isVoter = isVoter
-    self.health = health
-    self.isLeader = isLeader
-    self.index = index
-    self.record = record
-  }
-
   /// The name to show: the node's name if there is one.
   package var label: String {
     if let node { return node.rawValue }
@@ -55,12 +41,6 @@ package struct Membership: Codable, Hashable, Sendable {
   package var listsDead: Bool?
   /// Nil in a system without groups.
   package var groups: MemberGroups?
-
-  package init(cluster: String, term: Int, members: [Member]) {
-    self.cluster = cluster
-    self.term = term
-    self.members = members
-  }
 
   package var hasVotes: Bool { votes ?? true }
   /// Whether a healthy cluster of this kind has a leader.
