@@ -1,5 +1,5 @@
 /// A decoder without input. It records which members a type decodes.
-final class MemberRecorder: Decoder {
+final class MemberRecorder: Decoder, SingleValueDecodingContainer {
   private let types: TypeSchema
   /// For an enum: the case to decode.
   fileprivate let caseName: String?
@@ -39,7 +39,8 @@ final class MemberRecorder: Decoder {
     throw TypeSchema.Unknown(description: "a list that is no array of its own")
   }
 
-  func singleValueContainer() -> any SingleValueDecodingContainer { RecordedValue(recorder: self) }
+  func singleValueContainer() -> any SingleValueDecodingContainer { self }
+  func decodeNil() -> Bool { false }
 
   fileprivate func member<Subject: Decodable>(
     _ name: String, _ type: Subject.Type, isOptional: Bool
@@ -50,7 +51,7 @@ final class MemberRecorder: Decoder {
     return known.placeholder
   }
 
-  fileprivate func value<Subject: Decodable>(_ type: Subject.Type) throws -> Subject {
+  func decode<Subject: Decodable>(_ type: Subject.Type) throws -> Subject {
     let known = try types.learn(type)
     single = known.schema
     return known.placeholder
@@ -105,12 +106,4 @@ private struct RecordedMembers<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   func superDecoder() -> any Decoder { recorder }
   func superDecoder(forKey key: Key) -> any Decoder { recorder.payload(key.stringValue) }
-}
-
-private struct RecordedValue: SingleValueDecodingContainer {
-  let recorder: MemberRecorder
-  let codingPath: [any CodingKey] = []
-
-  func decodeNil() -> Bool { false }
-  func decode<Subject: Decodable>(_ type: Subject.Type) throws -> Subject { try recorder.value(type) }
 }

@@ -134,7 +134,7 @@ package enum DurationText: Sendable, Equatable {
 }
 
 /// `parse:` in a runbook: how a step's output becomes a value.
-package enum OutputFormat: Hashable, Codable, Sendable {
+package enum OutputFormat: Hashable, Codable, Sendable, SchemaCases {
   /// A string without the line feed at its end.
   case text
   case json
@@ -146,4 +146,6 @@ package enum OutputFormat: Hashable, Codable, Sendable {
   case table
   /// The text format of Prometheus metrics.
   case prometheus
+
+  package static let caseNames = ["text", "json", "lines", "keys", "table", "prometheus"]
 }

@@ -6,16 +6,17 @@ package struct TypeSchema {
 
   /// Whether objects must not have additional members.
   package let isClosed: Bool
-  private let depth: Int
+  private var depth = 0
   /// Stops at types that contain themselves. No other type is nested so deeply.
   private static let depthLimit = 32
 
-  package init(isClosed: Bool) { self.init(isClosed: isClosed, depth: 0) }
+  private static let plainTypes: [Known<any Sendable>] = [
+    (["type": "string"], ""), (["type": "boolean"], false), (["type": "integer"], 0),
+    (["type": "number"], 0.0),
+    (["type": "object"], Value.Object()), ([:], Value.null),
+  ]
 
-  private init(isClosed: Bool, depth: Int) {
-    self.isClosed = isClosed
-    self.depth = depth
-  }
+  package init(isClosed: Bool) { self.isClosed = isClosed }
 
   package struct Unknown: Error, CustomStringConvertible {
     package var description: String
@@ -25,7 +26,11 @@ package struct TypeSchema {
 
   package func learn<Subject: Decodable>(_ type: Subject.Type) throws -> Known<Subject> {
     guard depth < Self.depthLimit else { throw Unknown(description: "\(type) contains itself") }
-    let inner = TypeSchema(isClosed: isClosed, depth: depth + 1)
+    for (schema, example) in Self.plainTypes where Swift.type(of: example) == type {
+      if let placeholder = example as? Subject { return (schema, placeholder) }
+    }
+    var inner = self
+    inner.depth += 1
     if let described = type as? any SchemaDescribed.Type, let known = try inner.ask(described, as: type) {
       return known
     }
@@ -67,44 +72,15 @@ package struct TypeSchema {
 }
 
 /// An enum with associated values. Swift encodes only the current case, so the type must list its cases.
+/// A test compares the lists with real plans.
 package protocol SchemaCases {
   static var caseNames: [String] { get }
 }
 
-/// A type that provides its own schema.
+/// A container, whose schema depends on its elements.
 package protocol SchemaDescribed {
   static func schema(_ types: TypeSchema) throws -> Value.Object
   static var placeholder: Self { get }
-}
-
-extension String: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { ["type": "string"] }
-  package static var placeholder: String { "" }
-}
-
-extension Bool: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { ["type": "boolean"] }
-  package static var placeholder: Bool { false }
-}
-
-extension Int: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { ["type": "integer"] }
-  package static var placeholder: Int { 0 }
-}
-
-extension Double: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { ["type": "number"] }
-  package static var placeholder: Double { 0 }
-}
-
-extension Value: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { [:] }
-  package static var placeholder: Value { .null }
-}
-
-extension Value.Object: SchemaDescribed {
-  package static func schema(_: TypeSchema) -> Value.Object { ["type": "object"] }
-  package static var placeholder: Value.Object { [:] }
 }
 
 extension Array: SchemaDescribed where Element: Decodable {

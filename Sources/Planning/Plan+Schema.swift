@@ -1,33 +1,5 @@
 package import Model
 
-// The cases of enums with associated values, which decoding cannot discover. A test compares them with real plans.
-
-extension OutputFormat: SchemaCases {
-  package static var caseNames: [String] { ["text", "json", "lines", "keys", "table", "prometheus"] }
-}
-
-extension InputValue: SchemaCases {
-  package static var caseNames: [String] { ["node", "nodes", "secret", "value"] }
-}
-
-extension PlannedStep.Condition: SchemaCases {
-  package static var caseNames: [String] { ["always", "skipped", "when"] }
-}
-
-extension PlannedTask.Place: SchemaCases {
-  package static var caseNames: [String] { ["node", "leader", "anyOf", "belay"] }
-}
-
-extension PlannedUndo: SchemaCases {
-  package static var caseNames: [String] {
-    ["nothing", "commands", "restoreFile", "restore", "covered", "none"]
-  }
-}
-
-extension NodeReport.Answer: SchemaCases {
-  package static var caseNames: [String] { ["view", "unreachable", "silent"] }
-}
-
 extension Plan {
   /// The schema of a plan as `belay plan --json` prints it, and of the file that `--out` writes.
   package static func schema() throws -> Value {

@@ -67,12 +67,14 @@ package struct Plan: Codable, Hashable, Sendable {
 }
 
 /// The value that the operator gave for an input.
-package enum InputValue: Codable, Hashable, Sendable {
+package enum InputValue: Codable, Hashable, Sendable, SchemaCases {
   case node(NodeName)
   case nodes([NodeName])
   case value(Value)
   /// The value itself is never stored.
   case secret
+
+  package static let caseNames = ["node", "nodes", "secret", "value"]
 
   package var text: String {
     switch self {
@@ -145,12 +147,14 @@ package struct PlannedStep: Codable, Hashable, Sendable {
     package var withinSeconds: Double
   }
 
-  package enum Condition: Codable, Hashable, Sendable {
+  package enum Condition: Codable, Hashable, Sendable, SchemaCases {
     case always
     /// Decided while planning.
     case skipped(because: String)
     /// A jq condition, decided when the step starts.
     case when(String)
+
+    package static let caseNames = ["always", "skipped", "when"]
   }
 }
 
@@ -168,7 +172,7 @@ package struct PlannedTask: Codable, Hashable, Sendable {
   /// Nil for a query.
   package var act: (any PlannedAct)? { work.act(undo: undo) }
 
-  package enum Place: Codable, Hashable, Sendable {
+  package enum Place: Codable, Hashable, Sendable, SchemaCases {
     case node(NodeName)
     /// The node that leads when the step starts.
     case leader(now: NodeName?)
@@ -176,6 +180,8 @@ package struct PlannedTask: Codable, Hashable, Sendable {
     case anyOf([NodeName])
     /// On no node: belay evaluates the task from its observation.
     case belay
+
+    package static let caseNames = ["node", "leader", "anyOf", "belay"]
 
     /// Nil if the node is chosen when the step starts.
     package var name: NodeName? { if case .node(let name) = self { name } else { nil } }
@@ -226,7 +232,7 @@ package struct PlannedEffect: Codable, Hashable, Sendable {
   package var node: NodeName
 }
 
-package enum PlannedUndo: Codable, Hashable, Sendable {
+package enum PlannedUndo: Codable, Hashable, Sendable, SchemaCases {
   case nothing
   case commands(effect: PlannedEffect?, place: PlannedTask.Place?)
   case restoreFile
@@ -234,6 +240,8 @@ package enum PlannedUndo: Codable, Hashable, Sendable {
   case restore(effect: PlannedEffect?)
   case covered(by: StepID)
   case none(because: String)
+
+  package static let caseNames = ["nothing", "commands", "restoreFile", "restore", "covered", "none"]
 }
 
 /// The membership that the plan expects after an act.

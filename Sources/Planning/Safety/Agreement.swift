@@ -54,12 +54,14 @@ package struct MemberView: Hashable, Codable, Sendable {
 
 /// One node's view, or why there is none.
 package struct NodeReport: Hashable, Codable, Sendable {
-  package enum Answer: Hashable, Codable, Sendable {
+  package enum Answer: Hashable, Codable, Sendable, SchemaCases {
     case view(MemberView)
     /// The node could not be reached, so its health is unknown.
     case unreachable(why: String, help: String?)
     /// The node was reached but gave no view, so it is unhealthy.
     case silent(String)
+
+    package static let caseNames = ["view", "unreachable", "silent"]
   }
 
   package var node: NodeName
