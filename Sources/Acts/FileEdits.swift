@@ -131,12 +131,10 @@ extension YAMLNode {
     switch content {
     case .scalar(let scalar):
       switch scalar.coreValue {
-      case .text(let text): return .text(ScalarText(text, at: location, layout: scalar.layout))
-      case .int(let number): return .constant(.integer(number))
-      case .float(let number) where number.isFinite: return .constant(.float(number))
-      case .exact(let number): return .constant(.exact(number))
-      case .bool(let flag): return .constant(.bool(flag))
-      case .float, .null: break
+      case .string: return text.map { .text($0) }
+      case .float(let number) where !number.isFinite: break
+      case let value?: return .constant(value)
+      case nil: break
       }
     case .sequence(let nodes) where !inList:
       let values = nodes.map { $0.settingValue("an element of \(name)", problems, inList: true) }

@@ -138,7 +138,7 @@ extension Shape where Result == Int {
     return .scalar(expected, schema: schema) { scalar in
       let isNumber = scalar.text.utf8.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
       let quoted = isNumber ? Int(scalar.text) : nil
-      let number: Int? = if case .int(let plain) = scalar.coreValue { plain } else { quoted }
+      let number: Int? = if case .integer(let plain) = scalar.coreValue { plain } else { quoted }
       return number.flatMap { range.contains($0) ? $0 : nil }
     }
   }

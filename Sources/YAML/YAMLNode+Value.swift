@@ -18,11 +18,11 @@ extension YAMLNode {
       return .object(object)
     case .scalar(let scalar):
       switch scalar.coreValue {
-      case .null: return .null
+      case nil, .list: return .null
       case .bool(let flag): return .bool(flag)
-      case .text(let text): return .string(text)
+      case .string(let text): return .string(text)
       case .float(let number): return number.isFinite ? .number(number) : refuseNumber(name, problems)
-      case .int(let number): return .integer(number)
+      case .integer(let number): return .integer(number)
       case .exact(let number): return .exact(number)
       }
     }

@@ -77,7 +77,7 @@ extension Shape where Result == BatchSize {
       ]
     ]
     return .scalar("a number of nodes such as 1, or a share of them such as 25%", schema: schema) { scalar in
-      if case .int(let count) = scalar.coreValue, (0...10_000).contains(count) { return .count(count) }
+      if case .integer(let count) = scalar.coreValue, (0...10_000).contains(count) { return .count(count) }
       guard scalar.text.hasSuffix("%"), let percent = Int(scalar.text.dropLast()), (0...100).contains(percent)
       else { return nil }
       return .percent(percent)

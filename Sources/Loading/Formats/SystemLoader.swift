@@ -59,7 +59,7 @@ struct SystemReader {
   }
 
   private func readDefaultValue(_ node: YAMLNode, _ name: String) -> NodeDefaultValue? {
-    if case .text = node.scalar?.coreValue, let text = node.text { return .text(text) }
+    if case .string = node.scalar?.coreValue, let text = node.text { return .text(text) }
     return node.plainValue(name, problems).map { .constant($0) }
   }
 
