@@ -35,17 +35,9 @@ package struct ScalarText: Hashable, Sendable {
         while before.last == newline { before.removeLast() }
       }
       place.line = firstLine + before.count { $0 == newline }
-      let lineStart = before.suffix(while: { $0 != newline })
+      let lineStart = before.lastIndex(of: newline).map { before[$0...].dropFirst() } ?? before
       place.column = indent + String(decoding: lineStart, as: UTF8.self).unicodeScalars.count + 1
     }
     return place
-  }
-}
-
-extension BidirectionalCollection {
-  fileprivate func suffix(while predicate: (Element) -> Bool) -> SubSequence {
-    var start = endIndex
-    while start > startIndex, predicate(self[index(before: start)]) { formIndex(before: &start) }
-    return self[start...]
   }
 }

@@ -59,15 +59,10 @@ package struct SourceFile: Sendable {
 
   /// The position of a byte of the text.
   package func location(atByte offset: Int) -> SourceLocation {
-    var low = 0
-    var high = lines.count
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if Int(lines[middle].lowerBound) <= offset { low = middle } else { high = middle }
-    }
-    let start = lines.isEmpty ? 0 : Int(lines[low].lowerBound)
+    let line = lines.lastIndex { $0.lowerBound <= offset } ?? 0
+    let start = Int(lines[line].lowerBound)
     let before = text.unicodeScalars[index(start)..<index(max(start, offset))]
-    return SourceLocation(file: path, line: low + 1, column: before.count + 1)
+    return SourceLocation(file: path, line: line + 1, column: before.count + 1)
   }
 
   private func index(_ byte: Int) -> String.Index {

@@ -17,14 +17,16 @@ func hasBareTag(_ file: SourceFile, from start: YAMLMark, to end: YAMLMark) -> B
   return false
 }
 
-/// The diagnostic for such a tag. `written` is the text that YAML would read.
-func bareTagProblem(_ written: String?, at place: SourceLocation) -> Diagnostic {
+/// `written` is the text that YAML would read.
+func tagProblem(_ tag: String, before written: String?) -> Diagnostic {
+  guard tag == "!" else {
+    return Diagnostic(
+      .error, "yaml-tag", "the tag \(quoted(tag)) is refused: the key decides the type of a value",
+      help: "remove the tag; quote a text that must not be read as a number")
+  }
   var help = "put the ! inside quotes with the text, or remove it"
   if let written, !written.isEmpty, written.utf8.count <= 60, !written.contains("\n") {
-    let inQuotes = written.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "''")
-    help = "quote the text with it: '! \(inQuotes)'"
+    help = "quote the text with it: '! \(written.replacing("'", with: "''"))'"
   }
-  return Diagnostic(
-    .error, "yaml-tag", "the ! before this value is lost: YAML reads it as a tag",
-    at: place, help: help)
+  return Diagnostic(.error, "yaml-tag", "the ! before this value is lost: YAML reads it as a tag", help: help)
 }

@@ -30,23 +30,15 @@ package final class Problems {
     report(Diagnostic(.error, code, message, at: location, help: help, notes: notes))
   }
 
-  /// All diagnostics, in the order of the text.
+  /// All diagnostics, in the order of the text. Those without a position come first.
   package func sorted() -> [Diagnostic] {
-    var all = diagnostics.enumerated()
-      .sorted { ($0.element.place, $0.offset) < ($1.element.place, $1.offset) }
-      .map(\.element)
+    let nowhere = SourceLocation(file: "", line: 0, column: 0)
+    var all = diagnostics.sorted { $0.location ?? nowhere < $1.location ?? nowhere }
     for severity in [Diagnostic.Severity.error, .warning] {
       guard let count = dropped[severity] else { continue }
       all.append(
         Diagnostic(severity, "too-many-problems", "\(count) more \(severity.rawValue)s are not shown"))
     }
     return all
-  }
-}
-
-extension Diagnostic {
-  /// Diagnostics without a location come first.
-  fileprivate var place: SourceLocation {
-    location ?? SourceLocation(file: "", line: 0, column: 0)
   }
 }

@@ -7,30 +7,22 @@ package struct YAMLReader: ~Copyable {
   private var events: YAMLEvents
   private var nodeCount = 0
 
-  /// Why reading stopped: an error that `read` still has to report, or one that is reported already.
-  private enum Stop: Error {
-    case syntax(YAMLSyntaxError)
-    case reported
-  }
+  /// Reading has stopped, and the reason is in `problems`.
+  private struct Stop: Error {}
 
   /// Nil if the text is not a single YAML document; the reason is in `problems`.
   package static func read(_ file: SourceFile, _ problems: Problems) -> YAMLNode? {
     guard let text = checkedYAMLText(file, problems) else { return nil }
     var reader = YAMLReader(file: file, problems: problems, events: YAMLEvents(text))
-    do throws(Stop) {
-      return try reader.document()
-    } catch {
-      if case .syntax(let error) = error { problems.report(explain(error, in: file)) }
-      return nil
-    }
+    return try? reader.document()
   }
 
   /// The text of one top-level key. Reading stops there, and builds no tree.
   package static func text(of key: String, in file: SourceFile) throws -> String? {
-    guard let text = checkedYAMLText(file, Problems()) else { throw Stop.reported }
+    guard let text = checkedYAMLText(file, Problems()) else { throw Stop() }
     var events = YAMLEvents(text)
     for _ in 0..<2 { _ = try events.next() }
-    guard case .mappingStart = try events.next().event else { throw Stop.reported }
+    guard case .mappingStart = try events.next().event else { throw Stop() }
     var (depth, isKey, isWanted) = (1, true, false)
     while (1...YAMLLimits.depth).contains(depth) {
       var scalar: String?
@@ -50,7 +42,8 @@ package struct YAMLReader: ~Copyable {
     do throws(YAMLSyntaxError) {
       return try events.next()
     } catch {
-      throw .syntax(error)
+      problems.report(explain(error, in: file))
+      throw Stop()
     }
   }
 
@@ -62,10 +55,9 @@ package struct YAMLReader: ~Copyable {
       case .streamStart, .documentEnd: continue
       case .documentStart where root == nil: root = try node(try next(), depth: 0)
       case .documentStart:
-        problems.error(
-          "second-document", "a second document starts here; the file must hold exactly one",
-          at: location(event), help: "remove the --- or put the rest into a file of its own")
-        throw .reported
+        try refuse(
+          "second-document", "a second document starts here; the file must hold exactly one", event,
+          help: "remove the --- or put the rest into a file of its own")
       default:
         if root == nil {
           problems.error(
@@ -78,33 +70,32 @@ package struct YAMLReader: ~Copyable {
 
   private mutating func node(_ event: MarkedEvent, depth: Int) throws(Stop) -> YAMLNode {
     try count(event, depth: depth)
-    let place = location(event)
+    return YAMLNode(content: try content(event, depth: depth), location: location(event))
+  }
+
+  private mutating func content(_ event: MarkedEvent, depth: Int) throws(Stop) -> YAMLNode.Content {
     switch event.event {
     case .scalar(let text, let style, let tag):
-      return refuse(tag: tag ?? bareTag(text, style, event), of: text, at: place)
-        ?? YAMLNode(
-          content: .scalar(
-            YAMLScalar(text: text, isPlain: style == .plain, layout: layout(text, style, event))),
-          location: place)
+      return refuse(tag: tag ?? bareTag(text, style, event), of: text, event)
+        ?? .scalar(YAMLScalar(text: text, isPlain: style == .plain, layout: layout(text, style, event)))
     case .sequenceStart(let tag):
       let elements = try sequence(depth: depth)
-      return refuse(tag: tag, at: place) ?? YAMLNode(content: .sequence(elements), location: place)
+      return refuse(tag: tag, event) ?? .sequence(elements)
     case .mappingStart(let tag):
       let entries = try mapping(depth: depth)
-      return refuse(tag: tag, at: place) ?? YAMLNode(content: .mapping(entries), location: place)
+      return refuse(tag: tag, event) ?? .mapping(entries)
     case .alias(let name):
       problems.error(
         "yaml-alias", "the alias \(quoted("*" + name)) is refused: every value is written where it is used",
-        at: place, help: "write the value out")
-      return YAMLNode(content: .refused, location: place)
-    default:
-      return YAMLNode(content: .refused, location: place)
+        at: location(event), help: "write the value out")
+      return .refused
+    default: return .refused
     }
   }
 
   private mutating func count(_ event: MarkedEvent, depth: Int) throws(Stop) {
     // Stop when the list of problems is full. This also ends alias bombs.
-    if problems.isFull { throw .reported }
+    if problems.isFull { throw Stop() }
     nodeCount += 1
     if depth >= YAMLLimits.depth {
       try refuse("too-deep", "nested more than \(YAMLLimits.depth) levels deep", event)
@@ -123,7 +114,7 @@ package struct YAMLReader: ~Copyable {
     _ code: String, _ message: String, _ event: MarkedEvent, help: String? = nil
   ) throws(Stop) {
     problems.error(code, message, at: location(event), help: help)
-    throw .reported
+    throw Stop()
   }
 
   private func bareTag(_ text: String, _ style: YAMLEvent.ScalarStyle, _ event: MarkedEvent) -> String? {
@@ -136,16 +127,10 @@ package struct YAMLReader: ~Copyable {
     return hasBareTag(file, from: event.start, to: event.end) ? "!" : nil
   }
 
-  private func refuse(tag: String?, of text: String? = nil, at place: SourceLocation) -> YAMLNode? {
+  private func refuse(tag: String?, of text: String? = nil, _ event: MarkedEvent) -> YAMLNode.Content? {
     guard let tag else { return nil }
-    guard tag != "!" else {
-      problems.report(bareTagProblem(text, at: place))
-      return YAMLNode(content: .refused, location: place)
-    }
-    problems.error(
-      "yaml-tag", "the tag \(quoted(tag)) is refused: the key decides the type of a value", at: place,
-      help: "remove the tag; quote a text that must not be read as a number")
-    return YAMLNode(content: .refused, location: place)
+    problems.report(tagProblem(tag, before: text).at(location(event)))
+    return .refused
   }
 
   private mutating func sequence(depth: Int) throws(Stop) -> [YAMLNode] {

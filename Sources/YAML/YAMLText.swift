@@ -23,8 +23,7 @@ func checkedYAMLText(_ file: SourceFile, _ problems: Problems) -> String? {
   }
   var directives = 0
   var startsLine = true
-  var position = 0
-  while position < bytes.count {
+  for position in bytes.indices {
     let byte = bytes[position]
     if byte < 0x20 || byte >= 0x7F, let scalar = scalar(bytes, position), !isAllowedInYAML(scalar) {
       problems.report(forbidden(scalar, at: file.location(atByte: position)))
@@ -40,7 +39,6 @@ func checkedYAMLText(_ file: SourceFile, _ problems: Problems) -> String? {
       }
     }
     startsLine = byte == 0x0A || byte == 0x0D
-    position += 1
   }
   return file.text
 }
