@@ -34,10 +34,8 @@ extension RunbookLibrary {
         let loaded = systems.system([name.rawValue]) { _ in loadSystem(name) }
         if let system = loaded.value { return dialectRule(system, [cluster]) }
         // Other errors of a system are reported when the system itself is checked.
-        return loaded.diagnostics.filter { $0.code == "no-such-system" }.map { missing in
-          var missing = missing
-          missing.location = cluster.system.location
-          return missing
+        return loaded.diagnostics.filter { $0.code == "no-such-system" }.map {
+          $0.at(cluster.system.location)
         }
       }
   }
@@ -48,16 +46,14 @@ extension RunbookLibrary {
       directoryEntries(directory).map { join(directory, $0) }.filter(isDirectory)
     }
     let absent = directories.filter { !isDirectory($0) }.map { directory in
-      FileProblem(
-        "no-such-file", "there is no directory \(directory) to look for runbooks in",
-        help: "correct BELAY_RUNBOOKS"
-      ).diagnostic()
+      Diagnostic(
+        .error, "no-such-file", "there is no directory \(directory) to look for runbooks in",
+        help: "correct BELAY_RUNBOOKS")
     }
     let closed = (directories + folders).filter { !mayList($0) }.map { folder in
-      FileProblem(
-        "unreadable-file", "the directory \(folder) may not be read by this user",
-        help: "check who owns it: ls -ld \(folder)"
-      ).diagnostic()
+      Diagnostic(
+        .error, "unreadable-file", "the directory \(folder) may not be read by this user",
+        help: "check who owns it: ls -ld \(folder)")
     }
     let misnamed = folders.flatMap { folder in
       directoryEntries(folder).filter { $0.hasSuffix(".yml") }.map { join(folder, $0) }
@@ -99,7 +95,7 @@ package func loadSystem(path: String) -> LoadResult<ClusterSystem> {
     let name = directory.flatMap { $0.contains(".") ? nil : SystemName(String($0)) }
     return Loading.loadSystem(try readTextFile(path), name: name)
   } catch {
-    return LoadResult(nil, diagnostics: [error.diagnostic()], sources: [])
+    return LoadResult(error)
   }
 }
 

@@ -14,6 +14,8 @@ package struct LoadResult<Loaded: Sendable>: Sendable {
     self.init(value, diagnostics: problems.sorted(), sources: sources)
   }
 
+  init(_ problem: FileProblem) { self.init(nil, diagnostics: [problem.diagnostic()], sources: []) }
+
   package func map<Other>(_ transform: (Loaded) -> Other) -> LoadResult<Other> {
     LoadResult<Other>(value.map(transform), diagnostics: diagnostics, sources: sources)
   }

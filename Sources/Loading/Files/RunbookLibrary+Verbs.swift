@@ -10,10 +10,7 @@ extension RunbookLibrary {
   /// The runbook with this verb. Runbooks named like the verb are tried first, which usually saves reading the others.
   package func entry(giving wanted: String, of system: SystemName? = nil) -> Entry? {
     let candidates = entries().filter { system == nil || $0.name.system == system }
-    let (named, others) = (
-      candidates.filter { $0.name.last == wanted }, candidates.filter { $0.name.last != wanted }
-    )
-    return (named + others).first { verb($0) == wanted }
+    return (candidates.filter { $0.name.last == wanted } + candidates).first { verb($0) == wanted }
   }
 
   /// Reports verbs that two runbooks of one system share, because only the first could run.

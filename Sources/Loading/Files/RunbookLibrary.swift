@@ -52,14 +52,9 @@ package struct RunbookLibrary: Sendable {
     do throws(FileProblem) {
       let place = try find()
       let file = try readTextFile(place.path)
-      if let result = try calls.enter(place.path) { return result }
-      let result = load(file, place, clusters, calls)
-      calls.leave(with: result)
-      return result
+      return try calls.result(for: place.path) { load(file, place, clusters, calls) }
     } catch {
-      let problems = Problems()
-      problems.report(error.diagnostic())
-      return LoadResult(nil, problems, sources: [])
+      return LoadResult(error)
     }
   }
 
@@ -81,9 +76,7 @@ package struct RunbookLibrary: Sendable {
       }
       return Loading.loadSystem(try readTextFile(path), name: name)
     } catch {
-      let problems = Problems()
-      problems.report(error.diagnostic())
-      return LoadResult(nil, problems, sources: [])
+      return LoadResult(error)
     }
   }
 
@@ -168,11 +161,14 @@ package struct RunbookLibrary: Sendable {
     return [own] + directories.map { join($0, system) }.filter { $0 != own }
   }
 
+  private func staysInside(_ path: String) -> Bool {
+    path.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { !["", ".", ".."].contains($0) }
+  }
+
   /// The path of a file that `copy:` sends to nodes. It is next to the runbook or in a directory of its system.
   private func shippedFile(_ name: String, _ place: Place) throws(FileProblem) -> String {
     if name.hasPrefix("/") { return name }
-    let parts = name.split(separator: "/", omittingEmptySubsequences: false)
-    guard !name.isEmpty, !parts.contains(where: { $0.isEmpty || $0 == ".." || $0 == "." }) else {
+    guard staysInside(name) else {
       throw FileProblem(
         "bad-path", "a file to copy is named by its path from the runbook's directory on, without . and ..")
     }
@@ -185,8 +181,7 @@ package struct RunbookLibrary: Sendable {
   }
 
   private func template(_ name: String, _ place: Place) throws(FileProblem) -> SourceFile {
-    let parts = name.split(separator: "/", omittingEmptySubsequences: false)
-    guard !name.isEmpty, !parts.contains(where: { $0.isEmpty || $0 == ".." || $0 == "." }) else {
+    guard staysInside(name) else {
       throw FileProblem(
         "bad-template", "a template is named by its path inside templates/, without . and ..")
     }
@@ -202,25 +197,24 @@ package struct RunbookLibrary: Sendable {
 
 /// The runbooks that call each other during one load. Reads each file once, and refuses cycles.
 private final class CallTree {
+  typealias Loaded = LoadResult<LoadedRunbook>
+
   let systems: SystemCache
   private var open: [String] = []
-  private var done: [String: LoadResult<LoadedRunbook>] = [:]
+  private var done: [String: Loaded] = [:]
 
   init(_ systems: SystemCache) { self.systems = systems }
 
-  /// The result, if this runbook was loaded before.
-  func enter(_ path: String) throws(FileProblem) -> LoadResult<LoadedRunbook>? {
+  func result(for path: String, _ load: () -> Loaded) throws(FileProblem) -> Loaded {
     if let result = done[path] { return result }
     guard !open.contains(path) else {
       throw FileProblem("cycle", "it uses itself, directly or through others")
     }
     guard open.count < 8 else { throw FileProblem("too-deep", "too many runbooks call each other") }
     open.append(path)
-    return nil
-  }
-
-  func leave(with result: LoadResult<LoadedRunbook>) {
-    if let path = open.popLast() { done[path] = result }
+    let result = load()
+    done[open.removeLast()] = result
+    return result
   }
 }
 

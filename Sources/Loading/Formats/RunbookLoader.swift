@@ -48,8 +48,7 @@ package func loadRunbook(
 
 /// For callers without a library.
 package func noRunbooks(_ name: String) -> LoadResult<LoadedRunbook> {
-  let diagnostic = Diagnostic(.error, "no-such-runbook", "there is no runbook \(quoted(name))")
-  return LoadResult(nil, diagnostics: [diagnostic], sources: [])
+  LoadResult(FileProblem("no-such-runbook", "there is no runbook \(quoted(name))"))
 }
 
 struct RunbookReader {

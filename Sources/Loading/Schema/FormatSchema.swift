@@ -21,11 +21,8 @@ package enum WrittenFormat: String, CaseIterable, Sendable {
   private func read(_ root: YAMLNode, _ problems: Problems) {
     switch self {
     case .runbook:
-      let surroundings = RunbookSurroundings(
-        files: RunbookFiles(
-          template: { name throws(FileProblem) in
-            throw FileProblem("no-such-template", "there is no template \(quoted(name))")
-          }, path: { $0 }), runbooks: noRunbooks)
+      let files = RunbookFiles(template: { SourceFile(path: $0, text: "") }, path: { $0 })
+      let surroundings = RunbookSurroundings(files: files, runbooks: noRunbooks)
       let reader = RunbookReader(problems: problems, expectedName: nil, surroundings: surroundings)
       _ = reader.read(root, RunbookContext())
     case .system: _ = SystemReader(problems: problems, expectedName: nil).read(root)
