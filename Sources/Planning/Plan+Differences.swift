@@ -8,26 +8,16 @@ extension Plan {
   }
 
   package func changes(to fresh: Plan, edits: [String: [SourceEdit]] = [:]) -> [PlanDifference] {
-    var found: [PlanDifference] = []
-    if runbook != fresh.runbook {
-      found.append(PlanDifference(.runbook, "the runbook was \(runbook) and is \(fresh.runbook)"))
-    }
+    var found = difference(.runbook, "the runbook", \.runbook, to: fresh) { $0.rawValue }
     found += sourceChanges(to: fresh, edits)
-    for name in Set(inputs.keys).union(fresh.inputs.keys).sorted() where inputs[name] != fresh.inputs[name] {
-      found.append(
-        PlanDifference(
-          .input, name,
-          "input \(name) was \(inputs[name]?.text ?? "absent") and is \(fresh.inputs[name]?.text ?? "absent")"
-        ))
+    for name in Set(inputs.keys).union(fresh.inputs.keys).sorted() {
+      found += difference(.input, "input \(name)", \.inputs[name], name: name, to: fresh) {
+        $0?.text ?? "absent"
+      }
     }
     found += nodeChanges(to: fresh)
-    if dangerPhrases != fresh.dangerPhrases {
-      func written(_ phrases: [String]) -> String {
-        phrases.isEmpty ? "nothing" : phrases.joined(separator: "; ")
-      }
-      found.append(
-        PlanDifference(
-          .danger, "what will be lost was \(written(dangerPhrases)) and is \(written(fresh.dangerPhrases))"))
+    found += difference(.danger, "what will be lost", \.dangerPhrases, to: fresh) {
+      $0.isEmpty ? "nothing" : $0.joined(separator: "; ")
     }
     if approval != fresh.approval {
       func written(_ approval: PlanApproval?) -> String {
@@ -41,6 +31,17 @@ extension Plan {
     }
     found += membershipChanges(to: fresh) + stepChanges(to: fresh)
     return found.isEmpty ? otherChanges(to: fresh) : found
+  }
+
+  /// `label was … and is …`, if the part differs.
+  private func difference<Part: Equatable>(
+    _ subject: PlanDifference.Subject, _ label: String, _ part: (Plan) -> Part, name: String = "",
+    to fresh: Plan,
+    write: (Part) -> String
+  ) -> [PlanDifference] {
+    let (old, new) = (part(self), part(fresh))
+    return old == new
+      ? [] : [PlanDifference(subject, name, "\(label) was \(write(old)) and is \(write(new))")]
   }
 
   private func sourceChanges(to fresh: Plan, _ edits: [String: [SourceEdit]]) -> [PlanDifference] {
@@ -99,20 +100,12 @@ extension Plan {
   }
 
   private func membershipChanges(to fresh: Plan) -> [PlanDifference] {
-    var found: [PlanDifference] = []
-    if cluster != fresh.cluster {
-      found.append(
-        PlanDifference(
-          .cluster,
-          "the cluster was \(cluster?.rawValue ?? "none") and is \(fresh.cluster?.rawValue ?? "none")"))
+    var found = difference(.cluster, "the cluster", \.cluster, to: fresh) { $0?.rawValue ?? "none" }
+    found += difference(.cluster, "the cluster's id", \.before?.membership?.cluster, to: fresh) {
+      $0 ?? "unknown"
     }
     let old = before?.membership
     let now = fresh.before?.membership
-    if old?.cluster != now?.cluster {
-      found.append(
-        PlanDifference(
-          .cluster, "the cluster's id was \(old?.cluster ?? "unknown") and is \(now?.cluster ?? "unknown")"))
-    }
     for member in (old?.identity ?? []).subtracting(now?.identity ?? []).sorted() {
       found.append(PlanDifference(.member, member, .removed, "member is gone or changed: \(member)"))
     }

@@ -7,29 +7,22 @@ extension Plan {
     var found: [PlanDifference] = []
     let mine = Dictionary(steps.map { ($0.id, $0) }) { first, _ in first }
     let new = Set(fresh.steps.map(\.id))
-    for step in steps where !new.contains(step.id) {
+    func add(_ step: PlannedStep, _ change: PlanDifference.Change, _ text: String) {
       found.append(
-        PlanDifference(.step, step.id.rawValue, .removed, "step \(step.id) (\(step.source)) is gone"))
+        PlanDifference(.step, step.id.rawValue, change, "step \(step.id) (\(step.source)) \(text)"))
     }
+    for step in steps where !new.contains(step.id) { add(step, .removed, "is gone") }
     for step in fresh.steps {
-      let text: String
-      guard let old = mine[step.id] else {
-        found.append(
-          PlanDifference(.step, step.id.rawValue, .added, "step \(step.id) (\(step.source)) is new"))
-        continue
+      switch mine[step.id] {
+      case nil: add(step, .added, "is new")
+      case let old? where old.condition != step.condition:
+        add(step, .changed, "has another condition now: \(step.condition.text)")
+      case let old? where old.withoutPreviews != step.withoutPreviews:
+        found.append(PlanDifference(.step, step.id.rawValue, old.change(to: step)))
+      default: break
       }
-      if old.condition != step.condition {
-        text = "step \(step.id) (\(step.source)) has another condition now: \(step.condition.text)"
-      } else if old.withoutPreviews != step.withoutPreviews {
-        text = old.change(to: step)
-      } else {
-        continue
-      }
-      found.append(PlanDifference(.step, step.id.rawValue, text))
     }
-    let common = Set(mine.keys).intersection(new)
-    if found.isEmpty, steps.map(\.id).filter(common.contains) != fresh.steps.map(\.id).filter(common.contains)
-    {
+    if found.isEmpty, steps.map(\.id) != fresh.steps.map(\.id) {
       found.append(PlanDifference(.step, "the steps would run in another order"))
     }
     return found
