@@ -31,13 +31,16 @@ package enum InputType: Hashable, Sendable {
     }
   }
 
-  /// Whether it takes a node that the inventory gives this state.
-  package func takes(_ state: NodeState) -> Bool {
+  /// Nil if the input takes any node, or no node.
+  package var nodeState: NodeState? {
     switch self {
-    case .node(let wanted?), .nodes(let wanted?): wanted == state
-    default: isOfNodes
+    case .node(let state), .nodes(let state): state
+    default: nil
     }
   }
+
+  /// Whether it takes a node that the inventory gives this state.
+  package func takes(_ state: NodeState) -> Bool { isOfNodes && (nodeState ?? state) == state }
 
   package var isOfNodes: Bool {
     switch self {

@@ -10,24 +10,22 @@ package func nodeValues(_ node: Node, system: ClusterSystem?) -> Value.Object {
     "state": .string(node.state.rawValue),
   ]
   for (key, value) in node.variables.entries { values[key] = value }
-  let defaults = (system?.nodeDefaults ?? []).filter { values[$0.name] == nil }
-  for entry in defaults {
-    if case .constant(let value) = entry.value { values[entry.name] = value }
+  var open: [(name: String, template: TextTemplate)] = []
+  for entry in (system?.nodeDefaults ?? []).filter({ values[$0.name] == nil }) {
+    switch entry.value {
+    case .constant(let value): values[entry.name] = value
+    case .text(let text): open.append((entry.name, TextTemplate.parse(text.text).template))
+    }
   }
   // Defaults may refer to each other in any order. Each round resolves at least one, or the loop ends.
-  var open = defaults.compactMap { entry -> (String, TextTemplate)? in
-    guard case .text(let text) = entry.value else { return nil }
-    return (entry.name, TextTemplate.parse(text.text).template)
-  }
-  var progress = true
-  while progress, !open.isEmpty {
-    let waiting = open.count
+  var waiting = Int.max
+  while open.count < waiting {
+    waiting = open.count
     open.removeAll { name, template in
       guard let text = template.rendered(from: values) else { return false }
       values[name] = .string(text)
       return true
     }
-    progress = open.count < waiting
   }
   return values
 }
@@ -46,9 +44,7 @@ extension TextTemplate {
 extension Value {
   /// The value at a dotted path; nil if any part of the path is missing.
   package func at(_ path: some Collection<String>) -> Value? {
-    var value: Value? = self
-    for key in path { value = value?[key] }
-    return value
+    path.reduce(Optional(self)) { $0?[$1] }
   }
 
   /// The value as text in a command or a file; nil for null.

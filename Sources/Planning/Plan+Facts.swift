@@ -11,6 +11,16 @@ extension Plan {
     return nil
   }
 
+  /// The confirmation phrases of this plan, each once.
+  package var dangerPhrases: [String] {
+    ((danger.map { [$0] } ?? []) + steps.flatMap { $0.danger ?? [] }).withoutRepetitions
+  }
+
+  /// The confirmation phrases that this step needs before it starts.
+  package func dangerPhrases(of step: StepID) -> [String] {
+    (danger.map { [$0] } ?? []) + (self.step(step)?.danger ?? [])
+  }
+
   /// The clusters that a run locks, in the order in which every run locks them: of two runs that want the same clusters,
   /// one then gets all of them.
   package var lockedClusters: [ClusterName] { ((depends ?? []) + [cluster].compactMap(\.self)).sorted() }

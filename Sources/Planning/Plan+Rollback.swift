@@ -1,35 +1,32 @@
 package import Model
 
 extension Plan {
+  /// The acts that are not skipped.
+  var activeActs: [PlannedStep] { steps.filter(\.isActiveAct) }
+
   /// The acts that are undone when `step` fails, in order: every act that may have run before it,
   /// and the step itself if it is an act. Finished turns, and what came before them, stay done.
   package func rollback(whenFailing step: StepID) -> [StepID] {
     guard let position = steps.firstIndex(where: { $0.id == step }) else { return [] }
     let finished = finishedTurns(before: step)
-    let done = steps[...position].filter {
-      $0.role == .act && !$0.isSkipped && !$0.isKept(after: finished)
-    }
-    let undone = Set(done.lazy.filter(\.undo.acts).map(\.id))
-    return rollbackOrder(of: Set(done.map(\.id)), in: steps.map(\.id)).filter(undone.contains)
+    let done = steps[...position].filter { $0.isActiveAct && !$0.isKept(after: finished) }
+    return rollbackOrder(of: Set(done.filter(\.undo.acts).map(\.id)), in: steps.map(\.id))
   }
 
   /// The turns with acts that are certainly finished when `step` starts.
   package func finishedTurns(before step: StepID) -> [PlannedTurn] {
     guard let own = self.step(step)?.turn else { return [] }
     let before = StepGraph(steps.map { ($0.id, $0.needs) }).ancestors(of: step)
-    let acting = steps.filter { $0.role == .act && !$0.isSkipped }.compactMap(\.turn)
+    let acting = activeActs.compactMap(\.turn)
     let unfinished = Set(steps.filter { !before.contains($0.id) }.compactMap(\.turn))
     return acting.filter { $0 != own && !unfinished.contains($0) }.withoutRepetitions
   }
 
-  package var changesSomething: Bool { steps.contains { $0.role == .act && !$0.isSkipped } }
+  package var changesSomething: Bool { steps.contains(where: \.isActiveAct) }
 
   /// Whether the plan changes the cluster or a node, and not only the controller.
   package var changesNodes: Bool {
-    steps.contains { step in
-      guard step.role == .act, !step.isSkipped else { return false }
-      return step.effect != nil || step.tasks.contains { $0.place != .node(.controller) }
-    }
+    activeActs.contains { $0.effect != nil || $0.tasks.contains { $0.place != .node(.controller) } }
   }
 
   package var pointsOfNoReturn: [PlannedStep] {

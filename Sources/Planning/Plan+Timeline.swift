@@ -39,10 +39,6 @@ extension Plan {
   }
 }
 
-extension PlannedStep {
-  package var isSkipped: Bool { if case .skipped = condition { true } else { false } }
-}
-
 extension TimelineEntry {
   package init(_ membership: Membership, after step: StepID?, verdict: GuardVerdict? = nil) {
     let voters = membership.voters

@@ -141,6 +141,9 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   /// `file:line` in the runbook.
   package var source: String
 
+  package var isSkipped: Bool { if case .skipped = condition { true } else { false } }
+  var isActiveAct: Bool { role == .act && !isSkipped }
+
   /// A query that must become true after the undo. Until then the act is still to undo.
   package struct UndoCheck: Codable, Hashable, Sendable {
     package var expect: String

@@ -95,8 +95,8 @@ extension Plan {
     guard let membership = before?.membership else { return }
     let absent = Set((membership.absent ?? []).map(\.node))
     for (declaration, value) in inputs {
-      guard let (state, names) = value.wanted(as: declaration.type) else { continue }
-      for name in names {
+      guard let state = declaration.type.nodeState else { continue }
+      for name in value.nodes ?? [] {
         let isMember = membership.member(of: name) != nil
         let isWrong = state == .spare ? isMember : !isMember && !absent.contains(name)
         guard isWrong else { continue }
@@ -105,17 +105,6 @@ extension Plan {
         // A runbook and the runbooks that it calls often name the same node.
         if !refusals.contains(refusal) { refusals.append(refusal) }
       }
-    }
-  }
-}
-
-extension InputValue {
-  /// The given nodes, with the state that the input's type requires.
-  fileprivate func wanted(as type: InputType) -> (NodeState, [NodeName])? {
-    switch (type, self) {
-    case (.node(let state?), .node(let name)): (state, [name])
-    case (.nodes(let state?), .nodes(let names)): (state, names)
-    default: nil
     }
   }
 }

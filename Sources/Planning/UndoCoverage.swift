@@ -23,9 +23,7 @@ package struct UndoCoverage: Codable, Hashable, Sendable {
 }
 
 extension Plan {
-  package var undoCoverage: [UndoCoverage] {
-    steps.filter { $0.role == .act && !$0.isSkipped }.map(\.coverage)
-  }
+  package var undoCoverage: [UndoCoverage] { activeActs.map(\.coverage) }
 
   /// Refuses acts whose promised undo would never run.
   var undoRefusals: [Refusal] {
@@ -34,10 +32,7 @@ extension Plan {
     func reason(_ step: PlannedStep) -> String? {
       switch step.undo {
       case .covered(let by):
-        let why =
-          if let covering = byID[by] { covering.reasonNotToCover(step) } else {
-            "is not in the plan" as String?
-          }
+        let why = byID[by] == nil ? "is not in the plan" : byID[by]?.reasonNotToCover(step)
         return why.map { "no step would undo it: \(by), which covers it, \($0)" }
       case .nothing where step.effect?.kind.needsNoUndo != true: return "no step would undo it"
       case .commands(_, .node(let node)?)
@@ -46,7 +41,7 @@ extension Plan {
       default: return nil
       }
     }
-    return steps.filter { $0.role == .act && !$0.isSkipped }.compactMap { step in
+    return activeActs.compactMap { step in
       reason(step).map { Refusal(step: step.id, reason: $0) }
     }
   }

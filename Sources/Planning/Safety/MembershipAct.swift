@@ -22,7 +22,7 @@ extension Plan {
     var before: [StepID: Set<Int>] = [:]
     for step in steps {
       let needs = step.needs.reduce(into: Set<Int>()) { $0.formUnion(before[$1] ?? []) }
-      guard step.role == .act, !step.isSkipped, step.effect != nil || step.undo.effect != nil else {
+      guard step.isActiveAct, step.effect != nil || step.undo.effect != nil else {
         before[step.id] = needs
         continue
       }

@@ -93,8 +93,10 @@ struct Expansion {
     }
     var frame = outer
     var names: [String: StepID] = [:]
-    for step in steps where !step.isLoop { names[step.id.rawValue] = StepID(outer.prefix + step.id.rawValue) }
-    if frame.locals != nil { frame.locals?.steps.merge(names) { _, own in own } }
+    for step in steps where step.loop == nil {
+      names[step.id.rawValue] = StepID(outer.prefix + step.id.rawValue)
+    }
+    frame.locals?.steps.merge(names) { _, own in own }
     var exits: [StepID: [StepID]] = [:]
     let byID = Dictionary(steps.map { ($0.id, $0) }) { first, _ in first }
     for id in order {
@@ -239,8 +241,4 @@ extension StepPlanner {
     }
     return isComplete ? written : nil
   }
-}
-
-extension Step {
-  fileprivate var isLoop: Bool { if case .loop = body { true } else { false } }
 }

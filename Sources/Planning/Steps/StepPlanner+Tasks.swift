@@ -17,10 +17,8 @@ extension StepPlanner {
     // `serial:` divides the nodes into batches. If there is only one node, it divides the elements of `each:`.
     let dividesNodes = places.count > 1
     let count = dividesNodes ? places.count : loops.count
-    var batches: [Int] = []
-    for (batch, members) in (step.serial ?? [.percent(100)]).batches(of: Array(0..<count)).enumerated() {
-      batches += members.map { _ in batch }
-    }
+    let batches = (step.serial ?? [.percent(100)]).batches(of: Array(0..<count)).enumerated()
+      .flatMap { repeatElement($0.offset, count: $0.element.count) }
     for (placeIndex, place) in places.enumerated() {
       for (loopIndex, loop) in loops.enumerated() {
         var task = task(at: place, loop: loop, forecast)
@@ -35,7 +33,7 @@ extension StepPlanner {
   private func task(at place: PlannedTask.Place, loop: LoopBinding?, _ forecast: Forecast) -> PlannedTask {
     let local = scope.at(place.name, loop: loop)
     var task = PlannedTask(place: place, loop: loop, work: .query)
-    if case .command(let undo)? = step.rollback {
+    if let undo = step.undoCommand {
       // In an undo, `here` is the node where the undo runs.
       let there = placeOfUndo(undo.at) ?? place
       task.undo = command(undo.run, in: scope.at(there.name, loop: loop), isAfterAct: true)

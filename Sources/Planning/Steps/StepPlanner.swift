@@ -43,7 +43,7 @@ struct StepPlanner {
       }
     result.danger = dangers.isEmpty ? nil : dangers.withoutRepetitions
     result.undo = undo(of: result.effect)
-    if case .command(let undo)? = step.rollback {
+    if let undo = step.undoCommand {
       result.undoCheck = undo.verify.map { .init(expect: $0.text, withinSeconds: seconds(undo.within) ?? 60) }
       result.undoTimeoutSeconds = seconds(undo.timeout)
     }
