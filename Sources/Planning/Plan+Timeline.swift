@@ -22,7 +22,7 @@ extension Plan {
             verdict: verdict))
       }
       let declared = judgeDeclared(effect, of: step.id, on: membership, nodes)
-      membership = membership.applying(effect.kind, to: effect.node)
+      membership = membership.applying(effect)
       var entry = TimelineEntry(membership, after: step.id, verdict: verdict)
       entry.declared = declared.isEmpty ? nil : declared
       timeline.append(entry)

@@ -50,12 +50,8 @@ extension Observation {
     let speaking = Set(reports.filter { $0.view.map { ids.contains($0.selfID) } ?? false }.map(\.node))
     let absent = expected.filter { membership.member(of: $0) == nil && !speaking.contains($0) }
     membership.listsDead = listsDead ? true : nil
-    membership.absent =
-      absent.isEmpty
-      ? nil
-      : absent.map { node in
-        AbsentMember(node: node, mayVote: membership.hasVotes && !listsDead)
-      }
+    let mayVote = membership.hasVotes && !listsDead
+    membership.absent = absent.isEmpty ? nil : absent.map { AbsentMember(node: $0, mayVote: mayVote) }
     membership.excuse(changes)
     self.membership = membership
   }

@@ -101,40 +101,40 @@ package struct Observation: Codable, Hashable, Sendable {
 package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observation {
   let views = reports.compactMap(\.view)
   let problems = problemsOfViews(views)
-  func refused(_ reasons: [String]) -> Observation {
-    Observation(reports: reports, membership: nil, disagreements: reasons + problems)
+  func refused(_ reason: String) -> Observation {
+    Observation(reports: reports, membership: nil, disagreements: [reason] + problems)
   }
-  guard let term = views.map(\.term).max() else { return refused(["no member answered"]) }
+  guard let term = views.map(\.term).max() else { return refused("no member answered") }
   let current = views.filter { $0.term == term }
   let stale = views.filter { $0.term < term }
 
   if let (one, other) = doubles(views) {
-    return refused(["\(one.reporter) and \(other.reporter) both answer as member \(one.selfID)"])
+    return refused("\(one.reporter) and \(other.reporter) both answer as member \(one.selfID)")
   }
   let clusters = Set(views.map(\.cluster))
   if clusters.count > 1 {
-    return refused(["the members belong to different clusters: \(clusters.sorted().joined(separator: ", "))"])
+    return refused("the members belong to different clusters: \(clusters.sorted().joined(separator: ", "))")
   }
   let leaders = Set(current.compactMap(\.leader))
   if leaders.count > 1 {
-    return refused([
+    return refused(
       "members report \(leaders.count) leaders in term \(term): \(leaders.map(\.rawValue).sorted().joined(separator: ", "))"
-    ])
+    )
   }
-  if let difference = differingMembers(current) { return refused([difference]) }
+  if let difference = differingMembers(current) { return refused(difference) }
 
   guard let reported = current.lazy.compactMap(\.members).first else {
-    return refused(["no member in the current term \(term) lists the members"])
+    return refused("no member in the current term \(term) lists the members")
   }
   let voterIDs = Set(reported.filter { !$0.isLearner }.map(\.id))
   let witnesses = current.filter { $0.members != nil && voterIDs.contains($0.selfID) }
   let isLeaderHeard = voting.trustsLeader && witnesses.contains { $0.selfID == $0.leader }
   guard isLeaderHeard || witnesses.count >= quorum(of: voterIDs.count) else {
-    return refused([
+    return refused(
       "only \(witnesses.count) of \(voterIDs.count) voters answered, and a quorum needs \(quorum(of: voterIDs.count))"
-    ])
+    )
   }
-  if let other = clusterOfItsOwn(stale, newest: term) { return refused([other]) }
+  if let other = clusterOfItsOwn(stale, newest: term) { return refused(other) }
   var notes = stale.map { "\($0.reporter) is behind: it reports term \($0.term), the others \(term)" }
   // A leader with too few followers is not the leader yet, or no longer.
   let followers = witnesses.count { $0.leader != nil }
@@ -225,17 +225,9 @@ private func merged(
   } else {
     health = .unknown
   }
+  var record = reported.record
+  for (key, value) in own?.own?.entries ?? [] { record[key] = value }
   return Member(
     id: reported.id, node: reported.node, name: reported.name, isVoter: !reported.isLearner,
-    health: health, isLeader: reported.id == leader, index: own?.index,
-    record: reported.record.merging(own?.own))
-}
-
-extension Value.Object {
-  fileprivate func merging(_ other: Value.Object?) -> Value.Object {
-    guard let other else { return self }
-    var merged = self
-    for (key, value) in other.entries { merged[key] = value }
-    return merged
-  }
+    health: health, isLeader: reported.id == leader, index: own?.index, record: record)
 }

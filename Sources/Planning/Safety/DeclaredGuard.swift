@@ -64,7 +64,7 @@ extension PlannedGuard {
     var target = nodes[effect.node] ?? ["name": .string(effect.node.rawValue)]
     target["member"] = membership.member(of: effect.node).map(memberValue) ?? .null
     let bindings: [String: Value] = [
-      "cluster": value(membership), "after": value(membership.applying(effect.kind, to: effect.node)),
+      "cluster": value(membership), "after": value(membership.applying(effect)),
       "target": .object(target), "effect": .string(effect.kind.rawValue),
     ]
     func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String) -> DeclaredVerdict {

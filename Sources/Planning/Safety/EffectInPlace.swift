@@ -7,8 +7,7 @@ extension Membership {
     switch effect.kind {
     case .remove: return now == nil ? "\(effect.node) is no longer a member" : nil
     case .addLearner: return now == nil ? nil : "\(effect.node) is a member already"
-    case .addVoter: return now?.isVoter == true ? "\(effect.node) is a voter already" : nil
-    case .promote: return now?.isVoter == true ? "\(effect.node) is a voter already" : nil
+    case .addVoter, .promote: return now?.isVoter == true ? "\(effect.node) is a voter already" : nil
     case .transferLeadership:
       guard let leader, leader.node != effect.node else { return nil }
       return "\(leader.label) is the leader already"

@@ -13,7 +13,7 @@ extension MembershipProof {
   mutating func note(_ index: Int, from old: Membership, to new: Membership) {
     guard let kind = loss(from: old, to: new) else { return }
     let isMeanwhile = acts[index].effect?.kind == .restart
-    let end = isMeanwhile ? nil : recovery(after: index, in: new)
+    let end = isMeanwhile ? nil : recovery(from: new, by: \.effect, of: acts[(index + 1)...])
     let when =
       isMeanwhile
       ? "while \(acts[index].id) runs" : "from \(acts[index].id) " + (end.map { "until \($0)" } ?? "on")
@@ -27,14 +27,7 @@ extension MembershipProof {
     _ index: Int, from old: Membership, to new: Membership, left: Set<Int>
   ) {
     guard let kind = loss(from: old, to: new) else { return }
-    // Find the undo that ends the risk, if there is one.
-    var membership = new
-    var end: StepID?
-    for other in left.sorted(by: >) {
-      guard end == nil, let undo = acts[other].undo else { continue }
-      membership = membership.applying(undo.kind, to: undo.node)
-      if membership.tolerance > new.tolerance { end = acts[other].id }
-    }
+    let end = recovery(from: new, by: \.undo, of: left.sorted(by: >).map { acts[$0] })
     tell(
       SafetyConcern(
         kind: kind, step: nil, until: end, undo: acts[index].id,
@@ -47,12 +40,14 @@ extension MembershipProof {
     return old.tolerance >= 1 && new.tolerance == 0 ? .noSpare : nil
   }
 
-  /// The next act in the plan's order that raises the tolerance again.
-  private func recovery(after index: Int, in membership: Membership) -> StepID? {
+  /// The first of these acts whose effect, or undo, raises the tolerance again.
+  private func recovery(
+    from membership: Membership, by change: (MembershipAct) -> PlannedEffect?,
+    of acts: some Sequence<MembershipAct>
+  ) -> StepID? {
     var next = membership
-    for act in acts[(index + 1)...] {
-      guard let effect = act.effect else { continue }
-      next = next.applying(effect.kind, to: effect.node)
+    for act in acts {
+      next = next.applying(change(act))
       if next.tolerance > membership.tolerance { return act.id }
     }
     return nil
@@ -69,7 +64,7 @@ extension MembershipProof {
   }
 
   mutating func noteRefusedUndo(
-    of index: Int, in state: State, since start: State, _ verdict: GuardVerdict, hadNoEffect: Bool
+    of index: Int, failed: Failed?, since start: State, _ verdict: GuardVerdict, hadNoEffect: Bool
   ) {
     let after = start.done.max().map { acts[$0].id }
     let reason = verdict.reason
@@ -81,7 +76,7 @@ extension MembershipProof {
           text: "if \(id) fails without any effect, its undo is refused and stays pending (\(reason)); "
             + "add `landed:` to the step, so that belay sees that there is nothing to undo"))
     }
-    let names = names(of: state.failed, in: start.membership)
+    let names = names(of: failed, in: start.membership)
     let known = concerns.indices.filter { at in
       concerns[at].kind == .undoRefused && concerns[at].undo == acts[index].id
     }
@@ -127,18 +122,9 @@ extension MembershipProof {
 
   /// Reports members that are missing or left over after a rollback of the whole run.
   mutating func noteWhatIsLeftAtTheEnd() {
-    var membership = before
-    for act in acts {
-      if let effect = act.effect { membership = membership.applying(effect.kind, to: effect.node) }
-    }
-    for act in acts.reversed() {
-      guard let undo = act.undo else { continue }
-      if let verdict = membership.judge(undo.kind, on: undo.node, learnerCaughtUp: true),
-        verdict.decision != .allow
-      {
-        continue
-      }
-      membership = membership.applying(undo.kind, to: undo.node)
+    var membership = acts.reduce(before) { $0.applying($1.effect) }
+    for undo in acts.reversed().compactMap(\.undo) where membership.objection(to: undo) == nil {
+      membership = membership.applying(undo)
     }
     let missing = before.seatNames.subtracting(membership.seatNames).sorted()
     let extra = membership.seatNames.subtracting(before.seatNames).sorted()

@@ -60,11 +60,8 @@ struct MembershipProof {
           kind: .noSpare,
           text: "before anything is done, \(before.serving): one more failure stops the cluster"))
     }
-    var open = [State(done: [], membership: before)]
-    var next = 0
-    while next < open.count {
-      let state = open[next]
-      next += 1
+    var open: ArraySlice = [State(done: [], membership: before)]
+    while let state = open.popFirst() {
       guard forward.insert(state).inserted else { continue }
       guard spend(on: state) else { break }
       checkRollbacks(from: state)
@@ -98,12 +95,9 @@ struct MembershipProof {
   private mutating func follow(_ index: Int, from state: State) -> [State] {
     let act = acts[index]
     let now = state.membership
-    var done = state.done
-    done.insert(index)
+    let done = state.done.union([index])
     guard let effect = act.effect else { return [State(done: done, membership: now)] }
-    if let verdict = now.judge(effect.kind, on: effect.node, learnerCaughtUp: true),
-      verdict.decision != .allow
-    {
+    if let verdict = now.objection(to: effect) {
       // The plan's timeline already reports this for the order in which the plan lists the acts.
       if state.done != Set(0..<index) { noteOrder(index, after: state.done, verdict) }
       return []
@@ -117,7 +111,7 @@ struct MembershipProof {
       note(index, from: now, to: down.membership)
       checkRollbacks(from: down)
     }
-    let after = State(done: done, membership: now.applying(effect.kind, to: effect.node))
+    let after = State(done: done, membership: now.applying(effect))
     note(index, from: now, to: after.membership)
     return [after]
   }
@@ -150,7 +144,7 @@ struct MembershipProof {
   private mutating func rollback(_ from: State, since start: State, without ineffective: Int?) {
     var state = from
     var path: [State] = []
-    var refusals: [(act: Int, state: State, verdict: GuardVerdict)] = []
+    var refusals: [(act: Int, verdict: GuardVerdict)] = []
     var ending: Ending?
     while let index = state.done.max() {
       ending = endings[state]
@@ -160,14 +154,13 @@ struct MembershipProof {
       state.done.remove(index)
       guard let undo = acts[index].undo else { continue }
       let now = state.membership
-      if let verdict = now.judge(undo.kind, on: undo.node, learnerCaughtUp: true), verdict.decision != .allow
-      {
+      if let verdict = now.objection(to: undo) {
         refusals.removeAll { $0.act == index }
-        refusals.append((index, state, verdict))
+        refusals.append((index, verdict))
         state.refused.insert(index)
         continue
       }
-      state.membership = now.applying(undo.kind, to: undo.node)
+      state.membership = now.applying(undo)
       state.done.formUnion(state.refused)
       state.refused = []
       if let failed = state.failed {
@@ -186,7 +179,7 @@ struct MembershipProof {
     refusals.removeAll { !end.refused.contains($0.act) }
     for refusal in refusals {
       noteRefusedUndo(
-        of: refusal.act, in: refusal.state, since: start, refusal.verdict,
+        of: refusal.act, failed: from.failed, since: start, refusal.verdict,
         hadNoEffect: refusal.act == ineffective)
     }
     // After an irreversible act, the plan does not promise a full rollback.

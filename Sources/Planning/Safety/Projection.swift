@@ -41,6 +41,15 @@ extension Membership {
     return next
   }
 
+  func applying(_ effect: PlannedEffect?) -> Membership {
+    effect.map { applying($0.kind, to: $0.node) } ?? self
+  }
+
+  /// The verdict if the guard will not allow the effect. A plan assumes that a learner catches up.
+  func objection(to effect: PlannedEffect) -> GuardVerdict? {
+    judge(effect.kind, on: effect.node, learnerCaughtUp: true).flatMap { $0.decision == .allow ? nil : $0 }
+  }
+
   private mutating func moveLeadership(awayFrom node: NodeName) {
     guard leader?.node == node,
       let heir = members.firstIndex(where: { $0.isVoter && $0.health == .healthy && $0.node != node })
