@@ -8,22 +8,6 @@ package struct ExactNumber: Hashable, Sendable {
   package var isWhole: Bool { !text.utf8.contains { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "e") } }
 }
 
-extension ExactNumber: Codable {
-  package init(from decoder: any Decoder) throws {
-    let text = try decoder.singleValueContainer().decode(String.self)
-    guard case .exact(let number)? = Value(number: text.utf8) else {
-      throw DecodingError.dataCorrupted(
-        .init(codingPath: decoder.codingPath, debugDescription: "expected a number that no double holds"))
-    }
-    self = number
-  }
-
-  package func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode(text)
-  }
-}
-
 extension Value {
   /// Reads a number exactly. Nil if the text is not a number or its exponent has more than nine digits.
   /// Also accepts `+1`, `01`, `.5` and `5.`, which JSON does not.

@@ -1,5 +1,5 @@
 /// The configuration formats in which belay can change single keys.
-package enum SettingsFormat: String, CaseIterable, Codable, Sendable {
+package enum SettingsFormat: String, CaseIterable, Sendable {
   case toml, json, yaml, ini, env
 
   /// The format by the file's name; nil if the name does not tell.
@@ -16,7 +16,7 @@ package enum SettingsFormat: String, CaseIterable, Codable, Sendable {
   }
 }
 
-package enum SettingValue: Codable, Hashable, Sendable {
+package enum SettingValue: Hashable, Sendable {
   case string(String)
   case integer(Int)
   case float(Double)
@@ -56,7 +56,7 @@ package struct SettingEdit: Hashable, Sendable {
 }
 
 /// A path such as `storage.path`: table names, then the key. A name that contains a dot is quoted: `a."b.c".d`.
-package struct SettingPath: Hashable, Codable, Sendable, CustomStringConvertible {
+package struct SettingPath: Hashable, Sendable, CustomStringConvertible {
   package var names: [String]
 
   package init(_ names: [String]) { self.names = names }

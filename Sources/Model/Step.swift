@@ -128,7 +128,7 @@ package struct Retries: Sendable {
 }
 
 /// A duration such as `1m30s`, or a reference to an input that holds one.
-package enum DurationText: Sendable, Equatable {
+package enum DurationText: Sendable {
   case literal(Duration)
   case reference(ScalarText)
 }
