@@ -35,9 +35,9 @@ package enum SettingValue: Hashable, Sendable {
       self = value.intValue.map { .integer($0) } ?? .float(number)
     case .exact(let number): self = value.intValue.map { .integer($0) } ?? .exact(number)
     case .array(let elements):
-      let values = elements.map { SettingValue($0) }
-      guard !values.contains(nil) else { return nil }
-      self = .list(values.compactMap { $0 })
+      let values = elements.compactMap { SettingValue($0) }
+      guard values.count == elements.count else { return nil }
+      self = .list(values)
     case .null, .object: return nil
     }
   }

@@ -6,24 +6,16 @@ extension Value: Codable {
     let single = try decoder.singleValueContainer()
     if single.decodeNil() {
       self = .null
-      return
-    }
-    if let text = try? single.decode(String.self) {
+    } else if let text = try? single.decode(String.self) {
       self = Value(marked: text)
-      return
-    }
-    if let keyed = try? decoder.container(keyedBy: AnyKey.self) {
+    } else if let keyed = try? decoder.container(keyedBy: AnyKey.self) {
       let pairs = try keyed.allKeys.map { ($0.stringValue, try keyed.decode(Value.self, forKey: $0)) }
       self = .object(Object(pairs.sorted { $0.0 < $1.0 }))
-      return
-    }
-    if var list = try? decoder.unkeyedContainer() {
+    } else if var list = try? decoder.unkeyedContainer() {
       var elements: [Value] = []
       while !list.isAtEnd { elements.append(try list.decode(Value.self)) }
       self = .array(elements)
-      return
-    }
-    if let flag = try? single.decode(Bool.self) {
+    } else if let flag = try? single.decode(Bool.self) {
       self = .bool(flag)
     } else {
       self = try Value(numberIn: single)

@@ -58,25 +58,23 @@ struct SelectorParser {
       return .any(inner)
     }
     if let selector = Self.words[word] { return selector }
-    if let range = try range(word, at: start) { return .range(range) }
-    guard Names.isNodeName(word) else {
-      throw Failure(message: "\(quoted(word)) is no node's name", offset: start, length: word.count)
-    }
-    return .name(NodeName(word))
+    return try nodes(named: word, at: start)
   }
 
-  private func range(_ word: String, at start: Int) throws(Failure) -> NodeRange? {
-    let read: NodeRange?
-    do throws(NodeRange.Failure) {
-      read = try NodeRange(word)
-    } catch {
-      throw Failure(message: error.message, help: error.help, offset: start, length: word.count)
+  private func nodes(named word: String, at start: Int) throws(Failure) -> Selector {
+    func refusal(_ message: String, help: String? = nil) -> Failure {
+      Failure(message: message, help: help, offset: start, length: word.count)
     }
-    guard let read else { return nil }
-    guard read.names.allSatisfy({ Names.isNodeName($0.rawValue) }) else {
-      throw Failure(message: "\(quoted(word)) gives no nodes' names", offset: start, length: word.count)
+    let range: NodeRange?
+    do { range = try NodeRange(word) } catch { throw refusal(error.message, help: error.help) }
+    if let range {
+      guard range.names.allSatisfy({ Names.isNodeName($0.rawValue) }) else {
+        throw refusal("\(quoted(word)) gives no nodes' names")
+      }
+      return .range(range)
     }
-    return read
+    guard Names.isNodeName(word) else { throw refusal("\(quoted(word)) is no node's name") }
+    return .name(NodeName(word))
   }
 
   private mutating func reference() throws(Failure) -> [String] {

@@ -35,10 +35,8 @@ package struct ApprovalTally: Sendable {
   private static func people(_ marks: [Set<String>]) -> (owners: [Int], names: [Set<String>]) {
     var names: [Set<String>] = []
     for mark in marks {
-      let (same, others) = (
-        names.filter { !$0.isDisjoint(with: mark) }, names.filter { $0.isDisjoint(with: mark) }
-      )
-      names = others + [same.reduce(mark) { $0.union($1) }]
+      let person = names.filter { !$0.isDisjoint(with: mark) }.reduce(mark) { $0.union($1) }
+      names = names.filter { $0.isDisjoint(with: mark) } + [person]
     }
     return (marks.map { mark in names.firstIndex { !$0.isDisjoint(with: mark) } ?? 0 }, names)
   }

@@ -108,18 +108,14 @@ private func refusalOfView(_ members: [GuardedMember], voters: [GuardedMember]) 
 private func refusalOfTarget(
   _ operation: GuardedOperation, target: String, subject: GuardedMember?, voters: [GuardedMember]
 ) -> String? {
+  let isNew = operation == .addVoter || operation == .addLearner
+  guard let subject else { return isNew ? nil : "\(target) is not a member" }
   switch operation {
-  case .addVoter, .addLearner:
-    return subject == nil ? nil : "\(target) is a member already"
-  case .remove:
-    guard let subject else { return "\(target) is not a member" }
-    if !subject.isVoter { return "\(target) is a learner, not a voter" }
-    return voters.count > 1 ? nil : "\(target) is the last voter"
-  case .stop:
-    return subject == nil ? "\(target) is not a member" : nil
-  case .promote, .removeLearner:
-    guard let subject else { return "\(target) is not a member" }
-    return subject.isVoter ? "\(target) is a voter already, not a learner" : nil
+  case .addVoter, .addLearner: return "\(target) is a member already"
+  case .remove where !subject.isVoter: return "\(target) is a learner, not a voter"
+  case .remove: return voters.count > 1 ? nil : "\(target) is the last voter"
+  case .stop: return nil
+  case .promote, .removeLearner: return subject.isVoter ? "\(target) is a voter already, not a learner" : nil
   }
 }
 
