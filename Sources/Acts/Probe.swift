@@ -2,7 +2,7 @@ import Hashing
 package import Model
 import NodeScripts
 
-/// Something that belay looks at to plan an act. Looking changes nothing.
+/// A file or service that belay inspects to plan an act. A probe only reads.
 package enum Probe: Hashable, Sendable {
   /// A file whose content the plan shows.
   case content(String)

@@ -36,11 +36,11 @@ package struct ClusterSystem: Sendable {
   }
 }
 
-/// How a cluster decides, and whose word on its members is enough.
+/// How a cluster decides, and which members must confirm its member list.
 package struct Voting: Hashable, Sendable {
   /// Whether members decide by majority, so that belay must protect a quorum.
   package var hasVotes: Bool
-  /// Whether the leader alone can say who is a member. It holds a lock elsewhere, or leads only with a majority behind it.
+  /// Whether the leader's member list is enough. It holds a lock elsewhere, or leads only with a majority behind it.
   /// Otherwise a majority of the members must agree.
   package var trustsLeader: Bool
 
@@ -84,7 +84,7 @@ package struct ObserveRules: Sendable {
   /// A jq expression over one member. Its value must be the same before a run and after its rollback.
   package var compare: ScalarText?
 
-  /// Whose word on the members is enough.
+  /// The members that must confirm the member list.
   package enum Agreement: String, CaseIterable, Sendable { case majority, leader }
 
   package struct Question: Sendable {

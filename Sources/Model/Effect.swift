@@ -1,4 +1,4 @@
-/// What an act does to the cluster's membership. Guards judge it, and the plan's timeline shows it.
+/// An act's change to the membership. Guards judge it, and the plan's timeline shows it.
 package struct Effect: Hashable, Sendable {
   package enum Kind: String, CaseIterable, Codable, Sendable {
     case addLearner = "add-learner"

@@ -92,7 +92,7 @@ struct DecimalDigits: Comparable {
     point = digits.isEmpty ? 0 : whole.count - zeros + exponent
   }
 
-  /// At most nine digits, so that nothing overflows and comparisons stay fast.
+  /// The limit of nine digits prevents an overflow and keeps comparisons fast.
   private static func exponent(_ text: some Collection<UInt8>) -> Int? {
     guard let mark = text.first else { return 0 }
     var digits = text.dropFirst()

@@ -15,7 +15,7 @@ package struct Cluster: Sendable {
   package var approvals: ApprovalRule?
   /// The version of the system, if belay must distinguish versions.
   package var dialect: Located<String>?
-  /// A command on this machine that hears of the cluster's runs.
+  /// A command on the controller that belay notifies about the cluster's runs.
   package var notify: String?
   package var queue = QueueSettings()
   package var location: SourceLocation

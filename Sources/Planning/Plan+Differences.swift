@@ -1,7 +1,7 @@
 import Model
 
 extension Plan {
-  /// What has changed since this plan was reviewed, one sentence each; `fresh` is the plan as made now.
+  /// The changes since this plan was reviewed, one sentence each; `fresh` is the plan as made now.
   /// `edits`: the changed lines of each file, by path.
   package func differences(from fresh: Plan, edits: [String: [SourceEdit]] = [:]) -> [String] {
     changes(to: fresh, edits: edits).map(\.text)

@@ -1,7 +1,7 @@
 package import Acts
 package import Model
 
-/// What a run will do, as plain data: every step with its nodes and commands, and the observation it was planned on.
+/// A run in advance, as plain data: every step with its nodes and commands, and the observation it was planned on.
 package struct Plan: Codable, Hashable, Sendable {
   package static let currentFormat = 1
 

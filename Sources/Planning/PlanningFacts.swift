@@ -1,7 +1,7 @@
 package import Acts
 package import Model
 
-/// What belay saw before planning. The planner itself does no I/O.
+/// The observations that a plan is based on. The planner itself does no I/O.
 package struct PlanningFacts: Sendable {
   package var observation: Observation?
   package var hostKeys: [NodeName: [String]]

@@ -63,7 +63,7 @@ package struct Scope: LateValues {
 
   // MARK: Names
 
-  /// What a name means here. Selectors, effects, texts and queries all use this function, so a name always means the
+  /// Resolves a name. Selectors, effects, texts and queries all use this function, so a name always means the
   /// same node. The order is: additions of findings, loop variables, inputs, built-in words.
   private func meaning(of name: String) -> InputValue? {
     if let value = additions[name] { return .value(value) }

@@ -18,7 +18,7 @@ package struct UndoCoverage: Codable, Hashable, Sendable {
   package var kind: Kind
   /// The act whose undo covers this one.
   package var by: StepID?
-  /// What a rollback restores, one phrase each. For an irreversible act: the reason.
+  /// The results of the undo, one phrase each. For an irreversible act: the reason.
   package var restores: [String]
 }
 

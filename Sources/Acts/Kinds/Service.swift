@@ -58,7 +58,7 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
   var name: String
   var state: ServiceState?
   var enabled: Bool?
-  /// Nil if belay has not looked.
+  /// Nil if belay has not inspected the service.
   var previous: ServiceStatus?
   /// The state that earlier acts of the plan leave; nil if none changes this service.
   var byThen: ServiceStatus?

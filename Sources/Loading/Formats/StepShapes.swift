@@ -78,7 +78,7 @@ extension Shape where Result == Effect {
 }
 
 extension Shape where Result == Rollback {
-  /// People may write these for `none`, so they are no commands.
+  /// An author may mean `none` with these words, so belay refuses them as commands.
   private static var unclearWords: [String] { ["no", "None", "nothing", "false"] }
 
   static func rollback(because: String) -> Shape {

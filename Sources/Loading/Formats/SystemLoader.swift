@@ -45,9 +45,9 @@ struct SystemReader {
 
   /// Checks every dialect, and reports a problem that they share only once.
   private func check(_ system: ClusterSystem) {
-    var said: Set<Diagnostic> = []
+    var reported: Set<Diagnostic> = []
     for variant in [system] + system.dialects.dropFirst().compactMap({ system.speaking($0.name) }) {
-      SystemRules(system: variant) { if said.insert($0).inserted { problems.report($0) } }.check()
+      SystemRules(system: variant) { if reported.insert($0).inserted { problems.report($0) } }.check()
     }
   }
 

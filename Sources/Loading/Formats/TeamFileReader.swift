@@ -1,7 +1,7 @@
 import YAML
 package import Model
 
-/// `belay.yaml`: settings for all who work in a directory.
+/// `belay.yaml`: settings for all operators in a directory.
 package struct TeamFile: Sendable {
   /// The database with the runs of the team.
   package var store: String?

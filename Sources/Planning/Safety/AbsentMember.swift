@@ -47,8 +47,8 @@ extension Observation {
     guard var membership else { return }
     let ids = Set(membership.members.map(\.id))
     // Nodes that the cluster lists under another name than the inventory.
-    let speaking = Set(reports.filter { $0.view.map { ids.contains($0.selfID) } ?? false }.map(\.node))
-    let absent = expected.filter { membership.member(of: $0) == nil && !speaking.contains($0) }
+    let renamed = Set(reports.filter { $0.view.map { ids.contains($0.selfID) } ?? false }.map(\.node))
+    let absent = expected.filter { membership.member(of: $0) == nil && !renamed.contains($0) }
     membership.listsDead = listsDead ? true : nil
     let mayVote = membership.hasVotes && !listsDead
     membership.absent = absent.isEmpty ? nil : absent.map { AbsentMember(node: $0, mayVote: mayVote) }

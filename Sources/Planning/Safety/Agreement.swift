@@ -108,7 +108,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   let current = views.filter { $0.term == term }
   let stale = views.filter { $0.term < term }
 
-  if let (one, other) = doubles(views) {
+  if let (one, other) = viewsWithSameID(views) {
     return refused("\(one.reporter) and \(other.reporter) both answer as member \(one.selfID)")
   }
   let clusters = Set(views.map(\.cluster))
@@ -134,7 +134,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
       "only \(witnesses.count) of \(voterIDs.count) voters answered, and a quorum needs \(quorum(of: voterIDs.count))"
     )
   }
-  if let other = clusterOfItsOwn(stale, newest: term) { return refused(other) }
+  if let other = secondCluster(stale, newest: term) { return refused(other) }
   var notes = stale.map { "\($0.reporter) is behind: it reports term \($0.term), the others \(term)" }
   // A leader with too few followers is not the leader yet, or no longer.
   let followers = witnesses.count { $0.leader != nil }
@@ -168,7 +168,7 @@ private func problemsOfViews(_ views: [MemberView]) -> [String] {
 }
 
 /// Two reports with the same member id, for example behind a shared address. The member must not be counted twice.
-private func doubles(_ views: [MemberView]) -> (MemberView, MemberView)? {
+private func viewsWithSameID(_ views: [MemberView]) -> (MemberView, MemberView)? {
   var first: [MemberID: MemberView] = [:]
   for view in views {
     if let known = first.updateValue(view, forKey: view.selfID) { return (known, view) }
@@ -179,7 +179,7 @@ private func doubles(_ views: [MemberView]) -> (MemberView, MemberView)? {
 /// Finds a second cluster. If nodes with an older term are a majority of their own and follow a leader, the newer term
 /// belongs to another cluster, such as a node that was started with empty data. During an election this can be a false
 /// alarm; the next observation clears it.
-private func clusterOfItsOwn(_ stale: [MemberView], newest: Int) -> String? {
+private func secondCluster(_ stale: [MemberView], newest: Int) -> String? {
   for (term, views) in Dictionary(grouping: stale, by: \.term).sorted(by: { $0.key > $1.key }) {
     for view in views {
       guard let leader = view.leader, let members = view.members else { continue }

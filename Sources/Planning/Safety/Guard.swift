@@ -24,7 +24,7 @@ package struct GuardVerdict: Codable, Hashable, Sendable {
   package var margin: Int
 }
 
-/// What the quorum guard needs to know of one member.
+/// One member, as the quorum guard sees it.
 package struct GuardedMember: Hashable, Sendable {
   package var name: String
   package var isVoter: Bool

@@ -52,7 +52,7 @@ package struct Membership: Codable, Hashable, Sendable {
   package var leader: Member? { members.first(where: \.isLeader) }
   package func member(of node: NodeName) -> Member? { members.first { $0.node == node } }
 
-  /// What a rollback must restore: the members with their ids and votes.
+  /// The members with their ids and votes. A rollback must restore them.
   package var identity: Set<String> {
     Set(members.map { "\($0.id) \($0.label) \($0.isVoter ? "voter" : "learner")" })
   }

@@ -77,11 +77,13 @@ extension Membership {
     next.members[index].health = .unhealthy
     guard next.members[index].isLeader else { return next }
     next.members[index].isLeader = false
-    let heirs = next.members.indices.filter {
+    let successors = next.members.indices.filter {
       next.members[$0].isVoter && next.members[$0].health == .healthy
     }
-    if let heir = heirs.first(where: { bystanders.contains(next.members[$0].id) }) ?? heirs.first {
-      next.members[heir].isLeader = true
+    if let successor = successors.first(where: { bystanders.contains(next.members[$0].id) })
+      ?? successors.first
+    {
+      next.members[successor].isLeader = true
     }
     return next
   }

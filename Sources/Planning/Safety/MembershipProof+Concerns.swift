@@ -3,11 +3,11 @@ import Model
 /// Reports each concern once.
 extension MembershipProof {
   /// Keeps only the first concern of its kind for the same step and undo.
-  private mutating func tell(_ concern: SafetyConcern) {
-    let isTold = concerns.contains {
+  private mutating func report(_ concern: SafetyConcern) {
+    let isReported = concerns.contains {
       $0.kind == concern.kind && $0.step == concern.step && $0.undo == concern.undo
     }
-    if !isTold { concerns.append(concern) }
+    if !isReported { concerns.append(concern) }
   }
 
   mutating func note(_ index: Int, from old: Membership, to new: Membership) {
@@ -17,7 +17,7 @@ extension MembershipProof {
     let when =
       isMeanwhile
       ? "while \(acts[index].id) runs" : "from \(acts[index].id) " + (end.map { "until \($0)" } ?? "on")
-    tell(
+    report(
       SafetyConcern(
         kind: kind, step: acts[index].id, until: end,
         text: "\(when), \(new.serving): \(kind.consequence)"))
@@ -28,7 +28,7 @@ extension MembershipProof {
   ) {
     guard let kind = loss(from: old, to: new) else { return }
     let end = recovery(from: new, by: \.undo, of: left.sorted(by: >).map { acts[$0] })
-    tell(
+    report(
       SafetyConcern(
         kind: kind, step: nil, until: end, undo: acts[index].id,
         text: "during a rollback, once \(acts[index].id) is undone"
@@ -55,7 +55,7 @@ extension MembershipProof {
 
   mutating func noteOrder(_ index: Int, after done: Set<Int>, _ verdict: GuardVerdict) {
     let last = done.max().map { acts[$0].id.rawValue }
-    tell(
+    report(
       SafetyConcern(
         kind: .unluckyOrder, step: acts[index].id,
         text:
@@ -70,7 +70,7 @@ extension MembershipProof {
     let reason = verdict.reason
     guard !hadNoEffect else {
       let id = acts[index].id
-      return tell(
+      return report(
         SafetyConcern(
           kind: .undoRefused, step: id, undo: id,
           text: "if \(id) fails without any effect, its undo is refused and stays pending (\(reason)); "
@@ -81,11 +81,11 @@ extension MembershipProof {
       concerns[at].kind == .undoRefused && concerns[at].undo == acts[index].id
     }
     // A concern that exists without any failure is reported once, not again for each failure.
-    let isTold = known.contains { at in
+    let isReported = known.contains { at in
       let failing = concerns[at].failing
       return failing.isEmpty || !names.isEmpty && names.allSatisfy(failing.contains)
     }
-    if isTold { return }
+    if isReported { return }
     if let same = known.first(where: { concerns[$0].step == after && !names.isEmpty }) {
       concerns[same].failing = Set(concerns[same].failing + names).sorted()
       concerns[same].text = undoText(concerns[same], reason)

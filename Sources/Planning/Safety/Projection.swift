@@ -52,9 +52,9 @@ extension Membership {
 
   private mutating func moveLeadership(awayFrom node: NodeName) {
     guard leader?.node == node,
-      let heir = members.firstIndex(where: { $0.isVoter && $0.health == .healthy && $0.node != node })
+      let successor = members.firstIndex(where: { $0.isVoter && $0.health == .healthy && $0.node != node })
     else { return }
-    for index in members.indices { members[index].isLeader = index == heir }
+    for index in members.indices { members[index].isLeader = index == successor }
   }
 
   /// The operation that the quorum guard judges for an effect; nil if the effect cannot cost the quorum.
