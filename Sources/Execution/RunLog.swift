@@ -45,7 +45,8 @@ package enum RunLog {
 
   /// An enum encodes as `{"case": {…}}`: the case is the record's kind, the rest its data.
   package static func entry(_ event: RunEvent) throws -> JournalEntry {
-    JournalEntry(kind: kebab(event.kind), data: try value(event)[event.kind] ?? [:])
+    let encoded = try value(event).objectValue?.entries.first
+    return JournalEntry(kind: kebab(encoded?.key ?? ""), data: encoded?.value ?? [:])
   }
 
   package struct Replay: Sendable {
@@ -86,30 +87,31 @@ package enum RunLog {
       + words.dropFirst().map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
 
-  private static func value(_ encodable: some Encodable) throws -> Value {
+  fileprivate static func value(_ encodable: some Encodable) throws -> Value {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     return try JSONReader.parse(Array(try encoder.encode(encodable)))
   }
 
-  fileprivate static func understand<T>(_ record: JournalRecord, _ read: () throws -> T) throws -> T {
-    do { return try read() } catch {
+  fileprivate static func decode<T: Decodable>(_ value: Value, of record: JournalRecord) throws -> T {
+    do { return try JSONDecoder().decode(T.self, from: Data(value.json().utf8)) } catch {
       throw Unreadable(
         description: "record \(record.sequence), \(record.kind), is unknown to this belay; "
           + "a newer one may have written it")
     }
   }
+}
 
-  fileprivate static func decode<T: Decodable>(_ type: T.Type, from value: Value) throws -> T {
-    try JSONDecoder().decode(type, from: Data(value.json().utf8))
-  }
+extension RunEvent {
+  /// The name of the case. Slow, because it encodes the event.
+  var kind: String { (try? RunLog.value(self))?.objectValue?.keys.first ?? "" }
 }
 
 extension RunLog.Replay {
   /// The state before anything happened, and the number of records that hold it. Nil if some of them are missing.
   package static func begin(_ records: [JournalRecord]) throws -> (replay: Self, recordCount: Int)? {
     guard let (data, recordCount) = try RunLog.beginning(records) else { return nil }
-    let start = try RunLog.understand(records[0]) { try RunLog.decode(RunLog.Start.self, from: data) }
+    let start: RunLog.Start = try RunLog.decode(data, of: records[0])
     guard try start.plan.digest().hex == start.planDigest else {
       throw RunLog.Unreadable(
         description: "the journal's plan does not have the digest that the journal names")
@@ -121,9 +123,7 @@ extension RunLog.Replay {
   /// Applies the next record and returns its event. Throws if the event may not follow.
   @discardableResult
   package mutating func take(_ record: JournalRecord) throws -> RunEvent {
-    let event = try RunLog.understand(record) {
-      try RunLog.decode(RunEvent.self, from: .object([RunLog.camel(record.kind): record.data]))
-    }
+    let event: RunEvent = try RunLog.decode([RunLog.camel(record.kind): record.data], of: record)
     do {
       try machine.apply(event)
     } catch {

@@ -294,3 +294,8 @@ package struct RunMachine: Sendable {
     undos[task] = .pending
   }
 }
+
+extension RunEvent {
+  /// The only event that may follow the end of a run.
+  fileprivate var isReopening: Bool { if case .reopened = self { true } else { false } }
+}

@@ -214,9 +214,10 @@ package actor Runner {
       // Check the event before it is written: a journal that contradicts itself could not be replayed.
       var next = machine
       try next.apply(event)
+      let entry = try RunLog.entry(event)
       // Each record is synced at once. Only intents of steps that start together share one sync, and nothing is sent
       // before it.
-      try journal.append(try RunLog.entry(event), durable: !JournalFormat.mayShareSync(event.kind))
+      try journal.append(entry, durable: !JournalFormat.mayShareSync(entry.kind))
       machine = next
       eventCount += 1
       justSeen = nil
