@@ -10,13 +10,7 @@ package struct Receipt: Sendable, Hashable {
   package var name: String
   /// Numbers the requests under one receipt: a lost request is sent again. After the answer `never`, no request up to
   /// this number starts any more, even if the node reads it from a dead connection much later.
-  package var attempt: Int
-
-  package init(run: RunID, name: String, attempt: Int = 1) {
-    self.run = run
-    self.name = name
-    self.attempt = attempt
-  }
+  package var attempt = 1
 
   package enum State: Sendable, Equatable {
     case never
@@ -60,22 +54,7 @@ package struct Receipt: Sendable, Hashable {
     /// How many bytes of its standard input have arrived. Nil if all have, or if it needs none.
     package var arrived: Int?
     /// The last line that it printed; empty if there is none.
-    package var line: String
-
-    package init(arrived: Int? = nil, line: String = "") {
-      self.arrived = arrived
-      self.line = line
-    }
-
-    /// Nil if the node did not answer.
-    package init?(_ result: CommandResult) {
-      let bytes = result.stdout.bytes
-      guard result.exit.isSuccess, let newline = bytes.firstIndex(of: UInt8(ascii: "\n")) else { return nil }
-      arrived = Int(String(decoding: bytes[..<newline], as: UTF8.self))
-      // A program that draws a progress bar ends each version of its line with a carriage return.
-      let lines = String(decoding: bytes[newline...], as: UTF8.self).split(whereSeparator: \.isNewline)
-      line = lines.last { !$0.allSatisfy(\.isWhitespace) }.map(String.init) ?? ""
-    }
+    package var line = ""
   }
 
   private static func words(_ fence: Fence?) -> [String] {
@@ -136,4 +115,16 @@ package struct Receipt: Sendable, Hashable {
 
   /// As receipt.sh has it.
   package static let daysKept = 30
+}
+
+extension Receipt.Progress {
+  /// Nil if the node is unreachable.
+  package init?(_ result: CommandResult) {
+    let bytes = result.stdout.bytes
+    guard result.exit.isSuccess, let newline = bytes.firstIndex(of: UInt8(ascii: "\n")) else { return nil }
+    arrived = Int(String(decoding: bytes[..<newline], as: UTF8.self))
+    // A program that draws a progress bar ends each version of its line with a carriage return.
+    let lines = String(decoding: bytes[newline...], as: UTF8.self).split(whereSeparator: \.isNewline)
+    line = lines.last { !$0.allSatisfy(\.isWhitespace) }.map(String.init) ?? ""
+  }
 }

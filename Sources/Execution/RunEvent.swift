@@ -112,25 +112,13 @@ package enum UndoOutcome: Codable, Hashable, Sendable {
 /// A command's output, cut to the journal's limit.
 package struct TaskOutput: Codable, Hashable, Sendable {
   package var exit: Int?
-  package var stdout: String
-  package var stderr: String
+  package var stdout = ""
+  package var stderr = ""
   /// The full size, before the journal cut it.
-  package var stdoutBytes: Int
-  package var stderrBytes: Int
+  package var stdoutBytes = 0
+  package var stderrBytes = 0
   /// The step's `out:` values.
-  package var out: Value.Object
-
-  package init(
-    exit: Int? = nil, stdout: String = "", stderr: String = "", stdoutBytes: Int = 0, stderrBytes: Int = 0,
-    out: Value.Object = [:]
-  ) {
-    self.exit = exit
-    self.stdout = stdout
-    self.stderr = stderr
-    self.stdoutBytes = stdoutBytes
-    self.stderrBytes = stderrBytes
-    self.out = out
-  }
+  package var out = Value.Object()
 }
 
 /// The cluster after a rollback, compared with the one before the run.

@@ -1,4 +1,4 @@
-import Execution
+@testable import Execution
 import Model
 
 /// A model of how a node keeps a lock. `LockScriptTests` compares it with the real script.

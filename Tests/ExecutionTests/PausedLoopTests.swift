@@ -1,4 +1,4 @@
-import Execution
+@testable import Execution
 import Journal
 import Model
 import Planning

@@ -1,4 +1,4 @@
-import Execution
+@testable import Execution
 import Hashing
 import Journal
 import Model

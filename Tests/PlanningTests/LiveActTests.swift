@@ -1,5 +1,5 @@
 @testable import Acts
-import Execution
+@testable import Execution
 import Model
 import Planning
 import Report

@@ -3,19 +3,12 @@ package import Model
 /// One node's record of a cluster's lock.
 package struct LockRecord: Hashable, Sendable {
   /// 0 if the cluster was never locked.
-  package var token: Int
+  package var token = 0
   /// Nil after a release. The token stays.
   package var run: RunID?
   /// Seconds until the heartbeat expires, by the node's own clock. An expired lock is not free.
-  package var leaseSeconds: Int
-  package var note: LockNote
-
-  package init(token: Int = 0, run: RunID? = nil, leaseSeconds: Int = 0, note: LockNote = LockNote()) {
-    self.token = token
-    self.run = run
-    self.leaseSeconds = leaseSeconds
-    self.note = note
-  }
+  package var leaseSeconds = 0
+  package var note = LockNote()
 }
 
 /// Who took or released the lock. Nodes store this text and never parse it.

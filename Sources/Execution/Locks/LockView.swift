@@ -14,14 +14,6 @@ package struct LockView: Sendable, Equatable {
   /// The runs that change another cluster on one of these nodes now, as texts.
   package var occupied: [String] = []
 
-  package init(
-    members: [NodeName], records: [NodeName: LockRecord] = [:], silent: [NodeName: String] = [:]
-  ) {
-    self.members = members
-    self.records = records
-    self.silent = silent
-  }
-
   /// A run that one of these nodes knows, with a heartbeat that has not expired.
   func held(on nodes: Set<NodeName>) -> Holding? {
     for (node, record) in records.sorted(by: { $0.key < $1.key }) where nodes.contains(node) {
@@ -117,11 +109,6 @@ extension LockView {
   package struct Ticket: Sendable, Equatable {
     package var token: Int
     package var over: Int
-
-    package init(token: Int, over: Int) {
-      self.token = token
-      self.over = over
-    }
   }
 
   /// Whether belay may try to take the lock. `isRunning` tells whether the holder's process runs on this machine: the
