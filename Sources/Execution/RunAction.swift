@@ -17,3 +17,8 @@ package enum RunAction: Hashable, Sendable {
 package struct IllegalEvent: Error, Hashable, Sendable {
   package var reason: String
 }
+
+/// Refuses an event unless the condition holds.
+func require(_ condition: Bool, _ reason: @autoclosure () -> String) throws(IllegalEvent) {
+  if !condition { throw IllegalEvent(reason: reason()) }
+}

@@ -11,10 +11,13 @@ extension RunMachine {
     return waitingFor == nil ? [first] : [.end(exit: ExitCode.interrupted.rawValue)]
   }
 
-  /// The state of an approval step after its answer.
-  func outcome(approved: Bool, by person: String, why: String) -> TaskState {
-    approved
-      ? .done
-      : .failed(reason: "\(person) did not approve\(why.isEmpty ? "" : ": \(why)")", mayHaveActed: false)
+  /// An act needs its confirmation phrases, and the approvals of the plan.
+  func requireConsent(to step: StepID) throws(IllegalEvent) {
+    for phrase in plan.dangerPhrases(of: step) {
+      try require(confirmed.contains(phrase), "this confirmation phrase is missing: \(phrase)")
+    }
+    if let approval = plan.approval, !ApprovalTally(approval, signatures).isEnough {
+      throw IllegalEvent(reason: "the plan is not approved by \(approval.required) besides its author")
+    }
   }
 }

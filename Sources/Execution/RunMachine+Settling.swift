@@ -5,9 +5,7 @@ import Planning
 extension RunMachine {
   /// An operator may settle only deferred acts, and outcomes that belay cannot find out.
   mutating func settle(_ task: TaskKey, _ ruling: Ruling, _ word: String) throws(IllegalEvent) {
-    guard mayBeRuled(task) else {
-      throw IllegalEvent(reason: "an operator cannot settle the outcome of \(task) now")
-    }
+    try require(mayBeRuled(task), "an operator cannot settle the outcome of \(task) now")
     switch ruling {
     case .done: tasks[task] = .done
     case .failed: tasks[task] = .failed(reason: word, mayHaveActed: true)

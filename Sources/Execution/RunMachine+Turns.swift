@@ -75,9 +75,7 @@ extension RunMachine {
 
   /// Leaves out a turn. Its node stays as it is, even if an undo has failed there.
   mutating func skip(_ turn: StepID, _ why: String) throws(IllegalEvent) {
-    guard halt != nil, openTurns.contains(where: { $0.id == turn }) else {
-      throw IllegalEvent(reason: "\(turn) cannot be left out now")
-    }
+    try require(halt != nil && openTurns.contains(where: { $0.id == turn }), "\(turn) cannot be left out now")
     skippedTurns[turn] = why
     for step in plan.steps where step.turn?.id == turn {
       for task in step.tasks.indices.map({ TaskKey(step.id, $0) }) {

@@ -23,12 +23,9 @@ extension RunMachine {
       default: false
       }
     }
-    guard phase == .forward, !isOpen, runningUndos.isEmpty else {
-      throw IllegalEvent(
-        reason:
-          "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback"
-      )
-    }
+    try require(
+      phase == .forward && !isOpen && runningUndos.isEmpty,
+      "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback")
     let kept = keptTurns
     halt = kept.isEmpty ? nil : .stopping
     phase = .unwinding(reason: reason)
@@ -43,9 +40,8 @@ extension RunMachine {
 
   mutating func finishUndo(_ task: TaskKey, _ outcome: UndoOutcome) throws(IllegalEvent) {
     let wasSent = undos[task] == .running
-    guard wasSent || dueActions.contains(.undo(task)) else {
-      throw IllegalEvent(reason: "the undo of \(task) was not started and is not due")
-    }
+    try require(
+      wasSent || dueActions.contains(.undo(task)), "the undo of \(task) was not started and is not due")
     if case .owed(let reason) = outcome {
       undos[task] = .owed(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
@@ -69,9 +65,9 @@ extension RunMachine {
 
   /// The operator has undone the act by hand (`--settle STEP=undone`).
   mutating func settleUndo(_ task: TaskKey) throws(IllegalEvent) {
-    guard reopening != nil, phase == .forward, mayBeSettledAsUndone(task) else {
-      throw IllegalEvent(reason: "an operator cannot settle the undo of \(task) now")
-    }
+    try require(
+      reopening != nil && phase == .forward && mayBeSettledAsUndone(task),
+      "an operator cannot settle the undo of \(task) now")
     undos[task] = .undone
   }
 

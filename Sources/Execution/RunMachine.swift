@@ -102,10 +102,10 @@ package struct RunMachine: Sendable {
 
   func step(_ id: StepID) -> PlannedStep? { places[id].map { plan.steps[$0] } }
 
+  var hasEnded: Bool { if case .ended = phase { true } else { false } }
+
   package mutating func apply(_ event: RunEvent) throws(IllegalEvent) {
-    if case .ended = phase, !event.isReopening {
-      throw IllegalEvent(reason: "the event \(event.kind) comes after the end of the run")
-    }
+    try require(!hasEnded || event.isReopening, "the event \(event.kind) comes after the end of the run")
     switch event {
     case .guarded, .judged: break
     case .observed(_, let observation): lastSeen = observation.membership ?? lastSeen
@@ -136,55 +136,42 @@ package struct RunMachine: Sendable {
     case .skipped(let turn, let person, let because): try skip(turn, "\(person) left it out: \(because)")
     case .locked(let fence, _):
       let known = fences[fence.cluster]?.token ?? 0
-      guard plan.lockedClusters.contains(fence.cluster), fence.token > known else {
-        throw IllegalEvent(
-          reason: "this run cannot have token \(fence.token) of \(fence.cluster) now")
-      }
+      try require(
+        plan.lockedClusters.contains(fence.cluster) && fence.token > known,
+        "this run cannot have token \(fence.token) of \(fence.cluster) now")
       // Each run that takes the lock raises the token by one.
       if fence.cluster == plan.cluster, known > 0, fence.token > known + 1 { late.othersWorked = true }
       fences[fence.cluster] = fence
     case .takenOver(let reason):
       takenOver = takenOver ?? reason
     case .decided(let step, let runs):
-      guard decisions[step] == nil, self.step(step) != nil else {
-        throw IllegalEvent(reason: "step \(step) was decided already, or is not in the plan")
-      }
+      try require(
+        decisions[step] == nil && self.step(step) != nil,
+        "step \(step) was decided already, or is not in the plan")
       decisions[step] = runs
     case .awaiting(let step):
-      guard actions.contains(.ask(step)) else { throw IllegalEvent(reason: "\(step) needs no approval now") }
+      try require(actions.contains(.ask(step)), "\(step) needs no approval now")
       waitingFor = step
     case .answered(let step, let approved, let person, let why):
-      guard actions.contains(.ask(step)) else { throw IllegalEvent(reason: "\(step) needs no approval now") }
-      tasks[TaskKey(step, 0)] = outcome(approved: approved, by: person, why: why)
+      try require(actions.contains(.ask(step)), "\(step) needs no approval now")
+      let denial = "\(person) did not approve" + (why.isEmpty ? "" : ": \(why)")
+      tasks[TaskKey(step, 0)] = approved ? .done : .failed(reason: denial, mayHaveActed: false)
     case .signed(let signature):
-      guard plan.approval != nil, !hasActed else {
-        throw IllegalEvent(reason: "the plan needs no signature now")
-      }
+      try require(plan.approval != nil && !hasActed, "the plan needs no signature now")
       signatures.append(signature)
     case .confirmed(let phrase, _):
-      guard plan.dangerPhrases.contains(phrase) else {
-        throw IllegalEvent(reason: "the plan does not ask for this confirmation phrase: \(phrase)")
-      }
+      try require(
+        plan.dangerPhrases.contains(phrase), "the plan does not ask for this confirmation phrase: \(phrase)")
       confirmed.insert(phrase)
     case .intended(let task, let node, _, _):
-      guard actions.contains(.start(task)) else {
-        throw IllegalEvent(reason: "\(task) cannot start now")
-      }
-      if step(task.step)?.role == .act,
-        let missing = plan.dangerPhrases(of: task.step).first(where: { !confirmed.contains($0) })
-      {
-        throw IllegalEvent(reason: "this confirmation phrase is missing: \(missing)")
-      }
-      if step(task.step)?.role == .act, let approval = plan.approval,
-        !ApprovalTally(approval, signatures).isEnough
-      {
-        throw IllegalEvent(reason: "the plan is not approved by \(approval.required) besides its author")
-      }
-      try move(task, from: [.pending], to: .running)
+      try require(actions.contains(.start(task)), "\(task) cannot start now")
+      let isAct = step(task.step)?.role == .act
+      if isAct { try requireConsent(to: task.step) }
+      try move(task, from: .pending, to: .running)
       sentTo[task] = node
       elsewhere[task] = nil
       attempts[task, default: 0] += 1
-      if step(task.step)?.role == .act { hasActed = true }
+      if isAct { hasActed = true }
     case .finished(let task, let outcome, _):
       try finish(task, outcome)
       undoToleratedFailure(task)
@@ -204,9 +191,7 @@ package struct RunMachine: Sendable {
     case .postponed(let task, _, let why): try postpone(task, why)
     case .unwinding(let reason): try startRollback(reason)
     case .undoIntended(let task, let node, let command, _):
-      guard mayHaveBegunUndo(task) else {
-        throw IllegalEvent(reason: "the undo of \(task) is not due")
-      }
+      try require(mayHaveBegunUndo(task), "the undo of \(task) is not due")
       undos[task] = .running
       undoAttempts[task, default: 0] += 1
       undoSentTo[task] = node
@@ -215,34 +200,26 @@ package struct RunMachine: Sendable {
       try finishUndo(task, outcome)
       beginTurnsAgain()
     case .compared(let restoration):
-      guard dueActions.contains(.compare) else {
-        throw IllegalEvent(reason: "there is nothing to compare yet")
-      }
+      try require(dueActions.contains(.compare), "there is nothing to compare yet")
       self.restoration = restoration
     case .ended(let exit, _):
-      guard actions.contains(.end(exit: exit)) else {
-        throw IllegalEvent(reason: "the run cannot end with \(exit) here")
-      }
+      try require(actions.contains(.end(exit: exit)), "the run cannot end with \(exit) here")
       phase = .ended(exit: exit)
       if exit == 0 { hasEndedWell = true }
     }
   }
 
   /// Whether the run has acted and not ended, so that the cluster may be half changed.
-  package var mayBeHalfDone: Bool {
-    if case .ended = phase { false } else { hasActed && !isOnlyWaiting && !isBetweenTurns }
-  }
+  package var mayBeHalfDone: Bool { !hasEnded && hasActed && !isOnlyWaiting && !isBetweenTurns }
 
   /// Makes the run look like an interrupted one. belay checks unknown outcomes again, and then undoes all remaining
   /// acts.
   private mutating func reopen(_ request: Reopening) throws(IllegalEvent) {
     if case .ended(let exit) = phase {
-      guard [0, 6].contains(exit) else {
-        throw IllegalEvent(reason: "the run ended with exit code \(exit) and left nothing to undo")
-      }
+      try require([0, 6].contains(exit), "the run ended with exit code \(exit) and left nothing to undo")
     }
-    guard hasActed else { throw IllegalEvent(reason: "the run changed nothing, so there is nothing to undo") }
-    if case .ended = phase {
+    try require(hasActed, "the run changed nothing, so there is nothing to undo")
+    if hasEnded {
       left = lastSeen
     } else if isOnlyWaiting || isBetweenTurns {
       left = left ?? lastSeen
@@ -262,26 +239,22 @@ package struct RunMachine: Sendable {
     }
   }
 
-  private mutating func move(_ task: TaskKey, from allowed: [TaskState], to next: TaskState)
-    throws(IllegalEvent)
-  {
-    guard let state = tasks[task], allowed.contains(state) else {
-      throw IllegalEvent(reason: "\(task) is \(tasks[task].map { "\($0)" } ?? "not in the plan")")
-    }
-    tasks[task] = next
+  private mutating func move(_ task: TaskKey, from old: TaskState, to new: TaskState) throws(IllegalEvent) {
+    try require(tasks[task] == old, "\(task) is \(tasks[task].map { "\($0)" } ?? "not in the plan")")
+    tasks[task] = new
   }
 
   private mutating func finish(_ task: TaskKey, _ outcome: TaskOutcome) throws(IllegalEvent) {
     switch outcome {
     case .refused(let reason):
-      try move(task, from: [.pending], to: .failed(reason: reason, mayHaveActed: actedBefore(task)))
-    case .done: try move(task, from: [.running], to: .done)
-    case .unnecessary(let why): try move(task, from: [.pending], to: .unnecessary(reason: why))
+      try move(task, from: .pending, to: .failed(reason: reason, mayHaveActed: actedBefore(task)))
+    case .done: try move(task, from: .running, to: .done)
+    case .unnecessary(let why): try move(task, from: .pending, to: .unnecessary(reason: why))
     case .failed(let reason):
       try move(
-        task, from: [.running],
+        task, from: .running,
         to: mayRetry(task) ? .retryable(reason: reason) : .failed(reason: reason, mayHaveActed: true))
-    case .unknown(let reason): try move(task, from: [.running], to: .unknown(reason: reason))
+    case .unknown(let reason): try move(task, from: .running, to: .unknown(reason: reason))
     }
   }
 

@@ -150,8 +150,7 @@ package actor Runner {
 
   /// The first Ctrl-C. The run waits for the running steps, and then rolls back.
   package func interrupt(_ reason: String) {
-    if case .ended = machine.phase { return }
-    record(.interrupted(reason: reason))
+    if !machine.hasEnded { record(.interrupted(reason: reason)) }
   }
 
   package func use(_ store: (any SharedJournal)?) { world.store = store }
@@ -176,8 +175,7 @@ package actor Runner {
 
   /// A Ctrl-C that undoes nothing. The run waits for the running steps, then stops, and can be resumed.
   package func pause(_ reason: String) {
-    if case .ended = machine.phase { return }
-    record(.paused(reason: reason))
+    if !machine.hasEnded { record(.paused(reason: reason)) }
   }
 
   /// From here on the run can only roll back.
@@ -188,8 +186,7 @@ package actor Runner {
   /// Stops the run because it lost the lock. It waits for the running steps, starts nothing new and undoes nothing.
   package func takenOver(by reason: String) {
     // A run that has ended cannot lose its lock any more.
-    if case .ended = machine.phase { return }
-    if machine.takenOver == nil { record(.takenOver(by: reason)) }
+    if !machine.hasEnded, machine.takenOver == nil { record(.takenOver(by: reason)) }
   }
 
   /// Stops the run at once. It can be resumed.
