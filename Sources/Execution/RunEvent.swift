@@ -69,6 +69,10 @@ package struct TaskKey: Codable, Hashable, Comparable, Sendable, CustomStringCon
   package static func < (a: Self, b: Self) -> Bool { (a.step, a.index) < (b.step, b.index) }
 }
 
+extension PlannedStep {
+  package var taskKeys: [TaskKey] { tasks.indices.map { TaskKey(id, $0) } }
+}
+
 package enum TaskOutcome: Codable, Hashable, Sendable {
   case done
   /// It ended with an error and may have changed something, so it must be undone.

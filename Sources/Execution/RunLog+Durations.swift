@@ -20,14 +20,10 @@ extension RunLog.Replay {
       default: continue
       }
     }
-    return spans.filter { machine.isDone($0.key) && $0.value.from <= $0.value.to }.mapValues { span in
+    let done = Set(
+      machine.plan.steps.filter { $0.taskKeys.allSatisfy { machine.tasks[$0] == .done } }.map(\.id))
+    return spans.filter { done.contains($0.key) && $0.value.from <= $0.value.to }.mapValues { span in
       Double(span.to.millisecondsSince1970 - span.from.millisecondsSince1970) / 1000
     }
-  }
-}
-
-extension RunMachine {
-  fileprivate func isDone(_ step: StepID) -> Bool {
-    plan.step(step)?.tasks.indices.allSatisfy { tasks[TaskKey(step, $0)] == .done } ?? false
   }
 }

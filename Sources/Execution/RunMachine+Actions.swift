@@ -5,41 +5,25 @@ extension RunMachine {
   /// All actions that may be done now. An action stays in the list until its events have been applied.
   package var actions: [RunAction] {
     if takenOver != nil { return [] }
-    return pause == nil ? dueActions : pausedActions
+    // A paused run starts nothing new.
+    return pause == nil ? dueActions : afterOpenTasks([.end(exit: ExitCode.interrupted.rawValue)])
   }
 
-  /// What would be due if the run were not paused.
-  var dueActions: [RunAction] {
-    switch phase {
-    case .ended: []
-    case .forward: afterWorkInFlight(forwardActions)
-    case .unwinding: afterWorkInFlight(rollbackActions)
-    }
-  }
+  /// The actions that are due if the run is not paused.
+  var dueActions: [RunAction] { afterOpenTasks(phase == .forward ? forwardActions : rollbackActions) }
 
-  /// Approval questions, the rollback, the comparison and the end wait until no act, check or undo is running, because
-  /// its outcome decides what follows.
-  private func afterWorkInFlight(_ actions: [RunAction]) -> [RunAction] {
-    let hasWorkInFlight = tasks.values.contains(.running) || undos.values.contains(.running)
-    return hasWorkInFlight ? actions.filter { !$0.waitsForWorkInFlight } : actions
-  }
-
-  /// A paused run starts nothing new. It waits for the running steps, and resolves unknown outcomes.
-  private var pausedActions: [RunAction] {
-    if case .ended = phase { return [] }
+  /// Unknown outcomes are settled before anything else. Approval questions, the rollback, the comparison and the end also
+  /// wait until no act, check or undo is running, because its outcome decides what follows.
+  private func afterOpenTasks(_ next: @autoclosure () -> [RunAction]) -> [RunAction] {
+    if hasEnded { return [] }
+    let unknown = unknown
     if !unknown.isEmpty { return unknown.map { .settle($0) } }
-    return afterWorkInFlight([.end(exit: ExitCode.interrupted.rawValue)])
-  }
-
-  private var unknown: [TaskKey] {
-    tasks.filter { if case .unknown = $0.value { true } else { false } }.keys.sorted()
+    let isBusy = tasks.values.contains(.running) || undos.values.contains(.running)
+    return isBusy ? next().filter { !$0.waitsForRunningTasks } : next()
   }
 
   private var forwardActions: [RunAction] {
-    let unknown = unknown
-    if !unknown.isEmpty { return unknown.map { .settle($0) } }
-    let retries = tasks.filter { if case .retryable = $0.value { true } else { false } }.keys.sorted()
-      .map { RunAction.retry($0) }
+    let retries = retryable.map(RunAction.retry)
     if let reason = interruption ?? firstFailure {
       if !retries.isEmpty { return retries }
       guard hasActed else { return [.end(exit: interruption == nil ? 4 : 7)] }
@@ -51,25 +35,23 @@ extension RunMachine {
     if plan.steps.allSatisfy({ passed.contains($0.id) }) {
       return [.end(exit: waiting.isEmpty ? 0 : ExitCode.interrupted.rawValue)]
     }
-    let withdrawals = undos.filter { $0.value == .pending }.keys.sorted().map { RunAction.undo($0) }
+    let dueUndos = undos.sortedKeys { $0 == .pending }.map(RunAction.undo)
     let due = plan.steps.filter { !passed.contains($0.id) && $0.needs.allSatisfy(passed.contains) }
-    return withoutEarlyQuestions(retries + withdrawals + due.flatMap(actions))
+    return withoutEarlyQuestions(retries + dueUndos + due.flatMap(actions))
   }
 
   private func actions(of step: PlannedStep) -> [RunAction] {
     if case .when = step.condition, decisions[step.id] == nil { return [.decide(step.id)] }
     if step.role == .approve { return [.ask(step.id)] }
-    let open = step.tasks.indices.filter { !isPassed(TaskKey(step.id, $0)) }
-    let batch = open.map { step.tasks[$0].batch }.min()
-    return open.filter { step.tasks[$0].batch == batch }.map { TaskKey(step.id, $0) }
+    let open = step.taskKeys.filter { !isPassed($0) }
+    let batch = open.map { step.tasks[$0.index].batch }.min()
+    return open.filter { step.tasks[$0.index].batch == batch }
       .filter { tasks[$0] == .pending && !followsOpenLateAct(step, $0) }.map { .start($0) }
   }
 
   /// Undoes one step at a time, because the guards must see the cluster as the previous undo left it. Batches of
   /// `serial:` are undone one after the other, the last one first.
   private var rollbackActions: [RunAction] {
-    let unknown = unknown
-    if !unknown.isEmpty { return unknown.map { .settle($0) } }
     let open = undosOfCurrentStep
     if !open.isEmpty {
       let batch = open.map(batch).max()
@@ -121,18 +103,17 @@ extension RunMachine {
   func isTolerated(_ task: TaskKey) -> Bool {
     guard let step = step(task.step), step.tolerates > 0 else { return false }
     if case .owed? = undos[task] { return false }
-    return failures(of: step).count <= step.tolerates
+    return step.taskKeys.count { failure(of: $0) != nil } <= step.tolerates
   }
 
-  private func failures(of step: PlannedStep) -> [TaskKey] {
-    step.tasks.indices.map { TaskKey(step.id, $0) }
-      .filter { if case .failed? = tasks[$0] { true } else { false } }
+  func failure(of task: TaskKey) -> String? {
+    if case .failed(let reason, _)? = tasks[task] { reason } else { nil }
   }
 
   /// Failures that their steps tolerated.
   package var tolerated: [(task: TaskKey, reason: String)] {
-    plan.steps.filter { $0.tolerates > 0 }.flatMap(failures).compactMap { key in
-      if case .failed(let reason, _)? = tasks[key] { (key, reason) } else { nil }
+    plan.steps.filter { $0.tolerates > 0 }.flatMap(\.taskKeys).compactMap { key in
+      failure(of: key).map { (key, $0) }
     }
   }
 
@@ -141,12 +122,9 @@ extension RunMachine {
     // A shortcut: belay computes this after every event, and usually nothing has failed.
     guard tasks.values.contains(where: \.isFailure) else { return nil }
     for step in plan.steps where decisions[step.id] != false {
-      for index in step.tasks.indices {
-        let key = TaskKey(step.id, index)
+      for key in step.taskKeys {
         switch tasks[key] {
-        case .failed(let reason, _):
-          if isTolerated(key) { continue }
-          return "\(step.id): \(reason)"
+        case .failed(let reason, _) where !isTolerated(key): return "\(step.id): \(reason)"
         case .undecidable(let reason): return "\(step.id): its outcome is unknown: \(reason)"
         default: continue
         }
@@ -161,22 +139,27 @@ extension RunMachine {
     }.sorted { $0.task < $1.task }
   }
 
-  package var undecided: [TaskKey] {
-    tasks.filter { if case .undecidable = $0.value { true } else { false } }.keys.sorted()
-  }
-
   /// Confirmation phrases that the operator must still type before the run may go on.
   package var unconfirmed: [String] {
     phase == .forward ? plan.dangerPhrases.filter { !confirmed.contains($0) } : []
   }
 
-  package var undone: [TaskKey] { undos.filter { $0.value == .undone }.keys.sorted() }
-  package var runningUndos: [TaskKey] { undos.filter { $0.value == .running }.keys.sorted() }
-  package var running: [TaskKey] { tasks.filter { $0.value == .running }.keys.sorted() }
+  package var undone: [TaskKey] { undos.sortedKeys { $0 == .undone } }
+  package var runningUndos: [TaskKey] { undos.sortedKeys { $0 == .running } }
+  package var running: [TaskKey] { tasks.sortedKeys { $0 == .running } }
+  package var undecided: [TaskKey] { tasks.sortedKeys { if case .undecidable = $0 { true } else { false } } }
+  var unknown: [TaskKey] { tasks.sortedKeys { if case .unknown = $0 { true } else { false } } }
+  var retryable: [TaskKey] { tasks.sortedKeys { if case .retryable = $0 { true } else { false } } }
+}
+
+extension Dictionary where Key == TaskKey {
+  fileprivate func sortedKeys(where test: (Value) -> Bool) -> [Key] {
+    filter { test($0.value) }.keys.sorted()
+  }
 }
 
 extension RunAction {
-  fileprivate var waitsForWorkInFlight: Bool {
+  fileprivate var waitsForRunningTasks: Bool {
     switch self {
     case .ask, .rollBack, .compare, .end: true
     case .decide, .start, .settle, .retry, .undo: false

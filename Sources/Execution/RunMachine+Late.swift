@@ -19,13 +19,10 @@ package struct LateActs: Hashable, Sendable {
 /// and ends with exit code 7. `belay resume` runs the act when its node is reachable again.
 extension RunMachine {
   /// Deferred acts that are still to do.
-  package var waiting: [TaskKey] {
-    late.tasks.filter { task in
-      switch tasks[task] {
-      case .postponed, .pending: true
-      default: false
-      }
-    }.sorted()
+  package var waiting: [TaskKey] { late.tasks.filter { tasks[$0] == .pending || isDeferred($0) }.sorted() }
+
+  private func isDeferred(_ task: TaskKey) -> Bool {
+    if case .postponed? = tasks[task] { true } else { false }
   }
 
   /// Whether only deferred acts are left. Other runs may then lock the cluster.
@@ -35,10 +32,7 @@ extension RunMachine {
     return plan.steps.allSatisfy { step in
       if decisions[step.id] == false { return true }
       if case .when = step.condition, decisions[step.id] == nil { return false }
-      return step.tasks.indices.allSatisfy { index in
-        let task = TaskKey(step.id, index)
-        return waiting.contains(task) || isPassed(task)
-      }
+      return step.taskKeys.allSatisfy { waiting.contains($0) || isPassed($0) }
     }
   }
 
@@ -63,7 +57,7 @@ extension RunMachine {
       left = left ?? lastSeen
     }
     guard reopening == nil else { return }
-    for task in late.tasks { if case .postponed? = tasks[task] { tasks[task] = .pending } }
+    for task in late.tasks where isDeferred(task) { tasks[task] = .pending }
   }
 
   /// A deferred act that failed is retried at the next resume. Its failure does not roll back the run, because
@@ -103,13 +97,8 @@ extension RunMachine {
   /// Whether an earlier deferred act on this node is being retried now. Then this act must wait, even if the
   /// steps between them are done.
   func followsOpenLateAct(_ step: PlannedStep, _ task: TaskKey) -> Bool {
-    guard step.unreachable == .later, !late.tasks.isEmpty,
-      let first = lateActBefore(step, on: step.tasks[task.index].place.node)
-    else {
-      return false
-    }
-    if case .postponed? = tasks[first] { return false }
-    return true
+    guard step.unreachable == .later, !late.tasks.isEmpty else { return false }
+    return lateActBefore(step, on: step.tasks[task.index].place.node).map { !isDeferred($0) } ?? false
   }
 
   /// Earlier versions of belay deferred such an act again at each resume, and their journals must stay readable.
@@ -154,8 +143,7 @@ extension RunMachine {
   package var changes: MembershipChanges {
     var changes = plan.changes
     for step in plan.steps {
-      for index in step.tasks.indices {
-        let task = TaskKey(step.id, index)
+      for task in step.taskKeys {
         if let effect = step.effect, effect.kind == .remove, isDone(task), undos[task] != .undone {
           changes.gone.insert(effect.node)
         }

@@ -26,7 +26,7 @@ extension RunMachine {
   /// The first one of this step; nil if none runs.
   package func runningAct(of id: StepID, in run: RunID) -> RunningAct? {
     guard let step = step(id), step.role == .act else { return nil }
-    for key in step.tasks.indices.map({ TaskKey(id, $0) }) {
+    for key in step.taskKeys {
       if undos[key] == .running, let node = undoSentTo[key] {
         let receipt = receipt(of: key, undoAttempt: undoAttempts[key] ?? 1, in: run)
         return RunningAct(task: key, node: node, receipt: receipt, become: step.become)

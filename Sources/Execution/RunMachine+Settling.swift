@@ -25,8 +25,7 @@ extension RunMachine {
     }
     switch settlement {
     case .done: tasks[task] = .done
-    case .failed(let reason):
-      tasks[task] = mayRetry(task) ? .retryable(reason: reason) : .failed(reason: reason, mayHaveActed: true)
+    case .failed(let reason): tasks[task] = stateAfterFailure(of: task, reason)
     case .without(let why): tasks[task] = .failed(reason: why, mayHaveActed: actedBefore(task))
     case .neverStarted: tasks[task] = .pending
     case .undecidable(let reason): tasks[task] = .undecidable(reason: reason)

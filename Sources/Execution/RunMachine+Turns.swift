@@ -11,36 +11,26 @@ extension RunMachine {
     case goingOn
   }
 
-  private struct TurnState {
-    var turn: PlannedTurn
-    var isPassed = true
-    /// Whether an act of the turn was done. False if the operator left out the whole turn.
-    var hasActed = false
+  /// The turns that have such a step, in the order of the plan.
+  private func turns(withStep matches: (PlannedStep) -> Bool) -> [PlannedTurn] {
+    let found = Set(plan.steps.filter { $0.turn != nil && matches($0) }.map(\.turn))
+    return plan.steps.compactMap(\.turn).withoutRepetitions.filter(found.contains)
   }
 
-  private var turnStates: [TurnState] {
-    var states: [TurnState] = []
-    var known: [StepID: Int] = [:]
-    for step in plan.steps {
-      guard let turn = step.turn else { continue }
-      let index = known[turn.id] ?? states.count
-      if index == states.count {
-        states.append(TurnState(turn: turn))
-        known[turn.id] = index
-      }
-      let done = step.tasks.indices.map { TaskKey(step.id, $0) }.filter { tasks[$0] == .done }
-      // If an act was undone, its turn is not finished, even if all its checks have passed.
-      if !isPassed(step) || done.contains(where: { undos[$0] != nil }) { states[index].isPassed = false }
-      if step.role == .act, decisions[step.id] != false, !done.isEmpty { states[index].hasActed = true }
-    }
-    return states
+  /// If an act was undone, its turn is not finished, even if all its checks have passed.
+  package var openTurns: [PlannedTurn] {
+    turns { step in !isPassed(step) || step.taskKeys.contains { tasks[$0] == .done && undos[$0] != nil } }
   }
-
-  package var openTurns: [PlannedTurn] { turnStates.filter { !$0.isPassed }.map(\.turn) }
 
   /// The finished turns. They stay done after a failure or Ctrl-C. Only `belay rollback` undoes them.
   package var keptTurns: [PlannedTurn] {
-    reopening == nil ? turnStates.filter { $0.isPassed && $0.hasActed }.map(\.turn) : []
+    let open = Set(openTurns)
+    return reopening == nil ? turns(withStep: isDoneAct).filter { !open.contains($0) } : []
+  }
+
+  /// Whether the step is an act that was done on at least one node. False if the operator left out its turn.
+  func isDoneAct(_ step: PlannedStep) -> Bool {
+    step.role == .act && decisions[step.id] != false && step.taskKeys.contains { tasks[$0] == .done }
   }
 
   /// Whether a failure now undoes the step's acts. `finished`: the turns that are kept.
@@ -67,9 +57,7 @@ extension RunMachine {
     guard halt != nil else { return }
     halt = .goingOn
     for (task, state) in undos { if case .owed = state { undos[task] = .pending } }
-    for (task, state) in tasks {
-      if case .undecidable(let reason) = state { tasks[task] = .unknown(reason: reason) }
-    }
+    checkOutcomesAgain()
     beginTurnsAgain()
   }
 
@@ -78,7 +66,7 @@ extension RunMachine {
     try require(halt != nil && openTurns.contains(where: { $0.id == turn }), "\(turn) cannot be left out now")
     skippedTurns[turn] = why
     for step in plan.steps where step.turn?.id == turn {
-      for task in step.tasks.indices.map({ TaskKey(step.id, $0) }) {
+      for task in step.taskKeys {
         if undos[task] != .undone { undos[task] = nil }
         if case .undecidable? = tasks[task] { tasks[task] = .failed(reason: why, mayHaveActed: true) }
       }
@@ -89,20 +77,14 @@ extension RunMachine {
   mutating func beginTurnsAgain() {
     guard halt == .goingOn else { return }
     for (task, state) in undos where state == .pending && !mayBeUndone(task) { undos[task] = nil }
-    let isKnown = tasks.values.allSatisfy { state in
-      switch state {
-      case .unknown, .undecidable: false
-      default: true
-      }
-    }
-    guard isKnown, undos.values.allSatisfy({ $0 == .undone }) else { return }
+    guard unknown.isEmpty, undecided.isEmpty, undos.values.allSatisfy({ $0 == .undone }) else { return }
     let open = Set(openTurns)
     for step in plan.steps where !step.isSkipped && step.turn.map(open.contains) == true {
       if step.turn.map({ skippedTurns[$0.id] != nil }) == true {
         decisions[step.id] = false
       } else {
         decisions[step.id] = nil
-        for index in step.tasks.indices { startOver(TaskKey(step.id, index)) }
+        for task in step.taskKeys { startOver(task) }
       }
     }
     halt = nil

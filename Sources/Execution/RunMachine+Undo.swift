@@ -11,30 +11,21 @@ extension RunMachine {
     }
   }
 
-  func mayRetry(_ task: TaskKey) -> Bool {
-    guard phase == .forward, let limit = step(task.step)?.retries?.times else { return false }
-    return retries[task, default: 0] < limit
+  func stateAfterFailure(of task: TaskKey, _ reason: String) -> TaskState {
+    let mayRetry = phase == .forward && retries[task, default: 0] < step(task.step)?.retries?.times ?? 0
+    return mayRetry ? .retryable(reason: reason) : .failed(reason: reason, mayHaveActed: true)
   }
 
   mutating func startRollback(_ reason: String) throws(IllegalEvent) {
-    let isOpen = tasks.values.contains {
-      switch $0 {
-      case .unknown, .retryable, .running: true
-      default: false
-      }
-    }
     try require(
-      phase == .forward && !isOpen && runningUndos.isEmpty,
+      phase == .forward && running.isEmpty && unknown.isEmpty && retryable.isEmpty && runningUndos.isEmpty,
       "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback")
     let kept = keptTurns
     halt = kept.isEmpty ? nil : .stopping
     phase = .unwinding(reason: reason)
     refusedUndos = []
     for step in plan.steps where step.role == .act && step.undo.acts && wouldUndo(step, keeping: kept) {
-      for index in step.tasks.indices {
-        let key = TaskKey(step.id, index)
-        if mayBeUndone(key) { undos[key] = .pending }
-      }
+      for key in step.taskKeys where mayBeUndone(key) { undos[key] = .pending }
     }
   }
 
@@ -73,12 +64,19 @@ extension RunMachine {
 
   /// Whether the act was done and can still be undone by a rollback.
   package func mayBeSettledAsUndone(_ task: TaskKey) -> Bool {
-    guard let step = step(task.step), step.role == .act, step.undo.acts, mayBeUndone(task) else {
-      return false
-    }
-    return switch tasks[task] {
-    case .done, .failed: true
-    default: false
+    guard let step = step(task.step) else { return false }
+    return step.role == .act && step.undo.acts && mayBeUndone(task) && isDoneOrFailed(task)
+  }
+
+  /// Whether a membership change stays, because it is irreversible or because its undo failed.
+  var hasChangedMembersForGood: Bool {
+    let stillToUndo = Set(owed.map(\.task.step))
+    return plan.steps.contains { step in
+      guard [.addLearner, .addVoter, .promote, .remove].contains(step.effect?.kind) else { return false }
+      guard case .none = step.undo else { return stillToUndo.contains(step.id) }
+      return step.taskKeys.contains(where: isDoneOrFailed)
     }
   }
+
+  private func isDoneOrFailed(_ task: TaskKey) -> Bool { tasks[task] == .done || failure(of: task) != nil }
 }

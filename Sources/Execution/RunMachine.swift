@@ -66,8 +66,8 @@ package struct RunMachine: Sendable {
   package private(set) var elsewhere: [TaskKey: String] = [:]
   /// Set after a Ctrl-C that keeps the finished acts, or when no node is reachable.
   package private(set) var pause: String?
-  /// An operator's request to undo the run. After that, the run can only roll back, even when it is resumed.
-  package private(set) var reopening: Reopening?
+  /// The operator's reason for `belay rollback`. After that, the run can only roll back, even when it is resumed.
+  package private(set) var reopening: String?
   /// How often an operator declared that a task did not run. Each time, the task starts again with a new receipt.
   package internal(set) var restarts: [TaskKey: Int] = [:]
   package internal(set) var late = LateActs()
@@ -86,16 +86,11 @@ package struct RunMachine: Sendable {
   /// The index of each step in the plan. It is cached because every event needs it.
   let places: [StepID: Int]
 
-  package struct Reopening: Hashable, Sendable {
-    package var by: String
-    package var why: String
-  }
-
   package init(plan: Plan) {
     self.plan = plan
     places = Dictionary(plan.steps.enumerated().map { ($1.id, $0) }) { first, _ in first }
     for step in plan.steps {
-      for index in step.tasks.indices { tasks[TaskKey(step.id, index)] = .pending }
+      for task in step.taskKeys { tasks[task] = .pending }
       if step.isSkipped { decisions[step.id] = false }
     }
   }
@@ -109,7 +104,7 @@ package struct RunMachine: Sendable {
     switch event {
     case .guarded, .judged: break
     case .observed(_, let observation): lastSeen = observation.membership ?? lastSeen
-    case .reopened(let person, let why): try reopen(Reopening(by: person, why: why))
+    case .reopened(_, let why): try reopen(why)
     case .paused(let reason): pause = pause ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
     case .ruled(let task, let ruling, let person, let because):
@@ -123,7 +118,7 @@ package struct RunMachine: Sendable {
     // to undo.
     case .resumed:
       takeUpLateActs()
-      interruption = reopening?.why
+      interruption = reopening
       pause = nil
       waitingFor = nil
       takenOver = nil
@@ -214,7 +209,7 @@ package struct RunMachine: Sendable {
 
   /// Makes the run look like an interrupted one. belay checks unknown outcomes again, and then undoes all remaining
   /// acts.
-  private mutating func reopen(_ request: Reopening) throws(IllegalEvent) {
+  private mutating func reopen(_ why: String) throws(IllegalEvent) {
     if case .ended(let exit) = phase {
       try require([0, 6].contains(exit), "the run ended with exit code \(exit) and left nothing to undo")
     }
@@ -226,14 +221,18 @@ package struct RunMachine: Sendable {
     }
     halt = nil
     late.isCatchingUp = false
-    reopening = request
+    reopening = why
     phase = .forward
-    interruption = request.why
+    interruption = why
     pause = nil
     takenOver = nil
     waitingFor = nil
     restoration = nil
     undos = undos.filter { $0.value == .undone }
+    checkOutcomesAgain()
+  }
+
+  mutating func checkOutcomesAgain() {
     for (task, state) in tasks {
       if case .undecidable(let reason) = state { tasks[task] = .unknown(reason: reason) }
     }
@@ -250,10 +249,7 @@ package struct RunMachine: Sendable {
       try move(task, from: .pending, to: .failed(reason: reason, mayHaveActed: actedBefore(task)))
     case .done: try move(task, from: .running, to: .done)
     case .unnecessary(let why): try move(task, from: .pending, to: .unnecessary(reason: why))
-    case .failed(let reason):
-      try move(
-        task, from: .running,
-        to: mayRetry(task) ? .retryable(reason: reason) : .failed(reason: reason, mayHaveActed: true))
+    case .failed(let reason): try move(task, from: .running, to: stateAfterFailure(of: task, reason))
     case .unknown(let reason): try move(task, from: .running, to: .unknown(reason: reason))
     }
   }

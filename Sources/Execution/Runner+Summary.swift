@@ -69,10 +69,7 @@ extension RunMachine {
   }
 
   private var actCount: String {
-    let acts = plan.steps.filter { step in
-      step.role == .act && decisions[step.id] != false
-        && step.tasks.indices.contains { tasks[TaskKey(step.id, $0)] == .done }
-    }.count
+    let acts = plan.steps.count(where: isDoneAct)
     return "\(acts) \(acts == 1 ? "act" : "acts")"
   }
 

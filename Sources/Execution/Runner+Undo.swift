@@ -216,7 +216,8 @@ extension Runner {
       inARow = now == restoration ? inARow + 1 : 1
       restoration = now
       // If the run has changed the members for good, waiting does not help.
-      let isFinal = if case .differs = restoration { changedForGood && inARow == 3 } else { false }
+      let isFinal =
+        if case .differs = restoration { machine.hasChangedMembersForGood && inARow == 3 } else { false }
       if restoration == .restored || isFinal || patience.isOver {
         record(.observed(purpose: "after the rollback", observation: observation))
         break
@@ -224,23 +225,5 @@ extension Runner {
       await patience.pause(.milliseconds(500))
     }
     record(.compared(restoration: restoration))
-  }
-
-  /// Whether a membership change stays, because it is irreversible or because its undo failed.
-  private var changedForGood: Bool {
-    let owed = Set(machine.owed.map(\.task.step))
-    return plan.steps.contains { step in
-      switch step.effect?.kind {
-      case .addLearner?, .addVoter?, .promote?, .remove?: break
-      default: return false
-      }
-      guard case .none = step.undo else { return owed.contains(step.id) }
-      return step.tasks.indices.contains { index in
-        switch machine.tasks[TaskKey(step.id, index)] {
-        case .done?, .failed?: true
-        default: false
-        }
-      }
-    }
   }
 }

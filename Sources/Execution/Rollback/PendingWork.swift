@@ -84,17 +84,15 @@ extension RunMachine {
 
   /// The irreversible acts that the run has done.
   package var irreversible: [(task: TaskKey, because: String)] {
-    plan.pointsOfNoReturn.flatMap { step in
-      guard case .none(let because) = step.undo else { return [(task: TaskKey, because: String)]() }
-      return step.tasks.indices.map { TaskKey(step.id, $0) }.filter { tasks[$0] == .done }.prefix(1)
-        .map { ($0, because) }
+    plan.pointsOfNoReturn.compactMap { step in
+      guard case .none(let because) = step.undo else { return nil }
+      return step.taskKeys.first { tasks[$0] == .done }.map { ($0, because) }
     }
   }
 
   /// Whether the run has left anything to do.
   package var hasPendingWork: Bool {
-    if case .ended(exit: 6) = phase { return true }
-    return !owed.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
+    phase == .ended(exit: 6) || !owed.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
   }
 
   private func undoCommand(of task: TaskKey) -> String? {

@@ -77,7 +77,7 @@ package struct RollbackPlan: Sendable {
     noteWhatStays(machine)
     for id in rollbackOrder(of: Set(plan.steps.map(\.id)), in: plan.steps.map(\.id)) {
       guard let step = plan.step(id), step.role == .act, step.undo.acts else { continue }
-      for key in step.tasks.indices.map({ TaskKey(id, $0) }) where machine.mayBeUndone(key) {
+      for key in step.taskKeys where machine.mayBeUndone(key) {
         add(key, step, &work, earlier: replay.machine, file: files[key], nodes)
       }
     }
@@ -179,7 +179,7 @@ package struct RollbackPlan: Sendable {
     irreversible = machine.irreversible.map { Remark(task: $0.task, why: $0.because) }
     for step in plan.steps {
       guard case .covered(let by) = step.undo else { continue }
-      for key in step.tasks.indices.map({ TaskKey(step.id, $0) }) where machine.mayBeUndone(key) {
+      for key in step.taskKeys where machine.mayBeUndone(key) {
         covered.append(Remark(task: key, why: by.rawValue))
       }
     }
