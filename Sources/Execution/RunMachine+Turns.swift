@@ -104,16 +104,4 @@ extension RunMachine {
   package func undoAttempt(of task: TaskKey) -> Int? {
     undoAttempts[task].flatMap { $0 > earlierUndos[task, default: 0] ? $0 : nil }
   }
-
-  func summaryOfPause(_ reason: String, undone: [String], run: RunID) -> RunSummary {
-    func names(_ turns: [PlannedTurn]) -> String { turns.map(\.node.rawValue).joined(separator: ", ") }
-    let open = openTurns
-    let next = "belay resume \(run)"
-    return RunSummary(
-      happened: "paused: \(reason); finished: \(names(keptTurns))"
-        + (open.isEmpty ? "" : "; still to do: \(names(open))"),
-      undone: undone, owed: pendingWork.filter { $0.kind != .later }.map(\.text),
-      next: next
-        + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
-  }
 }

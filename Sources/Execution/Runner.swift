@@ -277,7 +277,7 @@ package actor Runner {
     let code = ExitCode(rawValue: exit) ?? .internalError
     // An interrupted run has not ended: it can be resumed.
     if code != .interrupted {
-      record(.ended(exit: exit, summary: summary(exit: code)))
+      record(.ended(exit: exit, summary: machine.summary(exit: code, run: world.run)))
       journal.releaseReserve()
     }
     return journalFailure == nil ? code : nil

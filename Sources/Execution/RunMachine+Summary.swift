@@ -1,10 +1,6 @@
 package import Model
 import Planning
 
-extension Runner {
-  func summary(exit: ExitCode) -> RunSummary { machine.summary(exit: exit, run: world.run) }
-}
-
 extension RunMachine {
   /// What happened, what was undone, what is still to undo, and the next command.
   package func summary(exit: ExitCode, run: RunID) -> RunSummary {
@@ -16,31 +12,28 @@ extension RunMachine {
         todo: ["answer with --approve \(step) or --deny \(step)"],
         next: "belay resume \(run) --approve \(step)")
     }
-    if exit == .interrupted, isOnlyWaiting {
-      let nodes = Set(lateDebts.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
-      return RunSummary(
-        happened: "\(actCount) done, and \(waiting.count) waiting until belay can reach \(nodes)"
-          + (pause.map { ": \($0)" } ?? ""),
-        todo: lateDebts.map(\.text) + inventoryTodo, next: "belay resume \(run), when \(nodes) can be reached"
-      )
-    }
-    if exit == .interrupted, pause != nil {
-      return RunSummary(
-        happened: "stopped, completed acts are kept: \(reason)", undone: backwards,
-        next: reopening == nil
-          ? "belay resume \(run), or belay rollback \(run)" : "belay rollback \(run)")
-    }
-    if exit == .interrupted, !hasActed {
-      return RunSummary(
-        happened: "stopped before the first act, nothing was changed: \(reason)", next: "belay resume \(run)")
-    }
-    if exit == .interrupted, halt != nil { return summaryOfPause(reason, undone: backwards, run: run) }
     if exit == .busy, let takenOver {
       return RunSummary(
         happened: "stopped: \(takenOver)", undone: backwards, owed: pendingWork.map(\.text),
         next: "belay show \(run); then, once the lock is free, belay resume \(run)")
     }
     switch exit {
+    case .interrupted where isOnlyWaiting:
+      let nodes = Set(lateDebts.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
+      return RunSummary(
+        happened: "\(actCount) done, and \(waiting.count) waiting until belay can reach \(nodes)"
+          + (pause.map { ": \($0)" } ?? ""),
+        todo: lateDebts.map(\.text) + inventoryTodo, next: "belay resume \(run), when \(nodes) can be reached"
+      )
+    case .interrupted where pause != nil:
+      return RunSummary(
+        happened: "stopped, completed acts are kept: \(reason)", undone: backwards,
+        next: reopening == nil
+          ? "belay resume \(run), or belay rollback \(run)" : "belay rollback \(run)")
+    case .interrupted where !hasActed:
+      return RunSummary(
+        happened: "stopped before the first act, nothing was changed: \(reason)", next: "belay resume \(run)")
+    case .interrupted where halt != nil: return summaryOfPause(reason, undone: backwards, run: run)
     case .done:
       var happened =
         actCount == "0 acts"
@@ -66,6 +59,18 @@ extension RunMachine {
         next: "belay rollback \(run)"
           + (owed.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
     }
+  }
+
+  private func summaryOfPause(_ reason: String, undone: [String], run: RunID) -> RunSummary {
+    func names(_ turns: [PlannedTurn]) -> String { turns.map(\.node.rawValue).joined(separator: ", ") }
+    let open = openTurns
+    let next = "belay resume \(run)"
+    return RunSummary(
+      happened: "paused: \(reason); finished: \(names(keptTurns))"
+        + (open.isEmpty ? "" : "; still to do: \(names(open))"),
+      undone: undone, owed: pendingWork.filter { $0.kind != .later }.map(\.text),
+      next: next
+        + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
   }
 
   private var actCount: String {
