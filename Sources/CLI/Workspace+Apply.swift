@@ -74,7 +74,7 @@ extension Workspace {
     let journal = try RunLog.create(path, start, mask: secrets.mask)
     session.say("run \(run), journal \(path)")
     return try await carryOut(
-      hold, machine: RunMachine(plan: plan), outputs: StepOutputs(), journal: journal, arguments, session,
+      hold, machine: RunMachine(plan: plan), journal: journal, arguments, session,
       signatures: signatures, confirmed: confirmed, approvals: approvals, rehearsal: rehearsal)
   }
 
@@ -90,8 +90,8 @@ extension Workspace {
     let old = replay.otherHost
     session.say("resuming run \(replay.start.run)")
     return try await carryOut(
-      hold, machine: replay.machine, outputs: replay.outputs, journal: journal, arguments,
-      session, signatures: [], confirmed: confirmed, approvals: approvals, printed: replay.printed,
+      hold, machine: replay.machine, journal: journal, arguments,
+      session, signatures: [], confirmed: confirmed, approvals: approvals,
       rulings: rulings
     ) {
       await skipped.apply(to: $0, by: Host.userName)
@@ -109,8 +109,8 @@ extension Workspace {
     try await hold.prepare(for: replay.machine.plan, cluster)
     let old = replay.otherHost
     return try await carryOut(
-      hold, machine: replay.machine, outputs: replay.outputs, journal: journal, arguments,
-      session, signatures: [], confirmed: [], approvals: approvals, printed: replay.printed,
+      hold, machine: replay.machine, journal: journal, arguments,
+      session, signatures: [], confirmed: [], approvals: approvals,
       rulings: rulings
     ) {
       await $0.reopen(by: Host.userName, why: arguments.value(.because) ?? "\(Host.userName) asked for it")
@@ -119,10 +119,9 @@ extension Workspace {
   }
 
   private func carryOut(
-    _ hold: Hold, machine: RunMachine, outputs: StepOutputs, journal: JournalWriter,
+    _ hold: Hold, machine: RunMachine, journal: JournalWriter,
     _ arguments: Arguments, _ session: Session, signatures: [PlanSignature], confirmed: [String],
-    approvals: Approvals,
-    printed: [StepID: String] = [:], rehearsal: Rehearsal? = nil,
+    approvals: Approvals, rehearsal: Rehearsal? = nil,
     rulings: Rulings? = nil, takeUp: (Runner) async -> Void = { _ in }
   ) async throws -> ExitCode {
     let run = hold.run
@@ -152,7 +151,7 @@ extension Workspace {
     world.approve = { question, isStopping in
       await approvals.answer(question, isStopping: isStopping) { notifier?.ask(question) }
     }
-    let runner = Runner(world: world, machine: machine, outputs: outputs, printed: printed, journal: journal)
+    let runner = Runner(world: world, machine: machine, journal: journal)
     session.printRecords(of: journal, arguments)
     // The store gets the plan together with its signatures. Without them, no other machine would continue the run.
     await runner.sign(signatures)

@@ -53,7 +53,6 @@ package enum RunLog {
     package var start: Start
     package var events: [(time: Timestamp, event: RunEvent)]
     package var machine: RunMachine
-    package var outputs: StepOutputs
 
     /// The machine on which belay ran the run until now; nil if it is `new`.
     package func host(before new: String) -> String? {
@@ -116,8 +115,7 @@ extension RunLog.Replay {
       throw RunLog.Unreadable(
         description: "the journal's plan does not have the digest that the journal names")
     }
-    let machine = RunMachine(plan: start.plan)
-    return (Self(start: start, events: [], machine: machine, outputs: StepOutputs()), recordCount)
+    return (Self(start: start, events: [], machine: RunMachine(plan: start.plan)), recordCount)
   }
 
   /// Applies the next record and returns its event. Throws if the event may not follow.
@@ -131,11 +129,6 @@ extension RunLog.Replay {
     }
     if case .signed(let signature) = event, signature.digest != start.planDigest {
       throw RunLog.Unreadable(description: "record \(record.sequence): a signature of another plan")
-    }
-    switch event {
-    case .finished(let task, .done, let output), .settled(let task, .done, let output?):
-      outputs.add(output.out, of: task, on: machine.sentTo[task])
-    default: break
     }
     events.append((record.time, event))
     return event

@@ -82,6 +82,9 @@ package struct RunMachine: Sendable {
   package private(set) var lastSeen: Membership?
   /// The membership at the end of the run.
   package internal(set) var left: Membership?
+  package private(set) var outputs = StepOutputs()
+  /// The beginning of each finished step's last output, for approval questions.
+  private(set) var printed: [StepID: String] = [:]
 
   /// The index of each step in the plan. It is cached because every event needs it.
   let places: [StepID: Int]
@@ -167,11 +170,14 @@ package struct RunMachine: Sendable {
       elsewhere[task] = nil
       attempts[task, default: 0] += 1
       if isAct { hasActed = true }
-    case .finished(let task, let outcome, _):
+    case .finished(let task, let outcome, let output):
       try finish(task, outcome)
+      if outcome == .done { outputs.add(output.out, of: task, on: sentTo[task]) }
+      if outcome == .done, !output.stdout.isEmpty { printed[task.step] = String(output.stdout.prefix(2000)) }
       undoToleratedFailure(task)
-    case .settled(let task, let settlement, _):
+    case .settled(let task, let settlement, let output):
       try settle(task, settlement)
+      if case .done = settlement, let output { outputs.add(output.out, of: task, on: sentTo[task]) }
       undoToleratedFailure(task)
       beginTurnsAgain()
     case .retried(let task, let again, let why):

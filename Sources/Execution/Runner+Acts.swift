@@ -35,7 +35,6 @@ extension Runner {
       order, on: node, receipt: receipt(key), step: step, task: task, context: context)
     var (outcome, output) = (sent.outcome, sent.output)
     if let reason = rehearsed(step, .at), outcome == .done { outcome = .failed(reason: reason) }
-    if outcome == .done { remember(output.out, of: key) }
     record(.finished(task: key, outcome: outcome, output: output))
     // The node could not write a receipt, so there is none to ask for.
     if let why = sent.notStarted { record(.settled(task: key, as: .without(effect: why), output: nil)) }
@@ -202,7 +201,6 @@ extension Runner {
           reason: elsewhere.map { "it ran on \($0), and this is another machine" }
             ?? "\(node?.rawValue ?? "its node") is unreachable")
       }
-    if let output { remember(output.out, of: key) }
     record(.settled(task: key, as: settlement, output: output))
     applyRuling(on: key)
   }

@@ -46,7 +46,7 @@ extension Runner {
         scope.steps[need.id]?.entries.filter { $0.key != "nodes" }.map {
           "  \($0.key): \($0.value.asText ?? "null")"
         } ?? []
-      let lines = (printed[need.id] ?? "").split(whereSeparator: \.isNewline)
+      let lines = (machine.printed[need.id] ?? "").split(whereSeparator: \.isNewline)
       let shown = out.isEmpty ? lines.prefix(8).map { "  \($0)" } : out
       return [head] + shown + (out.isEmpty && lines.count > 8 ? ["  …"] : [])
     }
@@ -57,19 +57,5 @@ extension Runner {
     step.needs.compactMap { plan.step($0) }.flatMap { need in
       machine.decisions[need.id] == false ? needed(by: need) : [need]
     }
-  }
-}
-
-extension RunLog.Replay {
-  /// The beginning of each finished step's last output.
-  package var printed: [StepID: String] {
-    events.reduce(into: [:]) { printed, entry in entry.event.notePrinted(in: &printed) }
-  }
-}
-
-extension RunEvent {
-  func notePrinted(in printed: inout [StepID: String]) {
-    guard case .finished(let task, .done, let output) = self, !output.stdout.isEmpty else { return }
-    printed[task.step] = String(output.stdout.prefix(2000))
   }
 }

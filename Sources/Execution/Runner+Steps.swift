@@ -86,7 +86,6 @@ extension Runner {
     // An interrupted check proves nothing.
     guard canAct, machine.takenOver == nil else { return }
     if let observation = attempt.observation { remember(observation, from: attempt.lookedAt) }
-    if attempt.outcome == .done { remember(attempt.output.out, of: key) }
     record(.finished(task: key, outcome: attempt.outcome, output: attempt.output))
     if task.work == .query, eventCount == eventsBefore + 1 { justSeen = attempt.observation }
   }

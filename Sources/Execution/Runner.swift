@@ -56,8 +56,6 @@ package actor Runner {
   let endReserve: Int
   private(set) var machine: RunMachine
   private(set) var scope: Scope
-  private(set) var printed: [StepID: String]
-  private var outputs: StepOutputs
   var journalFailure: (any Error)?
   /// Whether a sync is about to start. All in `waitingForSync` share it.
   var isSyncDue = false
@@ -76,19 +74,14 @@ package actor Runner {
   /// How many actions have a task but have not started yet.
   private(set) var handedOut = 0
 
-  package init(
-    world: World, machine: RunMachine, outputs: StepOutputs, printed: [StepID: String] = [:],
-    journal: JournalWriter
-  ) {
-    self.printed = printed
+  package init(world: World, machine: RunMachine, journal: JournalWriter) {
     self.world = world
     self.machine = machine
     self.journal = journal
     endReserve = Self.endReserve(of: machine.plan)
     scope = Scope(
       nodes: world.nodes, inputs: machine.plan.inputs, before: machine.plan.before, now: machine.plan.before)
-    self.outputs = outputs
-    scope.steps = outputs.ofSteps
+    scope.steps = machine.outputs.ofSteps
     scope.run = world.run
   }
 
@@ -218,7 +211,11 @@ package actor Runner {
       machine = next
       eventCount += 1
       justSeen = nil
-      event.notePrinted(in: &printed)
+      switch event {
+      case .finished(let task, .done, _), .settled(let task, .done, _):
+        scope.steps[task.step] = machine.outputs[task.step]
+      default: break
+      }
       world.progress(event)
     } catch {
       journalFailure = error
@@ -240,10 +237,6 @@ package actor Runner {
     let time = time ?? world.clock.now
     guard seenAt.map({ $0 <= time }) ?? true else { return }
     (scope.now, seenAt) = (observation, time)
-  }
-  func remember(_ out: Value.Object, of task: TaskKey) {
-    outputs.add(out, of: task, on: machine.sentTo[task])
-    scope.steps[task.step] = outputs[task.step]
   }
 
   private func perform(_ action: RunAction) async {

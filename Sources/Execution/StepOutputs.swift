@@ -6,8 +6,6 @@ package import Model
 package struct StepOutputs: Sendable {
   private var ofTasks: [StepID: [Int: (out: Value.Object, node: NodeName?)]] = [:]
 
-  package init() {}
-
   package mutating func add(_ out: Value.Object, of task: TaskKey, on node: NodeName?) {
     if !out.isEmpty { ofTasks[task.step, default: [:]][task.index] = (out, node) }
   }

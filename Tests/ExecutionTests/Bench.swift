@@ -201,7 +201,6 @@ struct Bench {
       journalPath, kind: RunLog.startKind, binding: try RunLog.binding(binding), storage: storage)
     let runner = Runner(
       world: try world(transport, rehearsal: rehearsal, approve: approve), machine: RunMachine(plan: plan),
-      outputs: StepOutputs(),
       journal: journal)
     begun(runner)
     return try await runner.run()
@@ -214,8 +213,7 @@ struct Bench {
     let (journal, contents) = try JournalWriter.open(journalPath)
     let replay = try RunLog.replay(contents.records)
     let runner = Runner(
-      world: try world(transport, approve: approve), machine: replay.machine, outputs: replay.outputs,
-      printed: replay.printed, journal: journal)
+      world: try world(transport, approve: approve), machine: replay.machine, journal: journal)
     await runner.resumed(by: "tester")
     return try await runner.run()
   }

@@ -77,7 +77,7 @@ import Testing
     let expected = ids.map { "\($0)" }
     #expect(bench.acts() == expected + expected + expected)
     // The journal has the exact numbers too, so a resumed run uses the same.
-    let outputs = try #require(try bench.replay().outputs[StepID("act")])
+    let outputs = try #require(try bench.replay().machine.outputs[StepID("act")])
     #expect(Set(outputs.entries.filter { $0.key != "nodes" }.map { $0.value.json() }) == Set(expected))
   }
 }

@@ -218,8 +218,7 @@ extension Bench {
     let (journal, contents) = try JournalWriter.open(journalPath)
     let replay = try RunLog.replay(contents.records)
     let runner = Runner(
-      world: try world(transport()), machine: replay.machine, outputs: replay.outputs,
-      printed: replay.printed,
+      world: try world(transport()), machine: replay.machine,
       journal: journal)
     await runner.skip(StepID("rolling.\(node)"), by: "ann", because: "its disk is broken")
     await runner.resumed(by: "ann")

@@ -20,7 +20,7 @@ extension Bench {
     var world = try world(transport)
     world.rulings = rulings
     let runner = Runner(
-      world: world, machine: replay.machine, outputs: replay.outputs, printed: replay.printed,
+      world: world, machine: replay.machine,
       journal: journal)
     begun(runner)
     await runner.reopen(by: "tester", why: "tester asked for it")
@@ -50,7 +50,7 @@ extension Bench {
     let replay = try RunLog.replay(contents.records)
     var world = try world(transport)
     world.rulings = rulings
-    let runner = Runner(world: world, machine: replay.machine, outputs: replay.outputs, journal: journal)
+    let runner = Runner(world: world, machine: replay.machine, journal: journal)
     await runner.resumed(by: "tester")
     return try await runner.run()
   }

@@ -30,7 +30,7 @@ import Transport
     #expect(try await bench.start(transport) == .done)
     #expect(bench.acts() == ["one", "two-42"])
     // After a crash, the journal gives the same values.
-    #expect(try bench.replay().outputs[StepID("one")]?["answer"] == 42)
+    #expect(try bench.replay().machine.outputs[StepID("one")]?["answer"] == 42)
   }
 
   @Test func aLostAnswerIsJudgedAsAnyOther() async throws {

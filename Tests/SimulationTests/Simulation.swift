@@ -123,8 +123,7 @@ final class Simulation {
         path, kind: RunLog.startKind, binding: scenario.binding,
         storage: controller.storage)
       let runner = Runner(
-        world: try scenario.world(controller), machine: RunMachine(plan: scenario.plan),
-        outputs: StepOutputs(), journal: journal)
+        world: try scenario.world(controller), machine: RunMachine(plan: scenario.plan), journal: journal)
       await runner.confirm(RunMachine(plan: scenario.plan).unconfirmed, by: "tester")
       return runner
     }
@@ -155,8 +154,7 @@ final class Simulation {
         throw HasEnded(exit: exit)
       }
       let runner = Runner(
-        world: try scenario.world(controller), machine: replay.machine, outputs: replay.outputs,
-        printed: replay.printed, journal: journal)
+        world: try scenario.world(controller), machine: replay.machine, journal: journal)
       if goesBack, RollbackPlan.needlessness(of: replay.machine) == nil {
         await runner.reopen(by: "tester", why: "it was not wanted after all")
       } else {

@@ -68,7 +68,7 @@ package struct RollbackPlan: Sendable {
     plan = machine.plan
     self.observation = observation
     var scope = Scope(nodes: nodes, inputs: plan.inputs, before: plan.before, now: observation)
-    scope.steps = replay.outputs.ofSteps
+    scope.steps = machine.outputs.ofSteps
     scope.run = run
     var work = UndoPreparation(machine: machine, scope: scope, run: run, secrets: secrets)
     if let left = machine.left, let now = observation?.membership {
