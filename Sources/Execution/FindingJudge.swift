@@ -45,10 +45,9 @@ struct FindingJudge {
     guard let membership = observation?.membership else { return [] }
     let listed = membership.members.map(\.label).joined(separator: ", ")
     return zip(membership.missing, membership.absenceTexts).map { node, text in
-      let report = observation?.reports.first { $0.node == node }
-      return FoundProblem(
+      FoundProblem(
         name: "missing_member", severity: membership.mayHaveLostAny ? .critical : .warning, means: text,
-        evidence: ["the cluster lists \(listed)", report?.answer.text].compactMap(\.self),
+        evidence: ["the cluster lists \(listed)", observation?.answer(of: node)?.text].compactMap(\.self),
         mend: nil)
     }
   }

@@ -18,15 +18,14 @@ extension PlannedTask.Place {
 
 extension TaskOutput {
   /// A command's result for the journal: the beginning of each stream, and its full size.
-  init(_ result: CommandResult, stdout own: CapturedOutput? = nil) {
+  init(_ result: CommandResult) {
     let limit = 64 * 1024
-    let stdout = own ?? result.stdout
     var exit: Int?
     if case .status(let status) = result.exit { exit = status }
     self.init(
-      exit: exit, stdout: String(decoding: stdout.bytes.prefix(limit), as: UTF8.self),
+      exit: exit, stdout: String(decoding: result.stdout.bytes.prefix(limit), as: UTF8.self),
       stderr: String(decoding: result.stderr.bytes.prefix(limit), as: UTF8.self),
-      stdoutBytes: stdout.total, stderrBytes: result.stderr.total)
+      stdoutBytes: result.stdout.total, stderrBytes: result.stderr.total)
   }
 }
 

@@ -18,92 +18,96 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }
-    guard let (order, node, context) = await readyAct(step, task, key), isStillToStart(key) else { return }
+    let isRefusedOnMembers = task.act?.isRefusedOnMembers == true
+    // Starting a member cannot cost the quorum, so it needs no guard and no observation.
+    let mustObserve = plan.isJudged(step.effect) || task.isBoundLate || isRefusedOnMembers
+    // If the observation gets too old while the members confirm the lock, everything is checked again.
+    for _ in 0..<3 {
+      let context = mustObserve ? await look(purpose: "before \(step.id)") : unobserved
+      if mustObserve, let outcome = outcomeWithoutAct(step, key, in: context) { return finish(key, outcome) }
+      guard let node = context.scope.node(at: task.place) else {
+        return refuse(key, "the cluster has no leader")
+      }
+      if isRefusedOnMembers, context.membership?.member(of: node) != nil {
+        return refuse(key, "\(node) is a member of the cluster")
+      }
+      let scope = context.scope.inside(step.locals).at(node, loop: task.loop)
+      let order: NodeOrder
+      do { order = try self.order(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
+      guard await stillHolds(or: { refuse(key, $0) }) else { return }
+      if isFresh(context) { return await journalAndSend(order, to: node, step, key, context) }
+    }
+    refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
+  }
+
+  private func journalAndSend(
+    _ order: NodeOrder, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
+  ) async {
+    guard isStillToStart(key) else { return }
     if let reason = lackOfRoom() { return refuse(key, reason) }
     record(.intended(task: key, node: node, command: order.display, attempt: nextAttempt(key)))
     await secure()
     guard canAct else { return }
     if let reason = await lackOfStore(within: .seconds(1)) {
       guard canAct, machine.takenOver == nil else { return }
-      record(.finished(task: key, outcome: .unknown(reason: reason), output: TaskOutput()))
-      return record(.settled(task: key, as: neverStarted(key), output: nil))
+      finish(key, .unknown(reason: reason))
+      return record(.settled(task: key, as: neverStarted(key)))
     }
-    if let reason = rehearsed(step, .before) {
-      return record(.finished(task: key, outcome: .failed(reason: reason), output: TaskOutput()))
-    }
-    let sent = await carryOut(
-      order, on: node, receipt: receipt(key), step: step, task: task, context: context)
-    var (outcome, output) = (sent.outcome, sent.output)
-    if let reason = rehearsed(step, .at), outcome == .done { outcome = .failed(reason: reason) }
-    record(.finished(task: key, outcome: outcome, output: output))
-    // The node could not write a receipt, so there is none to ask for.
-    if let why = sent.notStarted { record(.settled(task: key, as: .without(effect: why), output: nil)) }
-    if let reason = rehearsed(step, .after), outcome == .done { record(.interrupted(reason: reason)) }
-  }
-
-  /// The act's command, its node, and its context; nil after a refusal. If the observation gets too old
-  /// while the members confirm the lock, everything is checked again.
-  private func readyAct(
-    _ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey
-  ) async -> (NodeOrder, NodeName, ActContext)? {
-    for _ in 0..<3 {
-      guard let ready = await judgedAct(step, task, key),
-        await stillHolds(or: { refuse(key, $0) })
-      else { return nil }
-      if isFresh(ready.2) { return ready }
-    }
-    refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
-    return nil
-  }
-
-  private func judgedAct(
-    _ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey
-  ) async -> (NodeOrder, NodeName, ActContext)? {
-    func refused(_ reason: String) -> (NodeOrder, NodeName, ActContext)? {
-      refuse(key, reason)
-      return nil
-    }
-    func skipped(_ why: String) -> (NodeOrder, NodeName, ActContext)? {
-      skip(key, why)
-      return nil
-    }
-    var context = unobserved
-    // Starting a member cannot cost the quorum, so it needs no guard and no observation.
-    let isJudged = plan.isJudged(step.effect)
-    let act = task.act
-    if isJudged || task.isBoundLate || act?.isRefusedOnMembers == true {
-      context = await look(purpose: "before \(step.id)")
-      guard let observation = context.observation, let membership = observation.membership else {
-        return refused(context.reasonForNoMembership)
-      }
-      if let effect = step.effect {
-        let landed = context.scope.hasLanded(step, task)
-        if landed == true, let why = membership.hasAlready(effect) { return skipped(why) }
-        if let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) {
-          let isStopped = landed == true && effect.kind == .stop && observation.isSilent(effect.node)
-          return isStopped ? skipped("\(effect.node) is stopped already") : refused(reason)
-        }
-      }
-    }
-    guard let node = context.scope.node(at: task.place) else { return refused("the cluster has no leader") }
-    if act?.isRefusedOnMembers == true, context.membership?.member(of: node) != nil {
-      return refused("\(node) is a member of the cluster")
-    }
+    if let reason = rehearsed(step, .before) { return finish(key, .failed(reason: reason)) }
     do {
-      let scope = context.scope.inside(step.locals).at(node, loop: task.loop)
-      return (try order(for: task, key, in: scope), node, context)
+      let sent = try await send(order, to: node, for: step, under: receipt(key), context: context)
+      await finish(key, of: step, with: sent, from: node)
     } catch {
-      return refused("\(error)")
+      // The transport throws only if the command did not start. But the journal has its intent, so belay checks the
+      // receipt to be sure.
+      finish(key, .unknown(reason: "\(node): \(error.message)"))
     }
   }
 
-  func refuse(_ key: TaskKey, _ reason: String) {
-    record(.finished(task: key, outcome: .refused(reason: reason), output: TaskOutput()))
+  private func finish(_ key: TaskKey, of step: PlannedStep, with sent: Sent, from node: NodeName) async {
+    switch sent.state {
+    case .done(exit: 124): finish(key, .failed(reason: timeout(of: step)), sent.output)
+    case .done(let exit):
+      var judged = checker.judge(step, step.tasks[key.index], sent.ended(exit), in: scope)
+      if let reason = rehearsed(step, .at), judged.outcome == .done {
+        judged.outcome = .failed(reason: reason)
+      }
+      finish(key, judged.outcome, judged.output)
+      if let reason = rehearsed(step, .after), judged.outcome == .done {
+        record(.interrupted(reason: reason))
+      }
+    case .unknown(let reason): finish(key, .unknown(reason: reason), sent.output)
+    case .notStarted(let reason):
+      finish(key, .unknown(reason: reason), sent.output)
+      // The node could not write a receipt, so there is none to ask for.
+      record(.settled(task: key, as: .without(effect: "\(node) started nothing: \(reason)")))
+    case .never: finish(key, .unknown(reason: "the node gave an unexpected answer"), sent.output)
+    case .outranked(let token, let run):
+      finish(key, .unknown(reason: await outranked(by: token, of: run, on: node)))
+    }
   }
 
-  /// The act's effect is already there. Running the act again would be wrong, but the cluster is fine.
-  private func skip(_ key: TaskKey, _ why: String) {
-    record(.finished(task: key, outcome: .unnecessary(why: why), output: TaskOutput()))
+  func finish(_ key: TaskKey, _ outcome: TaskOutcome, _ output: TaskOutput = TaskOutput()) {
+    record(.finished(task: key, outcome: outcome, output: output))
+  }
+
+  func refuse(_ key: TaskKey, _ reason: String) { finish(key, .refused(reason: reason)) }
+
+  /// The outcome of an act that must not run: it is unsafe, or its effect is already there. Nil if it may run.
+  private func outcomeWithoutAct(_ step: PlannedStep, _ key: TaskKey, in context: ActContext) -> TaskOutcome?
+  {
+    guard let membership = context.membership else { return .refused(reason: context.reasonForNoMembership) }
+    guard let effect = step.effect else { return nil }
+    let landed = context.scope.hasLanded(step, step.tasks[key.index])
+    if landed == true, let why = membership.hasAlready(effect) { return .unnecessary(why: why) }
+    guard let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) else {
+      return nil
+    }
+    // The node is reachable, and its member does not answer.
+    if landed == true, effect.kind == .stop, case .silent? = context.observation?.answer(of: effect.node) {
+      return .unnecessary(why: "\(effect.node) is stopped already")
+    }
+    return .refused(reason: reason)
   }
 
   private func rehearsed(_ step: PlannedStep, _ moment: Rehearsal.Moment) -> String? {
@@ -143,32 +147,6 @@ extension Runner {
 
   func site(_ key: TaskKey) -> ActSite { ActSite(run: world.run, task: "\(key)", secrets: world.secrets) }
 
-  private func carryOut(
-    _ order: NodeOrder, on node: NodeName, receipt: Receipt, step: PlannedStep, task: PlannedTask,
-    context: ActContext
-  ) async -> (outcome: TaskOutcome, output: TaskOutput, notStarted: String?) {
-    do {
-      let sent = try await send(order, to: node, for: step, under: receipt, context: context)
-      switch sent.state {
-      case .done(exit: 124):
-        return (.failed(reason: timeout(of: step)), sent.output, nil)
-      case .done(let exit):
-        let judged = checker.judge(step, task, sent.ended(exit), in: scope)
-        return (judged.outcome, judged.output, nil)
-      case .unknown(let reason): return (.unknown(reason: reason), sent.output, nil)
-      case .notStarted(let reason):
-        return (.unknown(reason: reason), sent.output, "\(node) started nothing: \(reason)")
-      case .never: return (.unknown(reason: "the node gave an unexpected answer"), sent.output, nil)
-      case .outranked(let token, let run):
-        return (.unknown(reason: await outranked(by: token, of: run, on: node)), TaskOutput(), nil)
-      }
-    } catch {
-      // The transport throws only if the command did not start. But the journal has its intent, so belay checks the
-      // receipt to be sure.
-      return (.unknown(reason: "\(node): \(error.message)"), TaskOutput(), nil)
-    }
-  }
-
   /// Resolves an unknown outcome: first from the act's receipt, then from its effect on the cluster.
   func settle(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
@@ -177,10 +155,8 @@ extension Runner {
     // Ask the receipt first: it waits until the act has ended. Only then is an observation conclusive.
     let elsewhere = machine.elsewhere[key]
     let answer = elsewhere == nil ? await ask(receipt(key), of: step, on: node) : nil
-    var landed = await look(purpose: "settling \(key)").scope.hasLanded(step, step.tasks[key.index])
-    if landed == false, case .unknown? = answer?.state {
-      landed = await hasLandedSince(key, step, "settling \(key)")
-    }
+    let hasDied = if case .unknown? = answer?.state { true } else { false }
+    let landed = await hasLanded(key, step, purpose: "settling \(key)", checkingTwice: hasDied)
     var output: TaskOutput?
     let settlement: Settlement =
       switch (answer?.state, landed) {
@@ -215,8 +191,7 @@ extension Runner {
   private func judged(
     _ answer: Receipt.Answer?, _ step: PlannedStep, _ key: TaskKey, _ output: inout TaskOutput?
   ) -> Settlement {
-    let result = CommandResult(
-      exit: .status(0), stdout: answer?.stdout ?? .init())
+    let result = CommandResult(exit: .status(0), stdout: answer?.stdout ?? .init())
     let attempt = checker.judge(step, step.tasks[key.index], result, in: scope)
     guard attempt.outcome == .done else { return .failed(reason: attempt.reason) }
     output = attempt.output
@@ -254,10 +229,13 @@ extension Runner {
     return nil
   }
 
-  /// Members may learn of a change late. So belay observes them once more before it relies on a missing effect.
-  func hasLandedSince(_ key: TaskKey, _ step: PlannedStep, _ purpose: String) async -> Bool? {
+  /// Observes whether the act had its effect. Members may learn of a change late, so check twice before you rely on a
+  /// missing effect.
+  func hasLanded(_ key: TaskKey, _ step: PlannedStep, purpose: String, checkingTwice: Bool) async -> Bool? {
+    let landed = await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
+    guard landed == false, checkingTwice else { return landed }
     await world.clock.sleep(for: Self.membershipDelay)
-    return await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
+    return await hasLanded(key, step, purpose: purpose, checkingTwice: false)
   }
 
   /// How long the members may need to learn of a change.

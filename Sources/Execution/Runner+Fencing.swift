@@ -69,6 +69,8 @@ extension Runner {
 }
 
 extension Observation {
+  func answer(of node: NodeName) -> NodeReport.Answer? { reports.first { $0.node == node }?.answer }
+
   /// Whether no node at all could be reached.
   package var reachedNoNode: Bool {
     !reports.isEmpty

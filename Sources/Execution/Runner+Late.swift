@@ -20,13 +20,3 @@ extension Runner {
     return machine.reasonToLeaveLate(key, on: node, now: membership)
   }
 }
-
-extension Observation {
-  /// Whether the node is reachable but gives no view of the cluster, for example because its member does not run.
-  func isSilent(_ node: NodeName) -> Bool {
-    reports.contains { report in
-      guard report.node == node, case .silent = report.answer else { return false }
-      return true
-    }
-  }
-}

@@ -7,13 +7,14 @@ extension Runner {
   /// The outcome of an order, from its receipt.
   struct Sent {
     var state: Receipt.State
-    var output: TaskOutput
-    fileprivate var stdout: CapturedOutput
-    fileprivate var stderr: CapturedOutput
+    /// The exit status of the receipt script, with the output of the command.
+    fileprivate var result: CommandResult
+
+    var output: TaskOutput { TaskOutput(result) }
 
     /// The result of the command itself, without the receipt.
     func ended(_ exit: Int) -> CommandResult {
-      CommandResult(exit: .status(exit), stdout: stdout, stderr: stderr)
+      CommandResult(exit: .status(exit), stdout: result.stdout, stderr: result.stderr)
     }
   }
 
@@ -47,8 +48,7 @@ extension Runner {
     if context.observation != nil { request.startBefore = context.time + Self.freshness }
     let result = try await world.transport.run(request)
     let (state, stdout) = Receipt.read(result)
-    return Sent(
-      state: state, output: TaskOutput(result, stdout: stdout), stdout: stdout, stderr: result.stderr)
+    return Sent(state: state, result: CommandResult(exit: result.exit, stdout: stdout, stderr: result.stderr))
   }
 
   /// The step's timeout in whole seconds, as the command `timeout` on the node needs it. If an undo is stopped early,

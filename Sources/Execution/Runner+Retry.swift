@@ -30,10 +30,7 @@ extension Runner {
       return "not retried, because the run is ending"
     }
     if step.isIdempotent { return nil }
-    let purpose = "before trying \(key) again"
-    var landed = await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
-    if landed == false { landed = await hasLandedSince(key, step, purpose) }
-    return switch landed {
+    return switch await hasLanded(key, step, purpose: "before trying \(key) again", checkingTwice: true) {
     case false?: nil
     case true?: "not retried, because the cluster shows its effect"
     case nil: "not retried, because belay cannot tell whether it had an effect"

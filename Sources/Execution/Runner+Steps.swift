@@ -14,10 +14,7 @@ extension Runner {
     } catch {
       // belay cannot tell whether to run or to skip the step, so it refuses the step.
       record(.decided(step: id, runs: true))
-      for index in step.tasks.indices {
-        let outcome = TaskOutcome.refused(reason: "when: \(error.message)")
-        record(.finished(task: TaskKey(id, index), outcome: outcome, output: TaskOutput()))
-      }
+      for key in step.taskKeys { refuse(key, "when: \(error.message)") }
     }
   }
 
@@ -86,7 +83,7 @@ extension Runner {
     // An interrupted check proves nothing.
     guard canAct, machine.takenOver == nil else { return }
     if let observation = attempt.observation { remember(observation, from: attempt.lookedAt) }
-    record(.finished(task: key, outcome: attempt.outcome, output: attempt.output))
+    finish(key, attempt.outcome, attempt.output)
     if task.work == .query, eventCount == eventsBefore + 1 { justSeen = attempt.observation }
   }
 

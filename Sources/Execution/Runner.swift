@@ -97,7 +97,9 @@ package actor Runner {
   package func run() async throws -> ExitCode {
     for fence in world.lock?.others ?? [] { record(.locked(fence: fence, after: nil)) }
     if let fence = world.lock?.fence { record(.locked(fence: fence, after: world.lockedAfter)) }
-    try forgetInterruptedWork()
+    // These tasks were running when an earlier belay ended. Their receipts will tell the outcome.
+    for key in machine.running { finish(key, .unknown(reason: "belay stopped while this step was running")) }
+    if let journalFailure { throw journalFailure }
     for key in machine.undecided + machine.waiting { applyRuling(on: key) }
     for (key, word) in world.rulings.sorted(by: { $0.key < $1.key })
     where word.ruling == .undone && machine.reopening != nil {
@@ -116,7 +118,7 @@ package actor Runner {
             await lookAtTheEnd(exit)
             // The operator may have stopped the run during that observation.
             guard machine.actions.contains(action) else { continue rounds }
-            return finish(exit)
+            return end(with: exit)
           }
           inFlight.insert(action)
           if action.isStart { running += 1 }
@@ -254,19 +256,7 @@ package actor Runner {
     }
   }
 
-  /// Tasks that were running when an earlier belay ended. Their outcome is unknown until belay has checked their
-  /// receipts.
-  private func forgetInterruptedWork() throws {
-    for key in machine.running {
-      record(
-        .finished(
-          task: key, outcome: .unknown(reason: "belay stopped while this step was running"),
-          output: TaskOutput()))
-    }
-    if let journalFailure { throw journalFailure }
-  }
-
-  private func finish(_ exit: Int) -> ExitCode? {
+  private func end(with exit: Int) -> ExitCode? {
     let code = ExitCode(rawValue: exit) ?? .internalError
     // An interrupted run has not ended: it can be resumed.
     if code != .interrupted {
