@@ -10,18 +10,13 @@ extension Runner {
   func undo(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
-    if await wasUndone(step, key) {
-      return await finishUndo(key, step, .undone, TaskOutput())
-    }
+    if await wasUndone(step, key) { return await finishUndo(key, step, .undone) }
     if let first = machine.undoBefore(key) {
       return leavePending(key, "the undo of \(first.step) must succeed first")
     }
     var context = unobserved
-    switch await standing(of: key, step, &context) {
-    case .due: break
-    case .nothing(let why), .notYet(let why):
-      return record(.undoFinished(task: key, outcome: .nothingToUndo(why: why), output: TaskOutput()))
-    case .blocked(let why): return leavePending(key, why)
+    if let outcome = await outcomeWithoutUndo(key, step, &context) {
+      return await finishUndo(key, step, outcome)
     }
     guard let node = preparation(in: context).node(of: key, step) else {
       return leavePending(key, "belay does not know on which node to undo it")
@@ -47,7 +42,7 @@ extension Runner {
 
   /// Journals the outcome. An undo with `verify:` is done only when the cluster shows its effect.
   private func finishUndo(
-    _ key: TaskKey, _ step: PlannedStep, _ outcome: UndoOutcome, _ output: TaskOutput
+    _ key: TaskKey, _ step: PlannedStep, _ outcome: UndoOutcome, _ output: TaskOutput = TaskOutput()
   ) async {
     guard outcome == .undone, let check = step.undoCheck else {
       return record(.undoFinished(task: key, outcome: outcome, output: output))
@@ -70,8 +65,9 @@ extension Runner {
 
   /// Observes the cluster and checks the guards. A guard may refuse only because a member that this run restarted is
   /// not healthy yet. Then belay retries for a while, because a failed undo needs an operator.
-  private func standing(of key: TaskKey, _ step: PlannedStep, _ context: inout ActContext) async
-    -> UndoPreparation.Standing
+  /// Returns the outcome of an undo that must not run, and nil if it may run.
+  private func outcomeWithoutUndo(_ key: TaskKey, _ step: PlannedStep, _ context: inout ActContext) async
+    -> UndoOutcome?
   {
     // Starting a member cannot cost the quorum, so it must be possible even if the members do not agree.
     let isJudged = plan.isJudged(step.undo.effect)
@@ -79,36 +75,32 @@ extension Runner {
       step.landed != nil || isJudged || step.tasks[key.index].undo?.dependsOnTheCluster == true
     // Long after the run, the member may have been removed or replaced.
     let looksForOthers = machine.reopening != nil && step.undo.effect != nil
-    guard needsLook || looksForOthers, observer != nil else { return .due }
+    guard needsLook || looksForOthers, observer != nil else { return nil }
     var patience = Patience(world.comparing, clock: world.clock)
     var isSure = false
     while true {
       context = await look(purpose: "before undoing \(step.id)")
       let membership = context.membership
-      if membership == nil, needsLook { return .blocked(why: context.reasonForNoMembership) }
-      var standing = preparation(in: context).standing(of: key, step)
-      if case .notYet(let why) = standing {
-        if canAct, !patience.isOver {
-          await patience.pause(Self.membershipDelay)
-          continue
-        }
-        standing = .nothing(why: why)
-      }
-      // Members may not have heard of the change yet, so look twice.
-      if case .nothing = standing, !isSure, canAct {
+      if membership == nil, needsLook { return .owed(reason: context.reasonForNoMembership) }
+      switch preparation(in: context).standing(of: key, step) {
+      case .blocked(let why): return .owed(reason: why)
+      case .notYet where canAct && !patience.isOver: await patience.pause(Self.membershipDelay)
+      case .nothing(let why), .notYet(let why):
+        // Members may not have heard of the change yet, so observe twice.
+        if isSure || !canAct { return .nothingToUndo(why: why) }
         isSure = true
         await patience.pause(Self.membershipDelay)
-        continue
+      case .due:
+        guard let effect = step.undo.effect, let membership,
+          let reason = guardReason(effect, on: membership, key: key, isUndo: true)
+        else { return nil }
+        let restarted = Set(machine.sentTo.values).union(machine.undoSentTo.values)
+          .reduce(membership) { $0.applying(.start, to: $1) }
+        guard canAct, machine.actions.contains(.undo(key)), !patience.isOver, restarted != membership,
+          plan.allows(effect, on: restarted, world.nodes)
+        else { return .owed(reason: reason) }
+        await patience.pause(.milliseconds(500))
       }
-      guard standing == .due, let effect = step.undo.effect, let membership,
-        let reason = guardReason(effect, on: membership, key: key, isUndo: true)
-      else { return standing }
-      let served = Set(machine.sentTo.values).union(machine.undoSentTo.values)
-        .reduce(membership) { $0.applying(.start, to: $1) }
-      guard canAct, machine.actions.contains(.undo(key)), !patience.isOver, served != membership,
-        plan.allows(effect, on: served, world.nodes)
-      else { return .blocked(why: reason) }
-      await patience.pause(.milliseconds(500))
     }
   }
 
@@ -166,11 +158,7 @@ extension Runner {
         case .outranked, nil: return (.owed(reason: reason), TaskOutput())
         }
         context = unobserved
-        switch await standing(of: key, step, &context) {
-        case .due: break
-        case .nothing(let why), .notYet(let why): return (.nothingToUndo(why: why), TaskOutput())
-        case .blocked(let why): return (.owed(reason: why), TaskOutput())
-        }
+        if let outcome = await outcomeWithoutUndo(key, step, &context) { return (outcome, TaskOutput()) }
         guard (try? preparation(in: context).order(for: key, step, on: node).command) == order.command else {
           return (.owed(reason: "the cluster changed before belay could undo it"), TaskOutput())
         }
