@@ -100,6 +100,13 @@ package struct RunMachine: Sendable {
 
   func step(_ id: StepID) -> PlannedStep? { places[id].map { plan.steps[$0] } }
 
+  func scope(of run: RunID, nodes: [NodeName: Value.Object], now: Observation?) -> Scope {
+    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: plan.before, now: now)
+    scope.steps = outputs.ofSteps
+    scope.run = run
+    return scope
+  }
+
   var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
   package mutating func apply(_ event: RunEvent) throws(IllegalEvent) {

@@ -79,10 +79,7 @@ package actor Runner {
     self.machine = machine
     self.journal = journal
     endReserve = Self.endReserve(of: machine.plan)
-    scope = Scope(
-      nodes: world.nodes, inputs: machine.plan.inputs, before: machine.plan.before, now: machine.plan.before)
-    scope.steps = machine.outputs.ofSteps
-    scope.run = world.run
+    scope = machine.scope(of: world.run, nodes: world.nodes, now: machine.plan.before)
   }
 
   var plan: Plan { machine.plan }

@@ -21,6 +21,9 @@ package struct RollbackPlan: Sendable {
     var isRefused = false
     /// Why an earlier rollback did not do it, or what belay asks the node first.
     package var note: String?
+
+    /// The first obstacle is the one that the operator reads.
+    mutating func block(_ reason: String?) { obstacle = obstacle ?? reason }
   }
 
   package struct Remark: Hashable, Sendable {
@@ -67,10 +70,8 @@ package struct RollbackPlan: Sendable {
     run = replay.start.run
     plan = machine.plan
     self.observation = observation
-    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: plan.before, now: observation)
-    scope.steps = machine.outputs.ofSteps
-    scope.run = run
-    var work = UndoPreparation(machine: machine, scope: scope, run: run, secrets: secrets)
+    let scope = machine.scope(of: run, nodes: nodes, now: observation)
+    var preparation = UndoPreparation(machine: machine, scope: scope, run: run, secrets: secrets)
     if let left = machine.left, let now = observation?.membership {
       changes = left.differences(from: now)
     }
@@ -78,56 +79,57 @@ package struct RollbackPlan: Sendable {
     for id in rollbackOrder(of: Set(plan.steps.map(\.id)), in: plan.steps.map(\.id)) {
       guard let step = plan.step(id), step.role == .act, step.undo.acts else { continue }
       for key in step.taskKeys where machine.mayBeUndone(key) {
-        add(key, step, &work, earlier: replay.machine, file: files[key], nodes)
+        add(key, step, &preparation, earlier: replay.machine, file: files[key])
       }
     }
   }
 
   private mutating func add(
-    _ key: TaskKey, _ step: PlannedStep, _ work: inout UndoPreparation, earlier: RunMachine,
-    file: ProbeResult?, _ nodes: [NodeName: Value.Object]
+    _ key: TaskKey, _ step: PlannedStep, _ preparation: inout UndoPreparation, earlier: RunMachine,
+    file: ProbeResult?
   ) {
     let task = step.tasks[key.index]
     var undo = Undo(task: key, title: step.title, command: task.act?.undoDisplay ?? "")
     undo.effect = step.undo.effect
-    undo.note = work.machine.note(on: key, earlier)
-    if let host = work.machine.elsewhere[key] { undo.obstacle = Runner.mustBeUndone(on: host) }
-    switch work.standing(of: key, step) {
+    undo.note = preparation.machine.note(on: key, earlier)
+    if let host = preparation.machine.elsewhere[key] { undo.obstacle = Runner.mustBeUndone(on: host) }
+    switch preparation.standing(of: key, step) {
     case .nothing(let why), .notYet(let why): return needless.append(Remark(task: key, why: why))
-    case .blocked(let why): undo.obstacle = undo.obstacle ?? why
+    case .blocked(let why): undo.block(why)
     case .due: break
     }
-    undo.node = work.node(of: key, step)
+    undo.node = preparation.node(of: key, step)
     if let node = undo.node {
       do {
-        undo.command = try work.order(for: key, step, on: node).display
+        undo.command = try preparation.order(for: key, step, on: node).display
       } catch {
-        undo.obstacle = undo.obstacle ?? "\(error)"
+        undo.block("\(error)")
       }
-      undo.obstacle = undo.obstacle ?? silence(of: node)
+      if case .unreachable(let why, _)? = observation?.answer(of: node) {
+        undo.block("\(node) cannot be reached: \(why)")
+      }
     } else {
-      undo.obstacle = undo.obstacle ?? "belay does not know on which node to undo it"
+      undo.block("belay does not know on which node to undo it")
     }
     if let first = undos.first(where: {
       $0.obstacle != nil && step.undoWaits(on: undo.node, for: $0.effect, on: $0.node)
     }) {
-      undo.obstacle = undo.obstacle ?? "the undo of \(first.task.step) must succeed first"
+      undo.block("the undo of \(first.task.step) must succeed first")
     }
-    judge(&undo, &work, step, nodes)
-    if work.machine.hasEndedWell { undo.obstacle = undo.obstacle ?? task.act?.reasonToNeedBackup }
+    judge(&undo, &preparation)
+    if preparation.machine.hasEndedWell { undo.block(task.act?.reasonToNeedBackup) }
     // If several acts wrote one file, only the last one's content can still be there.
     if case .file(let written) = task.work, let file, isFirst(written.path, on: undo.node) {
-      undo.obstacle = undo.obstacle ?? written.changeSinceTheRun(file)
+      undo.block(written.changeSinceTheRun(file))
     }
     undos.append(undo)
     guard undo.membership != nil else { return }
-    // As in the rollback itself: what a guard refused before is asked for again.
+    // As in the rollback itself: undos that a guard refused are judged again.
     for refused in undos where refused.isRefused {
       var again = refused
       again.obstacle = nil
       again.isRefused = false
-      guard let step = plan.step(again.task.step) else { continue }
-      judge(&again, &work, step, nodes)
+      judge(&again, &preparation)
       guard again.obstacle == nil else { continue }
       undos.removeAll { $0.task == again.task }
       undos.append(again)
@@ -143,35 +145,26 @@ package struct RollbackPlan: Sendable {
   }
 
   /// Judges the undo on the membership that the undos before it leave.
-  private func judge(
-    _ undo: inout Undo, _ work: inout UndoPreparation, _ step: PlannedStep, _ nodes: [NodeName: Value.Object]
-  ) {
+  private func judge(_ undo: inout Undo, _ preparation: inout UndoPreparation) {
     guard let effect = undo.effect else { return }
     let isPossible = undo.obstacle == nil
     defer { undo.isRefused = isPossible && undo.obstacle != nil }
-    guard let membership = work.scope.now?.membership else {
-      if plan.isJudged(effect) { undo.obstacle = undo.obstacle ?? "the membership is not agreed on" }
+    guard let membership = preparation.scope.now?.membership else {
+      if plan.isJudged(effect) { undo.block("the membership is not agreed on") }
       return
     }
     undo.verdict = membership.verdictOnNoChange(effect) ?? membership.judge(effect)
-    undo.declared = plan.declaredVerdicts(of: effect, on: membership, nodes)
+    undo.declared = plan.declaredVerdicts(of: effect, on: membership, preparation.scope.nodes)
     if let verdict = undo.verdict, verdict.decision != .allow {
-      undo.obstacle = undo.obstacle ?? "\(effect.kind.rawValue) \(effect.node): \(verdict.reason)"
+      undo.block("\(effect.kind.rawValue) \(effect.node): \(verdict.reason)")
     }
     if let refusal = undo.declared.first(where: { $0.decision == .refuse }) {
-      undo.obstacle = undo.obstacle ?? "\(effect.kind.rawValue) \(effect.node): \(refusal.text)"
+      undo.block("\(effect.kind.rawValue) \(effect.node): \(refusal.text)")
     }
     guard undo.obstacle == nil else { return }
     let next = membership.applying(effect.kind, to: effect.node)
     undo.membership = next
-    work.scope.now?.membership = next
-  }
-
-  private func silence(of node: NodeName) -> String? {
-    guard let report = observation?.reports.first(where: { $0.node == node }),
-      case .unreachable(let why, _) = report.answer
-    else { return nil }
-    return "\(node) cannot be reached: \(why)"
+    preparation.scope.now?.membership = next
   }
 
   private mutating func noteWhatStays(_ machine: RunMachine) {
