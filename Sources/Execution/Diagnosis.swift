@@ -4,18 +4,14 @@ package import Transport
 
 /// Runs every step that it can, even after a failure: a failure is evidence too.
 package struct Diagnosis: Sendable {
-  package let planner: Planner
-  package let transport: any CommandTransport
-  package let observer: Observer?
-  private let secrets: [String: Secret]
+  private let planner: Planner
+  private let checker: StepChecker
 
   package init(
     planner: Planner, transport: any CommandTransport, observer: Observer?, secrets: [String: Secret] = [:]
   ) {
-    self.secrets = secrets
     self.planner = planner
-    self.transport = transport
-    self.observer = observer
+    checker = StepChecker(transport: transport, observer: observer, secrets: secrets)
   }
 
   package struct StepReport: Sendable {
@@ -54,7 +50,8 @@ package struct Diagnosis: Sendable {
           && step.needs.allSatisfy { done[$0] != nil || plan.step($0)?.isSkipped ?? true }
       }
       if due.isEmpty { break }
-      for report in await ask(due, facts) {
+      let scope = Scope(planner, facts)
+      for report in await inParallel(due, { await run($0, in: scope) }) {
         done[report.step.id] = report
         facts.results[report.step.id] = report.result
       }
@@ -65,50 +62,34 @@ package struct Diagnosis: Sendable {
       findings: FindingJudge(planner: planner, observation: observation, steps: steps).findings())
   }
 
-  private func ask(_ steps: [PlannedStep], _ facts: PlanningFacts) async -> [StepReport] {
-    let checker = StepChecker(transport: transport, observer: observer, secrets: secrets)
-    let seen = Scope(planner, facts)
-    return await withTaskGroup(of: (StepID, Int, StepReport.Answer).self) { group in
-      for step in steps {
-        for (index, task) in step.tasks.enumerated() {
-          group.addTask {
-            let attempt = await checker.check(step, task, in: seen) { Task.isCancelled }
-            let answer = StepReport.Answer(
-              node: (attempt.observation.map(seen.looking) ?? seen).node(at: task.place),
-              loop: task.loop,
-              problem: attempt.outcome == .done ? nil : attempt.reason, out: attempt.output.out)
-            return (step.id, index, answer)
-          }
-        }
-      }
-      var answers: [StepID: [Int: StepReport.Answer]] = [:]
-      for await (step, index, answer) in group { answers[step, default: [:]][index] = answer }
-      return steps.map { step in
-        StepReport(
-          step: step, answers: (answers[step.id] ?? [:]).sorted { $0.key < $1.key }.map(\.value))
-      }
+  private func run(_ step: PlannedStep, in scope: Scope) async -> StepReport {
+    let answers = await inParallel(step.tasks) { task in
+      let attempt = await checker.check(step, task, in: scope) { Task.isCancelled }
+      var scope = scope
+      scope.now = attempt.observation ?? scope.now
+      return StepReport.Answer(
+        node: scope.node(at: task.place), loop: task.loop,
+        problem: attempt.outcome == .done ? nil : attempt.reason, out: attempt.output.out)
     }
+    return StepReport(step: step, answers: answers)
   }
 }
 
 extension Diagnosis.StepReport {
+  /// If several nodes give a name a value, the last node wins.
+  private var out: Value.Object { answers.flatMap(\.out.entries).reduce(into: [:]) { $0[$1.key] = $1.value } }
+
   /// The result that later steps can use.
   fileprivate var result: SurveyResult {
     if let problem { return .failed(reason: problem) }
-    var out = Value.Object()
-    for answer in answers {
-      for (name, value) in answer.out.entries { out[name] = value }
-    }
+    var out = out
     if !out.isEmpty { out["nodes"] = value["nodes"] ?? .null }
     return .passed(out: out)
   }
 
   /// The step as findings see it: its `out` values, whether it succeeded, and each node's answer.
   package var value: Value {
-    var value = Value.Object()
-    for answer in answers {
-      for (name, out) in answer.out.entries { value[name] = out }
-    }
+    var value = out
     value["ok"] = .bool(problem == nil)
     value["problem"] = problem.map { .string($0) } ?? .null
     value["nodes"] = .array(
@@ -121,13 +102,5 @@ extension Diagnosis.StepReport {
         return .object(node)
       })
     return .object(value)
-  }
-}
-
-extension Scope {
-  fileprivate func looking(at observation: Observation) -> Scope {
-    var scope = self
-    scope.now = observation
-    return scope
   }
 }

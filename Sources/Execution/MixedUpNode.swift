@@ -15,26 +15,15 @@ package struct MixedUpNode: Hashable, Sendable {
   package static func find(among nodes: [Node], through transport: any CommandTransport) async
     -> [MixedUpNode]
   {
-    await withTaskGroup(of: MixedUpNode?.self) { group in
-      for node in nodes {
-        guard let host = node.ssh.host, host != node.address else { continue }
-        group.addTask {
-          let request = CommandRequest(
-            node: node.name, command: "cat /proc/net/fib_trie", timeout: .seconds(10))
-          guard let result = try? await transport.run(request), result.exit.isSuccess,
-            result.stdout.truncation == nil
-          else { return nil }
-          let local = localAddresses(result.stdout.text)
-          guard !local.contains(node.address), let other = nodes.first(where: { local.contains($0.address) })
-          else { return nil }
-          return MixedUpNode(node: node.name, host: host, other: other.name, address: other.address)
-        }
-      }
-      let found = await group.reduce(into: [MixedUpNode]()) { list, node in
-        if let node { list.append(node) }
-      }
-      return found.sorted { $0.node < $1.node }
-    }
+    await inParallel(nodes) { node -> MixedUpNode? in
+      guard let host = node.ssh.host, host != node.address else { return nil }
+      let request = CommandRequest(node: node.name, command: "cat /proc/net/fib_trie", timeout: .seconds(10))
+      guard let result = try? await transport.run(request), result.problem == nil else { return nil }
+      let local = localAddresses(result.stdout.text)
+      guard !local.contains(node.address), let other = nodes.first(where: { local.contains($0.address) })
+      else { return nil }
+      return MixedUpNode(node: node.name, host: host, other: other.name, address: other.address)
+    }.compactMap(\.self).sorted { $0.node < $1.node }
   }
 
   /// In the kernel's routing table each address stands on a line before its kind: `|-- 192.0.2.11`, `/32 host LOCAL`.

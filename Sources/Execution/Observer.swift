@@ -79,64 +79,50 @@ package struct Observer: Sendable {
   }
 
   private func ask(_ nodes: [NodeName]) async -> [NodeReport] {
-    await withTaskGroup(of: NodeReport.self) { group in
-      for node in nodes { group.addTask { NodeReport(node: node, answer: await ask(node)) } }
-      let reports = await group.reduce(into: [NodeReport]()) { $0.append($1) }
-      return reports.sorted { $0.node < $1.node }
-    }
+    await inParallel(nodes) { NodeReport(node: $0, answer: await ask($0)) }.sorted { $0.node < $1.node }
   }
 
   private func ask(_ node: NodeName) async -> NodeReport.Answer {
-    var answers = Value.Object()
-    var complaints: [(question: String, why: String)] = []
-    var unreadable: [String] = []
-    var problems: [String] = []
     do {
-      try await withThrowingTaskGroup(of: Answer.self) { group in
-        for (rule, template) in questions {
-          group.addTask { try await answer(to: rule, template, from: node) }
-        }
-        for try await answer in group {
-          answers[answer.question] = answer.value ?? .null
-          guard let why = answer.complaint else { continue }
-          complaints.append((answer.question, why))
-          if answer.isUnreadable { unreadable.append("\(answer.question): \(why)") }
-        }
-      }
-    } catch let failure as TransportFailure {
-      return .unreachable(why: failure.message, help: failure.help)
+      let answers = try await inParallel(questions) { try await answer(to: $0.rule, $0.template, from: node) }
+      return read(answers, of: node)
     } catch {
-      return .unreachable(why: "\(error)", help: nil)
+      let failure = error as? TransportFailure
+      return .unreachable(why: failure?.message ?? "\(error)", help: failure?.help)
     }
+  }
+
+  private func read(_ answers: [Answer], of node: NodeName) -> NodeReport.Answer {
+    var reason = "its answers make no view of the cluster"
     do {
-      let value = try view.firstValue(.object(answers), ["node": .object(nodes[node] ?? [:])])
-      var reading = ViewReading(value, voting)
-      let view = memberView(&reading, reporter: node)
-      if var view {
-        let all = unreadable.sorted() + reading.problems
-        if !all.isEmpty { view.problems = all }
+      let input = Value.Object(answers.map { ($0.question, $0.value) })
+      var reading = ViewReading(
+        try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])]), voting)
+      if var view = memberView(&reading, reporter: node) {
+        let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
+        if !problems.isEmpty { view.problems = problems }
         return .view(view)
       }
-      problems = reading.problems.isEmpty ? reading.nulls : reading.problems
+      let problems = reading.problems.isEmpty ? reading.nulls : reading.problems
+      if !problems.isEmpty { reason = problems.sorted().joined(separator: "; ") }
     } catch {
-      // If questions failed, report those failures: they are the cause.
-      if complaints.isEmpty { return .silent("its answers make no view of the cluster: \(error.message)") }
+      reason += ": \(error.message)"
     }
-    guard let first = complaints.min(by: { $0.question < $1.question }) else {
-      if problems.isEmpty { return .silent("its answers make no view of the cluster") }
-      return .silent(problems.sorted().joined(separator: "; "))
-    }
-    let others = complaints.count - 1
-    let more = others == 0 ? "" : "; \(others) more of its \(questions.count) questions failed"
-    return .silent("\(first.question): \(first.why)\(more)")
+    // If questions failed, report those failures: they are the cause.
+    let failures = answers.sorted { $0.question < $1.question }.compactMap(\.problem)
+    let more =
+      failures.count > 1 ? "; \(failures.count - 1) more of its \(questions.count) questions failed" : ""
+    return .silent((failures.first ?? reason) + more)
   }
 
   private struct Answer {
     var question: String
-    var value: Value?
+    var value = Value.null
     var complaint: String?
     /// The command succeeded, but `parse` could not read its output.
     var isUnreadable = false
+
+    var problem: String? { complaint.map { "\(question): \($0)" } }
   }
 
   private func answer(
@@ -152,12 +138,7 @@ package struct Observer: Sendable {
     }
     let result = try await transport.run(
       CommandRequest(node: node, command: command, timeout: rules.timeout))
-    guard result.exit.isSuccess else {
-      return Answer(question: question.name, complaint: result.failureText)
-    }
-    if let truncation = result.stdout.truncation {
-      return Answer(question: question.name, complaint: truncation)
-    }
+    if let complaint = result.problem { return Answer(question: question.name, complaint: complaint) }
     do {
       return Answer(question: question.name, value: try question.parse.parse(result.stdout.bytes))
     } catch {
@@ -223,6 +204,9 @@ package struct Observer: Sendable {
 }
 
 extension CommandResult {
+  /// Why belay cannot use the output: the command failed, or its output is incomplete.
+  var problem: String? { exit.isSuccess ? stdout.truncation : failureText }
+
   /// Why the command did not succeed, in one line.
   package var failureText: String {
     let said =

@@ -10,9 +10,7 @@ extension CommandTransport {
       if case .local(let path) = target.probe { return .local(FileDigest(of: try readFileToCopy(path))) }
       let result = try await run(
         CommandRequest(node: target.node, command: target.probe.command, rootFor: user))
-      guard result.exit.isSuccess else { return .failed(reason: result.failureText) }
-      return result.stdout.truncation.map { .failed(reason: $0) }
-        ?? target.probe.result(of: result.stdout.bytes)
+      return result.problem.map { .failed(reason: $0) } ?? target.probe.result(of: result.stdout.bytes)
     } catch {
       return .failed(reason: (error as? TransportFailure)?.message ?? "\(error)")
     }

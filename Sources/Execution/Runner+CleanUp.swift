@@ -11,8 +11,7 @@ extension Runner {
       commands.append(CleanUp(node: node, command: command, user: user))
     }
     for step in plan.steps where step.role == .act {
-      for (index, task) in step.tasks.enumerated() {
-        let key = TaskKey(step.id, index)
+      for (key, task) in zip(step.taskKeys, step.tasks) {
         guard let node = machine.sentTo[key] else { continue }
         for node in [node, machine.undoSentTo[key] ?? node] {
           add(node, Receipt.cleanUpCommand(run: world.run, fence: fence(for: node)), step.become)
@@ -22,15 +21,9 @@ extension Runner {
         }
       }
     }
-    let transport = world.transport
-    await withTaskGroup(of: Void.self) { group in
-      for cleanUp in commands.withoutRepetitions {
-        group.addTask {
-          _ = try? await transport.run(
-            CommandRequest(
-              node: cleanUp.node, command: cleanUp.command, timeout: .seconds(10), rootFor: cleanUp.user))
-        }
-      }
+    _ = await inParallel(commands.withoutRepetitions) { [transport = world.transport] in
+      try? await transport.run(
+        CommandRequest(node: $0.node, command: $0.command, timeout: .seconds(10), rootFor: $0.user))
     }
   }
 

@@ -7,7 +7,7 @@ package import Transport
 /// Runs checks and judges their output, while planning and during a run.
 package struct StepChecker: Sendable {
   package let transport: any CommandTransport
-  package let observer: Observer?
+  package var observer: Observer?
   /// For standard input only, never for a command.
   package var secrets: [String: Secret] = [:]
   package var clock: any RunClock = SystemClock()

@@ -6,10 +6,7 @@ package import Transport
 /// Collects what a plan needs from the nodes, without changing them: the files that the run will replace, and the
 /// results of diagnose steps that do not depend on an act.
 package struct Survey: Sendable {
-  let transport: any CommandTransport
-  private let observer: Observer?
-  private let secrets: [String: Secret]
-  private let clock: any RunClock
+  private let checker: StepChecker
   /// On how many nodes a step may run at the same time.
   let atOnce: Int
 
@@ -18,17 +15,16 @@ package struct Survey: Sendable {
     clock: any RunClock = SystemClock(), atOnce: Int = .max
   ) {
     self.atOnce = atOnce
-    self.clock = clock
-    self.secrets = secrets
-    self.transport = transport
-    self.observer = observer
+    checker = StepChecker(transport: transport, observer: observer, secrets: secrets, clock: clock)
   }
+
+  var transport: any CommandTransport { checker.transport }
 
   /// Makes a plan, looks at what the plan names, and plans again until the plan names nothing new.
   package func plan(with planner: Planner, hostKeys: [NodeName: [String]]) async throws -> Plan {
     transport.connect(toInputsOf: planner)
     var facts = PlanningFacts(hostKeys: hostKeys)
-    facts.observation = await observer?.observeSettled(patience: .seconds(3))
+    facts.observation = await checker.observer?.observeSettled(patience: .seconds(3))
     // Ends, because each round finishes at least one step or file.
     while true {
       let draft = try planner.plan(facts)
@@ -43,15 +39,17 @@ package struct Survey: Sendable {
       async let seen = inParallel(Array(probes), atMost: atOnce) {
         ($0.key, await transport.look(at: $0.key, for: $0.value))
       }
-      let results = await diagnose(steps, of: draft, facts: facts, planner: planner)
+      let scope = Scope(planner, facts)
+      let results = await inParallel(steps) {
+        ($0.id, await result(of: $0, in: scope, expecting: draft.changes))
+      }
       for (probe, result) in await seen { facts.probes[probe] = result }
       for (step, result) in results { facts.results[step] = result }
     }
   }
 
   private func dueSteps(in draft: Plan, facts: PlanningFacts) -> [PlannedStep] {
-    let acts = Set(draft.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id))
-    var tainted = acts
+    var afterAnAct = Set(draft.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id))
     var due: [PlannedStep] = []
     func isReady(_ step: PlannedStep) -> Bool {
       step.needs.allSatisfy { need in
@@ -61,8 +59,9 @@ package struct Survey: Sendable {
       }
     }
     for step in draft.steps {
-      if step.needs.contains(where: tainted.contains) { tainted.insert(step.id) }
-      guard step.role == .diagnose, !tainted.contains(step.id), !step.isSkipped, facts.results[step.id] == nil
+      if step.needs.contains(where: afterAnAct.contains) { afterAnAct.insert(step.id) }
+      guard step.role == .diagnose, !afterAnAct.contains(step.id), !step.isSkipped,
+        facts.results[step.id] == nil
       else { continue }
       if isReady(step) { due.append(step) }
     }
@@ -79,24 +78,14 @@ package struct Survey: Sendable {
     return due
   }
 
-  private func diagnose(
-    _ steps: [PlannedStep], of draft: Plan, facts: PlanningFacts, planner: Planner
-  ) async -> [(StepID, SurveyResult)] {
-    let checker = StepChecker(
-      transport: transport, observer: observer?.expecting(draft.changes), secrets: secrets, clock: clock)
-    let seen = Scope(planner, facts)
-    return await withTaskGroup(of: (StepID, SurveyResult).self) { group in
-      for step in steps {
-        group.addTask { (step.id, await result(of: step, in: seen, checker)) }
-      }
-      return await group.reduce(into: []) { $0.append($1) }
-    }
-  }
-
   /// Asks the step's nodes in parallel, and judges the answers in the step's order. So the same answers always give
   /// the same plan.
-  private func result(of step: PlannedStep, in scope: Scope, _ checker: StepChecker) async -> SurveyResult {
-    let attempts = await inParallel(step.tasks, atMost: atOnce) { task in
+  private func result(of step: PlannedStep, in scope: Scope, expecting changes: MembershipChanges) async
+    -> SurveyResult
+  {
+    var checker = checker
+    checker.observer = checker.observer?.expecting(changes)
+    let attempts = await inParallel(step.tasks, atMost: atOnce) { [checker] task in
       await checker.check(step, task, in: scope) { Task.isCancelled }
     }
     var outputs = StepOutputs()

@@ -93,29 +93,27 @@ package struct ClusterLock: Sendable {
   }
 
   private func send(_ command: String, to nodes: [NodeName]) async -> LockView {
-    await withTaskGroup(of: (NodeName, Result<LockRecord, LockScript.Unreadable>).self) { group in
-      for node in nodes {
-        group.addTask {
-          do throws(TransportFailure) {
-            let result = try await transport.run(
-              CommandRequest(node: node, command: command, timeout: .seconds(15), outputLimit: 1 << 16))
-            return (node, LockScript.answer(result))
-          } catch {
-            return (node, .failure(LockScript.Unreadable(reason: error.message, help: error.help)))
-          }
-        }
-      }
-      return await group.reduce(into: LockView(members: members)) { view, answer in
-        switch answer.1 {
-        case .success(let record): view.records[answer.0] = record
-        case .failure(let failure):
-          view.silent[answer.0] = failure.reason
-          view.helps[answer.0] = failure.help
-          if failure.isBarred { view.barred.insert(answer.0) }
-          if failure.isOccupied { view.occupied.append("\(answer.0): \(failure.reason)") }
-        }
+    let answers = await inParallel(nodes) { node in
+      do throws(TransportFailure) {
+        let request = CommandRequest(
+          node: node, command: command, timeout: .seconds(15), outputLimit: 1 << 16)
+        return LockScript.answer(try await transport.run(request))
+      } catch {
+        return .failure(LockScript.Unreadable(reason: error.message, help: error.help))
       }
     }
+    var view = LockView(members: members)
+    for (node, answer) in zip(nodes, answers) {
+      switch answer {
+      case .success(let record): view.records[node] = record
+      case .failure(let failure):
+        view.silent[node] = failure.reason
+        view.helps[node] = failure.help
+        if failure.isBarred { view.barred.insert(node) }
+        if failure.isOccupied { view.occupied.append("\(node): \(failure.reason)") }
+      }
+    }
+    return view
   }
 }
 
