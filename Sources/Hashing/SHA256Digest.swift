@@ -5,19 +5,9 @@ package struct SHA256Digest: Hashable, Sendable {
   /// Words instead of an array, to avoid allocations: belay makes digests by the hundred thousand.
   private let words: SIMD4<UInt64>
 
-  /// Nil unless there are exactly 32 bytes.
-  package init?(bytes: [UInt8]) {
-    guard bytes.count == Self.byteCount else { return nil }
-    words = unsafe bytes.withUnsafeBytes { unsafe Self.words(bigEndian: $0) }
-  }
-
   /// The buffer must hold 32 bytes.
   init(unchecked bytes: UnsafeRawBufferPointer) {
-    words = unsafe Self.words(bigEndian: bytes)
-  }
-
-  private static func words(bigEndian bytes: UnsafeRawBufferPointer) -> SIMD4<UInt64> {
-    unsafe SIMD4(
+    words = unsafe SIMD4(
       UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 0, as: UInt64.self)),
       UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self)),
       UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: 16, as: UInt64.self)),
@@ -60,11 +50,7 @@ package struct SHA256Digest: Hashable, Sendable {
   package static let zero = SHA256Digest(words: SIMD4())
 
   /// Equals no other digest. If hashing fails, every comparison must fail too.
-  static func matchingNothing() -> SHA256Digest {
-    var generator = SystemRandomNumberGenerator()
-    return SHA256Digest(
-      words: SIMD4(generator.next(), generator.next(), generator.next(), generator.next()))
-  }
+  static func matchingNothing() -> SHA256Digest { SHA256Digest(words: .random(in: 0...UInt64.max)) }
 
   package var bytes: [UInt8] {
     (0..<Self.byteCount).map { UInt8(truncatingIfNeeded: words[$0 / 8] >> UInt64(56 - $0 % 8 * 8)) }
@@ -100,20 +86,4 @@ package struct SHA256Digest: Hashable, Sendable {
 
 extension SHA256Digest: CustomStringConvertible {
   package var description: String { hex }
-}
-
-extension SHA256Digest: Codable {
-  package init(from decoder: any Decoder) throws {
-    let container = try decoder.singleValueContainer()
-    guard let digest = SHA256Digest(hex: try container.decode(String.self)) else {
-      throw DecodingError.dataCorruptedError(
-        in: container, debugDescription: "a SHA-256 digest is 64 lower-case hexadecimal digits")
-    }
-    self = digest
-  }
-
-  package func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode(hex)
-  }
 }

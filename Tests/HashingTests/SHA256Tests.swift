@@ -41,11 +41,11 @@ import Testing
     #expect(SHA256Digest(hex: text) == nil)
   }
 
-  @Test func hexAndBytesAgree() throws {
-    let digest = try #require(SHA256Digest(bytes: Array(0..<32)))
-    #expect(digest.hex == "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f")
-    #expect(SHA256Digest(hex: digest.hex) == digest)
-    #expect(SHA256Digest(bytes: Array(0..<31)) == nil)
+  @Test func hexAndBytesAgree() {
+    let hex = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f"
+    #expect(SHA256Digest(hex: hex)?.hex == hex)
+    #expect(SHA256Digest(hex: hex)?.bytes == Array(0..<32))
+    #expect(SHA256Digest(hex: sha256("abc").hex) == sha256("abc"))
     #expect(SHA256Digest.zero.hex == String(repeating: "0", count: 64))
   }
 }
