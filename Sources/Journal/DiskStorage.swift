@@ -13,20 +13,22 @@ package struct DiskStorage: JournalStorage {
   }
 
   package func open(_ path: String) throws(SystemError) -> any JournalFile {
-    try Self.openRegular(path, O_RDWR | O_APPEND | O_NOFOLLOW)
+    DiskFile(try Self.openRegular(path, O_RDWR | O_APPEND | O_NOFOLLOW))
   }
 
   /// Opens a journal for reading only, so a symbolic link does no harm.
   static func source(_ path: String) throws(SystemError) -> any JournalSource {
-    try openRegular(path, O_RDONLY)
+    DiskFile(try openRegular(path, O_RDONLY))
   }
 
-  private static func openRegular(_ path: String, _ flags: Int32) throws(SystemError) -> DiskFile {
+  static func openRegular(_ path: String, _ flags: Int32, to purpose: String = "open") throws(SystemError)
+    -> FileDescriptor
+  {
     let file = try FileDescriptor.open(path, flags | O_NONBLOCK | O_NOCTTY)
     guard try file.isRegular() else {
-      throw SystemError("open", path, code: EINVAL, reason: "it is not a regular file")
+      throw SystemError(purpose, path, code: EINVAL, reason: "it is not a regular file")
     }
-    return DiskFile(file)
+    return file
   }
 
   package func syncDirectory(_ path: String) throws(SystemError) {

@@ -46,6 +46,12 @@ package enum JournalError: Error, Sendable, CustomStringConvertible {
   }
 }
 
+/// Makes the failure of a system call a `JournalError`.
+func systemCall<Result>(_ call: @autoclosure () throws(SystemError) -> Result) throws(JournalError) -> Result
+{
+  do { return try call() } catch { throw .system(error) }
+}
+
 /// One thing wrong with a journal, and where.
 package struct JournalFinding: Hashable, Sendable, CustomStringConvertible {
   package enum Check: String, Hashable, Sendable {
@@ -54,7 +60,7 @@ package struct JournalFinding: Hashable, Sendable, CustomStringConvertible {
 
   package let check: Check
   /// Counts from 1; nil when it is about the journal as a whole.
-  package let line: Int?
+  package var line: Int?
   package let message: String
 
   package var description: String { line.map { "line \($0): \(message)" } ?? message }

@@ -27,41 +27,30 @@ package struct JournalFollower: ~Copyable {
   }
 
   private static func open(_ path: String) throws(JournalError) -> FileDescriptor {
-    do throws(SystemError) {
-      let file = try FileDescriptor.open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY)
-      guard try file.isRegular() else {
-        throw SystemError("follow", path, code: EINVAL, reason: "it is not a regular file")
-      }
-      return file
-    } catch {
-      throw .system(error)
-    }
+    do { return try DiskStorage.openRegular(path, O_RDONLY, to: "follow") } catch { throw .system(error) }
   }
 
   /// The records that were completed since the last call, or some of them; none if there is nothing new. An incomplete
   /// record is read again when the file has grown. Damage is an error, after the records before it were returned.
   package mutating func next() throws(JournalError) -> [Line] {
     if let failure { throw failure }
-    do throws(JournalError) {
-      let lines = try newLines()
-      if lines.isEmpty, let failure { throw failure }
-      return lines
-    } catch {
-      failure = error
-      throw error
-    }
+    var lines: [Line] = []
+    do { lines = try newLines() } catch { failure = error }
+    if lines.isEmpty, let failure { throw failure }
+    return lines
   }
 
   private mutating func newLines() throws(JournalError) -> [Line] {
     let size = try size()
     if size < offset {
-      throw damaged([JournalFinding(check: .tornTail, line: nil, message: "records were cut off its end")])
+      let finding = JournalFinding(check: .tornTail, message: "records were cut off its end")
+      throw .damaged(path: path, findings: [finding])
     }
     guard offset < size else { return [] }
     // Read an incomplete record from its start each time: after a crash, another one may have taken its place.
     var pending: [UInt8] = []
     while pending.count <= JournalFormat.recordByteLimit {
-      let chunk = try read(at: offset + pending.count)
+      let chunk = try systemCall(file.read(at: offset + pending.count, upTo: Self.chunk))
       if chunk.isEmpty { return [] }
       pending += chunk
       if let end = chunk.lastIndex(of: UInt8(ascii: "\n")) {
@@ -82,7 +71,7 @@ package struct JournalFollower: ~Copyable {
       var found: JournalRecord?
       scanner.feed(line + [UInt8(ascii: "\n")]) { found = $0 }
       guard scanner.findings.isEmpty else {
-        failure = damaged(scanner.findings)
+        failure = .damaged(path: path, findings: scanner.findings)
         return lines
       }
       if let found { lines.append(Line(bytes: Array(line), record: found)) }
@@ -96,23 +85,7 @@ package struct JournalFollower: ~Copyable {
   }
 
   /// Whether some process of this machine has the journal open for writing.
-  package func writer() throws(JournalError) -> LockPresence {
-    do throws(SystemError) { return try file.lockPresence() } catch { throw .system(error) }
-  }
+  package func writer() throws(JournalError) -> LockPresence { try systemCall(file.lockPresence()) }
 
-  private func size() throws(JournalError) -> Int {
-    do throws(SystemError) { return Int(try file.status().st_size) } catch { throw .system(error) }
-  }
-
-  private func read(at offset: Int) throws(JournalError) -> [UInt8] {
-    do throws(SystemError) {
-      return try file.read(at: offset, upTo: Self.chunk)
-    } catch {
-      throw .system(error)
-    }
-  }
-
-  private func damaged(_ findings: [JournalFinding]) -> JournalError {
-    .damaged(path: path, findings: findings)
-  }
+  private func size() throws(JournalError) -> Int { Int(try systemCall(file.status()).st_size) }
 }

@@ -21,21 +21,18 @@ package struct TornTail: Hashable, Sendable {
 package enum JournalReader {
   /// Returns everything that can be read, even from a damaged journal. The damage is in `findings`.
   package static func inspect(_ path: String) throws(JournalError) -> JournalContents {
-    try contents(of: try open(path), path)
+    try contents(of: systemCall(DiskStorage.source(path)), path)
   }
 
   /// Returns a sound journal. Damage is an error; an incomplete last record is not.
   package static func read(_ path: String) throws(JournalError) -> JournalContents {
-    try reliable(try inspect(path), path)
+    try read(systemCall(DiskStorage.source(path)), path)
   }
 
-  static func reliable(_ contents: JournalContents, _ path: String) throws(JournalError) -> JournalContents {
+  static func read(_ source: any JournalSource, _ path: String) throws(JournalError) -> JournalContents {
+    let contents = try contents(of: source, path)
     guard contents.findings.isEmpty else { throw .damaged(path: path, findings: contents.findings) }
     return contents
-  }
-
-  static func open(_ path: String) throws(JournalError) -> any JournalSource {
-    do throws(SystemError) { return try DiskStorage.source(path) } catch { throw .system(error) }
   }
 
   static func contents(of source: any JournalSource, _ path: String) throws(JournalError) -> JournalContents {
@@ -58,12 +55,7 @@ package enum JournalReader {
   ) throws(JournalError) {
     var offset = 0
     while true {
-      let chunk: [UInt8]
-      do throws(SystemError) {
-        chunk = try source.read(at: offset, upTo: 256 << 10)
-      } catch {
-        throw .system(error)
-      }
+      let chunk = try systemCall(source.read(at: offset, upTo: 256 << 10))
       if chunk.isEmpty { return }
       offset += chunk.count
       try body(chunk)

@@ -16,7 +16,7 @@ package enum JournalRepair {
     _ path: String, storage: any JournalStorage = DiskStorage()
   ) throws(JournalError) -> Outcome? {
     let file = try JournalWriter.openLocked(path, storage)
-    let contents = try JournalReader.reliable(try JournalReader.contents(of: file, path), path)
+    let contents = try JournalReader.read(file, path)
     guard let tail = contents.tornTail else { return nil }
     do throws(SystemError) {
       let savedTo = try save(try bytes(of: tail, in: file), beside: path, as: "torn", storage)
@@ -47,7 +47,9 @@ package enum JournalRepair {
     while true {
       let copy = "\(path).\(name)-\(number)"
       do throws(SystemError) {
-        try write(bytes, to: try storage.create(copy), copy)
+        let file = try storage.create(copy)
+        try file.appendAll(bytes, path: copy)
+        try file.sync()
         try storage.syncDirectory(Path.parent(of: path))
         return copy
       } catch {
@@ -56,12 +58,5 @@ package enum JournalRepair {
         number += 1
       }
     }
-  }
-
-  private static func write(
-    _ bytes: [UInt8], to file: any JournalFile, _ path: String
-  ) throws(SystemError) {
-    try file.appendAll(bytes, path: path)
-    try file.sync()
   }
 }

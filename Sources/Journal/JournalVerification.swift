@@ -24,7 +24,8 @@ package enum JournalVerification {
   ) throws(JournalError) -> VerificationReport {
     var scanner = JournalScanner()
     var recordAtSavedHead: JournalRecord?
-    try JournalReader.forEachChunk(of: try JournalReader.open(path)) { chunk throws(JournalError) in
+    let source = try systemCall(DiskStorage.source(path))
+    try JournalReader.forEachChunk(of: source) { chunk throws(JournalError) in
       scanner.feed(chunk) { record in
         if let saved, record.sequence == saved.sequence, recordAtSavedHead == nil {
           recordAtSavedHead = record

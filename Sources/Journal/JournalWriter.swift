@@ -41,19 +41,14 @@ package final class JournalWriter: Sendable {
     storage: any JournalStorage = DiskStorage()
   ) throws(JournalError) -> JournalWriter {
     let directory = Path.parent(of: path)
-    let file: any JournalFile
-    do throws(SystemError) {
-      try storage.makeDirectory(directory)
-      file = try storage.create(path)
-    } catch {
-      throw .system(error)
-    }
+    try systemCall(storage.makeDirectory(directory))
+    let file = try systemCall(storage.create(path))
     try lock(file, path)
     let writer = JournalWriter(path: path, storage: storage, file: file, head: nil, mask: mask)
     var bound: Value.Object = ["format": .number(Double(JournalFormat.version))]
     for (key, value) in data.entries where key != "format" { bound[key] = value }
     try writer.append(JournalEntry(kind: kind, data: .object(bound)))
-    do throws(SystemError) { try storage.syncDirectory(directory) } catch { throw .system(error) }
+    try systemCall(storage.syncDirectory(directory))
     return writer
   }
 
@@ -63,15 +58,11 @@ package final class JournalWriter: Sendable {
     _ path: String, mask: SecretMask = .none, storage: any JournalStorage = DiskStorage()
   ) throws(JournalError) -> (writer: JournalWriter, contents: JournalContents) {
     let file = try openLocked(path, storage)
-    let contents = try JournalReader.reliable(try JournalReader.contents(of: file, path), path)
+    let contents = try JournalReader.read(file, path)
     if let tail = contents.tornTail { throw .torn(path: path, byteCount: tail.byteCount) }
     guard let head = contents.head else { throw .empty(path: path) }
     // The belay that created the journal may have died before its name was on disk. An act must not outlive its intent.
-    do throws(SystemError) {
-      try storage.syncDirectory(Path.parent(of: path))
-    } catch {
-      throw .system(error)
-    }
+    try systemCall(storage.syncDirectory(Path.parent(of: path)))
     let writer = JournalWriter(path: path, storage: storage, file: file, head: head, mask: mask)
     return (writer, contents)
   }
@@ -79,16 +70,13 @@ package final class JournalWriter: Sendable {
   static func openLocked(_ path: String, _ storage: any JournalStorage) throws(JournalError)
     -> any JournalFile
   {
-    let file: any JournalFile
-    do throws(SystemError) { file = try storage.open(path) } catch { throw .system(error) }
+    let file = try systemCall(storage.open(path))
     try lock(file, path)
     return file
   }
 
   private static func lock(_ file: any JournalFile, _ path: String) throws(JournalError) {
-    let isOurs: Bool
-    do throws(SystemError) { isOurs = try file.tryLock() } catch { throw .system(error) }
-    guard isOurs else { throw .busy(path: path) }
+    guard try systemCall(file.tryLock()) else { throw .busy(path: path) }
   }
 
   /// The last record that was written.
