@@ -25,11 +25,7 @@ package enum JournalFormat {
 
   static let kindByteLimit = 64
 
-  /// `run-started`, `act-intended`: short words that need no escaping and sort well.
-  static func isKind(_ kind: String) -> Bool {
-    isKind(kind.utf8)
-  }
-
+  /// `run-started`, `undo-intended`: short words that need no escaping.
   static func isKind(_ bytes: some Collection<UInt8>) -> Bool {
     !bytes.isEmpty && bytes.count <= kindByteLimit
       && bytes.allSatisfy { byte in

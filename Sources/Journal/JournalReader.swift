@@ -2,8 +2,6 @@ internal import Platform
 
 /// The records of a journal, and its damage.
 package struct JournalContents: Sendable {
-  /// The format version in the first record; nil if there is no record.
-  package let format: Int?
   package let records: [JournalRecord]
   package let head: JournalHead?
   /// Damage, in the order of the file, at most the first hundred.
@@ -46,8 +44,7 @@ package enum JournalReader {
     }
     let tornTail = scanner.finish()
     return JournalContents(
-      format: scanner.format, records: records, head: scanner.head, findings: scanner.findings,
-      tornTail: tornTail)
+      records: records, head: scanner.head, findings: scanner.findings, tornTail: tornTail)
   }
 
   static func forEachChunk(

@@ -12,7 +12,6 @@ struct JournalScanner: ~Copyable {
   private(set) var findingCount = 0
   private(set) var head: JournalHead?
   private(set) var recordCount = 0
-  private(set) var format: Int?
   /// The start of the next line. At the end, it is the start of the incomplete record.
   private(set) var offset = 0
 
@@ -142,7 +141,7 @@ struct JournalScanner: ~Copyable {
   }
 
   private mutating func checkFormat(_ record: JournalRecord) {
-    format = record.data["format"]?.intValue
+    let format = record.data["format"]?.intValue
     guard record.sequence == 0, format != JournalFormat.version else { return }
     report(
       .format,

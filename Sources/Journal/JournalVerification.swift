@@ -36,15 +36,15 @@ package enum JournalVerification {
     if let tail = scanner.finish() {
       findings.append(
         JournalFinding(
-          check: .tornTail, line: nil,
+          check: .tornTail,
           message: "\(byteSize(tail.byteCount)) of an incomplete record follow the last complete one: "
             + "it is being written, or a crash cut it short"))
     }
     if scanner.head == nil {
-      findings.append(JournalFinding(check: .form, line: nil, message: "there is no complete record"))
+      findings.append(JournalFinding(check: .form, message: "there is no complete record"))
     }
-    if let saved {
-      findings += compare(saved, with: recordAtSavedHead, head: scanner.head)
+    if let saved, let message = mismatch(of: saved, with: recordAtSavedHead, head: scanner.head) {
+      findings.append(JournalFinding(check: .head, message: message))
     }
     return VerificationReport(
       recordCount: scanner.recordCount, head: scanner.head, findings: findings,
@@ -52,24 +52,16 @@ package enum JournalVerification {
       checked: checked(saved), notChecked: notChecked(saved, head: scanner.head))
   }
 
-  private static func compare(
-    _ saved: JournalHead, with record: JournalRecord?, head: JournalHead?
-  ) -> [JournalFinding] {
+  private static func mismatch(of saved: JournalHead, with record: JournalRecord?, head: JournalHead?)
+    -> String?
+  {
     guard let record else {
       let last = head.map { "it ends with record \($0.sequence)" } ?? "it has none"
-      return [
-        JournalFinding(
-          check: .head, line: nil,
-          message: "the saved head is record \(saved.sequence), but the journal lacks it: \(last)")
-      ]
+      return "the saved head is record \(saved.sequence), but the journal lacks it: \(last)"
     }
-    if record.hash == saved.hash { return [] }
-    return [
-      JournalFinding(
-        check: .head, line: nil,
-        message: "record \(saved.sequence) is not the one whose head was saved: "
-          + "it or a record before it was rewritten with new hashes")
-    ]
+    if record.hash == saved.hash { return nil }
+    return "record \(saved.sequence) is not the one whose head was saved: "
+      + "it or a record before it was rewritten with new hashes"
   }
 
   private static func checked(_ saved: JournalHead?) -> [String] {

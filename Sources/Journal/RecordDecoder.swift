@@ -25,13 +25,6 @@ enum RecordDecoder {
     guard let previous = takeDigest(after: #","prev":""#, before: "\"", fromEndOf: &rest) else {
       throw form("it does not name the record before it")
     }
-    return try record(fromEnvelope: rest, previous: previous, hash: hash)
-  }
-
-  private static func record(
-    fromEnvelope line: ArraySlice<UInt8>, previous: SHA256Digest, hash: SHA256Digest
-  ) throws(Failure) -> JournalRecord {
-    var rest = line
     guard take(#"{"seq":"#, from: &rest), let sequence = takeNumber(from: &rest).flatMap(Int.init(exactly:))
     else {
       throw form("it does not begin with a sequence number")

@@ -14,7 +14,7 @@ struct RecordEncoder: ~Copyable {
   mutating func encode(
     _ entry: JournalEntry, after head: JournalHead?, into out: inout [UInt8]
   ) throws(JournalError) -> JournalHead {
-    guard JournalFormat.isKind(entry.kind) else {
+    guard JournalFormat.isKind(entry.kind.utf8) else {
       throw .unfit(kind: entry.kind, reason: "a kind is made of lower-case letters, digits and dashes")
     }
     let start = out.count

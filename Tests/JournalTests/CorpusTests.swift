@@ -47,7 +47,7 @@ import Testing
   func staysReadable(sample: Sample) throws {
     let path = Path.join(FormatTests.repository, "Tests/JournalTests/Fixtures/\(sample.name).jsonl")
     let contents = try JournalReader.read(path)
-    #expect(contents.format == 1)
+    #expect(contents.records.first?.data["format"] == 1)
     #expect(contents.head?.description == sample.head)
     #expect((contents.tornTail != nil) == (sample.name == "v1/torn"))
     #expect(sample.kinds.isSubset(of: contents.records.map(\.kind)))

@@ -16,7 +16,7 @@ import Testing
   @Test func journalsOfFormatOneStayReadable() throws {
     let path = Path.join(Self.fixtures, "v1.jsonl")
     let contents = try JournalReader.read(path)
-    #expect(contents.format == 1)
+    #expect(contents.records.first?.data["format"] == 1)
     #expect(contents.records.map(\.kind) == ["run-started", "act-intended", "act-done", "run-ended"])
     #expect(contents.records[0].time == Timestamp("2026-11-21T11:15:41.308Z"))
     #expect(

@@ -16,7 +16,7 @@ import Testing
     let data: Value = ["a": [1, .number(-2.5), true, .null], "text": "zwei\n\"Zeilen\" \\ é 🧗", "": [:]]
     try writer.append([JournalEntry(kind: "act-intended", data: data), Sample.entry(2)])
     let contents = try JournalReader.read(path)
-    #expect(contents.format == 1)
+    #expect(contents.records.first?.data["format"] == 1)
     #expect(contents.records.map(\.kind) == ["run-started", "act-intended", "act-done"])
     #expect(contents.records.map(\.sequence) == [0, 1, 2])
     #expect(contents.records[0].data == ["format": 1, "plan": "p1", "operator": "ann"])
