@@ -1,3 +1,5 @@
+import Model
+
 /// All forms in which a secret appears in what commands print, and in what belay prints about commands.
 enum SecretForms {
   /// A shorter fragment would match everywhere by chance, and it reveals nothing.
@@ -21,31 +23,16 @@ enum SecretForms {
   /// Inside a longer encoded text, such as `user:password`, a secret starts at one of three positions in a group of
   /// three bytes. Only the digits that share no bits with the neighbours are always the same.
   private static func base64(_ secret: [UInt8]) -> [[UInt8]] {
-    let bits = secret.flatMap { byte in (0..<8).map { byte >> (7 - $0) & 1 } }
-    var forms: [[UInt8]] = []
-    for alphabet in [standardAlphabet, urlAlphabet] {
-      // Encoded on its own, the last digit is padded with zeros.
-      forms.append(digits(bits + [UInt8](repeating: 0, count: (6 - bits.count % 6) % 6), alphabet))
-      for offset in 0..<3 {
-        let sharedWithNeighbour = (6 - 8 * offset % 6) % 6
-        let own = digits(Array(bits.dropFirst(sharedWithNeighbour)), alphabet)
-        if own.count >= fragmentLimit { forms.append(own) }
-      }
+    var forms = [base64Encoded(secret).prefix { $0 != "=" }]
+    for offset in 0..<3 {
+      let shifted = [UInt8](repeating: 0, count: offset) + secret
+      let sharedWithNeighbour = (8 * offset + 5) / 6
+      let own = base64Encoded(shifted).prefix(8 * shifted.count / 6).dropFirst(sharedWithNeighbour)
+      if own.count >= fragmentLimit { forms.append(own) }
     }
-    return forms
+    let forURLs = forms.map { Substring($0.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 }) }
+    return (forms + forURLs).map { Array($0.utf8) }
   }
-
-  /// One digit for each full group of six bits.
-  private static func digits(_ bits: [UInt8], _ alphabet: [UInt8]) -> [UInt8] {
-    (0..<bits.count / 6).map { group in
-      alphabet[Int(bits[group * 6..<group * 6 + 6].reduce(0) { $0 << 1 | $1 })]
-    }
-  }
-
-  private static let standardAlphabet = Array(
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-  private static let urlAlphabet = Array(
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
 
   /// Encoders differ in the case of hex digits, in how they write a space, and in which characters they leave alone.
   private static func urlQuoted(_ secret: [UInt8]) -> [[UInt8]] {
@@ -119,8 +106,8 @@ enum SecretForms {
       case "\r": out += "\\r".utf8
       case _ where scalar.value < 0x20 || unicode && scalar.value > 0x7E:
         for unit in String(scalar).utf16 {
-          let digits = String(unit, radix: 16)
-          out += "\\u\(String(repeating: "0", count: 4 - digits.count))\(digits)".utf8
+          out += "\\u".utf8
+          out.append(hex: UInt32(unit), digits: 4)
         }
       default: out += String(scalar).utf8
       }
@@ -129,11 +116,7 @@ enum SecretForms {
   }
 
   private static func isLetterOrDigit(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default: false
-    }
+    let character = Character(Unicode.Scalar(byte))
+    return character.isASCII && (character.isLetter || character.isNumber)
   }
 }

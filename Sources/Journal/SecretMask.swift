@@ -30,42 +30,22 @@ package struct SecretMask: Sendable {
 
   package func apply(_ text: String) -> String {
     if isEmpty || text.utf8.count < shortestForm { return text }
-    let bytes = Array(text.utf8)
-    let spans = finds(in: bytes)
-    return spans.isEmpty ? text : String(decoding: replacing(spans, in: bytes), as: UTF8.self)
+    return String(decoding: apply(Array(text.utf8)), as: UTF8.self)
   }
 
+  /// Matches that overlap get one replacement: masking only one of them would leave the rest of the other.
   package func apply(_ bytes: [UInt8]) -> [UInt8] {
     if isEmpty || bytes.count < shortestForm { return bytes }
-    let spans = finds(in: bytes)
-    return spans.isEmpty ? bytes : replacing(spans, in: bytes)
-  }
-
-  /// In order, with overlapping matches merged: masking only one of them would leave the rest of the other.
-  private func finds(in bytes: [UInt8]) -> [Range<Int>] {
-    var spans: [Range<Int>] = []
+    var out: [UInt8] = []
+    var endOfMatch = 0
     for start in bytes.indices {
       let forms = formsByFirstByte[Int(bytes[start])]
       if forms.isEmpty { continue }
       let length = forms.lazy.filter { bytes[start...].starts(with: $0) }.map(\.count).max()
       guard let length else { continue }
-      if let last = spans.last, start <= last.upperBound {
-        spans[spans.count - 1] = last.lowerBound..<max(last.upperBound, start + length)
-      } else {
-        spans.append(start..<start + length)
-      }
+      if endOfMatch == 0 || start > endOfMatch { out += bytes[endOfMatch..<start] + replacement.utf8 }
+      endOfMatch = max(endOfMatch, start + length)
     }
-    return spans
-  }
-
-  private func replacing(_ spans: [Range<Int>], in bytes: [UInt8]) -> [UInt8] {
-    var out: [UInt8] = []
-    var position = 0
-    for span in spans {
-      out += bytes[position..<span.lowerBound]
-      out += replacement.utf8
-      position = span.upperBound
-    }
-    return out + bytes[position...]
+    return endOfMatch == 0 ? bytes : out + bytes[endOfMatch...]
   }
 }
