@@ -33,12 +33,6 @@ package struct AllowedSigners: Sendable {
 
   package var digest: String { sha256(bytes).hex }
 
-  /// All names in the file, each once.
-  package var principals: [String] {
-    let all = entries.flatMap(\.principals)
-    return all.enumerated().filter { !all[..<$0.offset].contains($0.element) }.map(\.element)
-  }
-
   package func entries(of key: String) -> [Entry] { entries.filter { $0.key == key && !$0.isAuthority } }
 }
 
@@ -46,7 +40,7 @@ extension AllowedSigners.Entry {
   /// Reads `principals [options] type key [comment]`; nil for a line without a key. belay needs this only to choose
   /// keys and for messages. ssh-keygen decides which signature counts.
   init?(line number: Int, _ text: String) {
-    let words = AllowedSigners.words(text)
+    let words = Self.words(text)
     guard words.count >= 3, words[0].first != "#",
       let key = words.firstIndex(where: { $0.hasPrefix("AAAA") }),
       key >= 2
@@ -56,28 +50,15 @@ extension AllowedSigners.Entry {
     self.key = words[key]
     isAuthority = words[1..<key].contains { $0.split(separator: ",").contains("cert-authority") }
   }
-}
 
-extension AllowedSigners {
   /// Splits at blanks, but not between double quotes.
-  fileprivate static func words(_ text: String) -> [String] {
-    var words: [String] = []
-    var word = ""
+  private static func words(_ text: String) -> [String] {
     var isQuoted = false
-    for character in text {
-      switch character {
-      case "\"": isQuoted.toggle()
-      case " ", "\t":
-        if isQuoted {
-          word.append(character)
-        } else if !word.isEmpty {
-          words.append(word)
-          word = ""
-        }
-      default: word.append(character)
-      }
+    let words = text.split { character in
+      if character == "\"" { isQuoted.toggle() }
+      return !isQuoted && (character == " " || character == "\t")
     }
-    return word.isEmpty ? words : words + [word]
+    return words.map { $0.filter { $0 != "\"" } }.filter { !$0.isEmpty }
   }
 }
 

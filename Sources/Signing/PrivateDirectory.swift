@@ -6,12 +6,12 @@ internal import Platform
 final class PrivateDirectory: Sendable {
   private let path: String
 
-  init() throws(SystemError) {
+  init() throws(SSHKeygen.Problem) {
     let name = randomBytes(12).map { String($0, radix: 16) }.joined()
     let base = Host.environment("TMPDIR").flatMap { Path.isAbsolute($0) ? $0 : nil } ?? "/tmp"
     path = Path.join(base, "belay-\(name)")
     guard unsafe mkdir(path, 0o700) == 0 else {
-      throw SystemError("make the directory", path, code: errno)
+      throw SSHKeygen.Problem(SystemError("make the directory", path, code: errno).description)
     }
   }
 
@@ -20,9 +20,11 @@ final class PrivateDirectory: Sendable {
     try? removeEmptyDirectory(path)
   }
 
-  func write(_ bytes: [UInt8], to name: String) throws(SystemError) -> String {
+  func write(_ bytes: [UInt8], to name: String) throws(SSHKeygen.Problem) -> String {
     let file = Path.join(path, name)
-    try FileDescriptor.open(file, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW).writeAll(bytes)
+    do {
+      try FileDescriptor.open(file, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW).writeAll(bytes)
+    } catch { throw SSHKeygen.Problem(error.description) }
     return file
   }
 }

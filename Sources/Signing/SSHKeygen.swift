@@ -26,20 +26,15 @@ package struct SSHKeygen: Sendable {
 
   /// Returns the armored signature of a message. The private key may be in the agent, or unencrypted in a file.
   package func sign(_ message: String, with key: SigningKey) async throws(Problem) -> String {
-    let directory: PrivateDirectory
-    let path: String
-    do {
-      directory = try PrivateDirectory()
-      let file = try directory.write(Array((key.publicKey.line + "\n").utf8), to: "key.pub")
-      path = key.path ?? file
-    } catch { throw Problem(error.description) }
+    let directory = try PrivateDirectory()
+    let publicKeyFile = try directory.write(Array((key.publicKey.line + "\n").utf8), to: "key.pub")
     // ssh-keygen must not ask on the terminal: it would wait forever behind belay's own question. The agent asks for
     // the passphrase.
     let quiet =
       Host.environment("SSH_ASKPASS") == nil
       ? ["SSH_ASKPASS=/bin/false", "SSH_ASKPASS_REQUIRE=force"] : ["SSH_ASKPASS_REQUIRE=force"]
     let result = try await run(
-      "env", quiet + ["ssh-keygen", "-Y", "sign", "-n", namespace, "-f", path], message)
+      "env", quiet + ["ssh-keygen", "-Y", "sign", "-n", namespace, "-f", key.path ?? publicKeyFile], message)
     withExtendedLifetime(directory) {}
     guard result.isSuccess, result.stdout.text.hasPrefix("-----BEGIN SSH SIGNATURE-----") else {
       throw Problem(
@@ -56,13 +51,9 @@ package struct SSHKeygen: Sendable {
     guard signature.utf8.count <= SignatureFolder.sizeLimit else {
       return .bad(why: "it is larger than any SSH signature")
     }
-    let directory: PrivateDirectory
-    let (signatureFile, signersFile): (String, String)
-    do {
-      directory = try PrivateDirectory()
-      signatureFile = try directory.write(Array(signature.utf8), to: "signature")
-      signersFile = try directory.write(allowed.bytes, to: "allowed_signers")
-    } catch { throw Problem(error.description) }
+    let directory = try PrivateDirectory()
+    let signatureFile = try directory.write(Array(signature.utf8), to: "signature")
+    let signersFile = try directory.write(allowed.bytes, to: "allowed_signers")
     defer { withExtendedLifetime(directory) {} }
     let found = try await keygen(["find-principals", "-s", signatureFile, "-f", signersFile])
     let principals = found.stdout.text.split(whereSeparator: \.isNewline).map(String.init)
@@ -75,12 +66,7 @@ package struct SSHKeygen: Sendable {
     }
     let verified = try await keygen(
       ["verify", "-n", namespace, "-I", first, "-s", signatureFile, "-f", signersFile], message)
-    let fingerprint = verified.stdout.text.split(whereSeparator: \.isWhitespace).last.map(String.init)
-    guard verified.isSuccess, let fingerprint, fingerprint.hasPrefix("SHA256:") else {
-      let why = reason(verified.stderr.text, allowed) ?? "ssh-keygen does not accept it"
-      return .bad(why: "\(why) (of \(first))")
-    }
-    return .good(principals: principals, fingerprint: fingerprint)
+    return finding(verified, of: principals, allowed)
   }
 
   /// Which key signed this message, if no list says who may sign.
@@ -88,19 +74,22 @@ package struct SSHKeygen: Sendable {
     guard signature.utf8.count <= SignatureFolder.sizeLimit else {
       return .bad(why: "it is larger than any SSH signature")
     }
-    let directory: PrivateDirectory
-    let file: String
-    do {
-      directory = try PrivateDirectory()
-      file = try directory.write(Array(signature.utf8), to: "signature")
-    } catch { throw Problem(error.description) }
+    let directory = try PrivateDirectory()
+    let file = try directory.write(Array(signature.utf8), to: "signature")
     defer { withExtendedLifetime(directory) {} }
     let checked = try await keygen(["check-novalidate", "-n", namespace, "-s", file], message)
-    let fingerprint = checked.stdout.text.split(whereSeparator: \.isWhitespace).last.map(String.init)
-    guard checked.isSuccess, let fingerprint, fingerprint.hasPrefix("SHA256:") else {
-      return .bad(why: reason(checked.stderr.text, nil) ?? "ssh-keygen does not accept it")
+    return finding(checked, of: [], nil)
+  }
+
+  private func finding(_ result: SubprocessResult, of principals: [String], _ allowed: AllowedSigners?)
+    -> SignatureFinding
+  {
+    let fingerprint = result.stdout.text.split(whereSeparator: \.isWhitespace).last.map(String.init)
+    guard result.isSuccess, let fingerprint, fingerprint.hasPrefix("SHA256:") else {
+      let why = reason(result.stderr.text, allowed) ?? "ssh-keygen does not accept it"
+      return .bad(why: why + (principals.first.map { " (of \($0))" } ?? ""))
     }
-    return .good(principals: [], fingerprint: fingerprint)
+    return .good(principals: principals, fingerprint: fingerprint)
   }
 
   private func keygen(_ arguments: [String], _ message: String = "") async throws(Problem) -> SubprocessResult

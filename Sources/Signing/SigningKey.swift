@@ -24,7 +24,7 @@ package struct SigningKey: Hashable, Sendable {
   package var publicKey: PublicKey
   /// Nil if only the agent has the key.
   package var path: String?
-  package var principals: [String]
+  package var principals: [String] = []
 
   package var label: String { path ?? "the agent's \(publicKey.type) key \(publicKey.comment)" }
   /// The signer's name in plans.
@@ -36,17 +36,10 @@ extension SigningKey {
   package static func choose(named: String?, allowed: AllowedSigners) async throws(SSHKeygen.Problem)
     -> SigningKey
   {
-    if let named {
-      let file = named.hasSuffix(".pub") ? named : named + ".pub"
-      let key = try read(file)
-      return try SigningKey(key, path: Path.normalized(named, from: try here()), allowed: allowed)
-    }
+    if let named { return try key(at: named).withNames(from: allowed) }
     var fitting: [SigningKey] = []
-    for (key, path) in await agentKeys().map({ ($0, nil) }) + usualKeys() {
-      guard !fitting.contains(where: { $0.publicKey.key == key.key }),
-        !allowed.entries(of: key.key).isEmpty
-      else { continue }
-      fitting.append(try SigningKey(key, path: path, allowed: allowed))
+    for key in await ownKeys() where !allowed.entries(of: key.publicKey.key).isEmpty {
+      fitting.append(try key.withNames(from: allowed))
     }
     guard let first = fitting.first else {
       throw SSHKeygen.Problem(
@@ -62,39 +55,67 @@ extension SigningKey {
     return first
   }
 
-  private init(_ key: PublicKey, path: String?, allowed: AllowedSigners) throws(SSHKeygen.Problem) {
-    let entries = allowed.entries(of: key.key)
-    publicKey = key
-    self.path = path
-    principals = entries.flatMap(\.principals)
+  /// Chooses the operator's key if no list says who may sign: the named key, otherwise the only one there is.
+  package static func choose(named: String?) async throws(SSHKeygen.Problem) -> SigningKey {
+    if let named { return try Self.key(at: named) }
+    let found = await ownKeys()
+    guard let key = found.first else {
+      throw SSHKeygen.Problem(
+        "neither your agent nor ~/.ssh holds an SSH key to sign with", help: "name one with --key FILE")
+    }
+    guard found.count == 1 else {
+      throw SSHKeygen.Problem(
+        "you hold more than one key: \(found.map(\.label).joined(separator: ", "))",
+        help: "say which with --key FILE; a public key from `ssh-add -L` in a file will do")
+    }
+    return key
+  }
+
+  private func withNames(from allowed: AllowedSigners) throws(SSHKeygen.Problem) -> SigningKey {
+    let entries = allowed.entries(of: publicKey.key)
+    let principals = entries.flatMap(\.principals)
     guard let entry = entries.first else {
       throw SSHKeygen.Problem(
         "\(label) is not in \(allowed.path), so its signature would not count",
-        help: "have a line added there: YOUR-NAME \(key.line)")
+        help: "have a line added there: YOUR-NAME \(publicKey.line)")
     }
     if let pattern = principals.first(where: { !namesOnePerson($0) }) {
       throw SSHKeygen.Problem(
         "\(allowed.path):\(entry.line) names the signer by the pattern \(pattern), which does not name one person",
         help: "write a line with one name for each key")
     }
+    return SigningKey(publicKey: publicKey, path: path, principals: principals)
   }
 
-  static func agentKeys() async -> [PublicKey] {
+  private static func key(at path: String) throws(SSHKeygen.Problem) -> SigningKey {
+    let key = try read(path.hasSuffix(".pub") ? path : path + ".pub")
+    do {
+      return SigningKey(publicKey: key, path: Path.normalized(path, from: try currentDirectory()))
+    } catch { throw SSHKeygen.Problem(error.description) }
+  }
+
+  /// The keys of the agent, then those in the usual files, each once.
+  private static func ownKeys() async -> [SigningKey] {
+    var seen: Set<String> = []
+    return (await agentKeys() + usualKeys()).filter { seen.insert($0.publicKey.key).inserted }
+  }
+
+  private static func agentKeys() async -> [SigningKey] {
     guard Host.environment("SSH_AUTH_SOCK") != nil else { return [] }
     let result = try? await Subprocess("ssh-add", ["-L"], timeout: .seconds(10)).run()
     let lines = result?.stdout.text.split(whereSeparator: \.isNewline) ?? []
-    return lines.prefix(100).compactMap { PublicKey(String($0)) }
+    return lines.prefix(100).compactMap { PublicKey(String($0)) }.map { SigningKey(publicKey: $0) }
   }
 
-  static func usualKeys() -> [(PublicKey, String?)] {
+  private static func usualKeys() -> [SigningKey] {
     guard let home = Host.homeDirectory else { return [] }
     return ["id_ed25519", "id_ecdsa", "id_rsa"].compactMap { name in
       let path = Path.join(home, ".ssh/\(name)")
-      return (try? read(path + ".pub")).map { ($0, path) }
+      return (try? read(path + ".pub")).map { SigningKey(publicKey: $0, path: path) }
     }
   }
 
-  static func read(_ path: String) throws(SSHKeygen.Problem) -> PublicKey {
+  private static func read(_ path: String) throws(SSHKeygen.Problem) -> PublicKey {
     let text: String
     do {
       text = String(decoding: try readFile(path, limit: 1 << 16), as: UTF8.self)
@@ -106,9 +127,5 @@ extension SigningKey {
       throw SSHKeygen.Problem("\(path) is not an OpenSSH public key")
     }
     return key
-  }
-
-  static func here() throws(SSHKeygen.Problem) -> String {
-    do { return try currentDirectory() } catch { throw SSHKeygen.Problem(error.description) }
   }
 }

@@ -12,10 +12,11 @@ import Testing
       nonsense
       """
     let signers = AllowedSigners(path: "x", bytes: Array(text.utf8))
-    #expect(signers.principals == ["alice@example.org", "alice", "bob b", "*@example.org"])
+    #expect(
+      signers.entries.flatMap(\.principals) == ["alice@example.org", "alice", "bob b", "*@example.org"])
     #expect(signers.entries(of: "AAAA2").map(\.line) == [3])
     #expect(signers.entries(of: "AAAA3").isEmpty, "an authority's key signs nothing itself")
-    #expect(signers.principals.filter(namesOnePerson).count == 3)
+    #expect(signers.entries.flatMap(\.principals).filter(namesOnePerson).count == 3)
   }
 
   @Test(arguments: [
