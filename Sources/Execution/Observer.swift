@@ -149,9 +149,7 @@ package struct Observer: Sendable {
   private func command(_ template: ShellTemplate, for node: NodeName) throws -> String {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = node
-    var empty = PlannedCommand(template: "")
-    (empty.before, empty.dataPrograms) = (beforeRun, dataPrograms)
-    return try empty.preamble(scope)
+    return try preamble(beforeRun, values: scope, programs: dataPrograms)
       + template.render(programs: dataPrograms) { scope.text(at: $0.path) ?? "" }
   }
 

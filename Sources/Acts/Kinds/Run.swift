@@ -59,28 +59,10 @@ package struct PlannedCommand: Codable, Hashable, Sendable {
 
   /// Fills in the late values, each quoted as one word. Journals and plans show the command without `before`.
   package func order(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> NodeOrder {
-    let text = try render(template, fixed, values) { "${\($0)} is not known yet" }
+    let text = try render(template, fixed, values, dataPrograms) { "${\($0)} is not known yet" }
     let input = try stdin?.revealed(secrets) ?? []
-    return NodeOrder(display: text, command: try preamble(values) + text, stdin: input).run(as: become)
-  }
-
-  /// `before`, ready to run.
-  package func preamble(_ values: (any LateValues)?) throws -> String {
-    guard let before else { return "" }
-    return try render(before, beforeValues ?? [:], values?.ofNodeAlone) {
-      "nothing is at ${\($0)}, which before_run needs"
-    } + "\n"
-  }
-
-  private func render(
-    _ template: String, _ known: [String: String], _ values: (any LateValues)?, missing: (String) -> String
-  ) throws -> String {
-    try ShellTemplate.parse(template).template.render(programs: dataPrograms ?? []) { reference in
-      guard let value = known[reference.text] ?? values?.text(at: reference.path) else {
-        throw MissingValue(description: missing(reference.text))
-      }
-      return value
-    }
+    let preamble = try preamble(before, known: beforeValues ?? [:], values: values, programs: dataPrograms)
+    return NodeOrder(display: text, command: preamble + text, stdin: input).run(as: become)
   }
 }
 
@@ -114,4 +96,26 @@ func differingLines(_ old: String, _ new: String) -> (old: String, new: String) 
     script.split(separator: "\n", omittingEmptySubsequences: false)
   }
   return zip(lines(old), lines(new)).first { $0 != $1 }.map { (String($0), String($1)) } ?? (old, new)
+}
+
+/// The system's `before_run`, ready to stand before a command.
+package func preamble(
+  _ beforeRun: String?, known: [String: String] = [:], values: (any LateValues)?, programs: [String]?
+) throws -> String {
+  guard let beforeRun else { return "" }
+  return try render(beforeRun, known, values?.ofNodeAlone, programs) {
+    "nothing is at ${\($0)}, which before_run needs"
+  } + "\n"
+}
+
+private func render(
+  _ template: String, _ known: [String: String], _ values: (any LateValues)?, _ dataPrograms: [String]?,
+  missing: (String) -> String
+) throws -> String {
+  try ShellTemplate.parse(template).template.render(programs: dataPrograms ?? []) { reference in
+    guard let value = known[reference.text] ?? values?.text(at: reference.path) else {
+      throw MissingValue(description: missing(reference.text))
+    }
+    return value
+  }
 }
