@@ -77,7 +77,7 @@ package struct Diagnosis: Sendable {
 
 extension Diagnosis.StepReport {
   /// If several nodes give a name a value, the last node wins.
-  private var out: Value.Object { answers.flatMap(\.out.entries).reduce(into: [:]) { $0[$1.key] = $1.value } }
+  private var out: Value.Object { Value.Object(answers.flatMap(\.out.entries).map { ($0.key, $0.value) }) }
 
   /// The result that later steps can use.
   fileprivate var result: SurveyResult {

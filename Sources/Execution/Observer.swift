@@ -6,10 +6,7 @@ package import Transport
 
 /// Asks the nodes for their views of the cluster. Nothing is cached: each observation asks again.
 package struct Observer: Sendable {
-  private let rules: ObserveRules
-  private let voting: Voting
-  private let dataPrograms: [String]
-  private let beforeRun: String?
+  private let system: ClusterSystem
   private let cluster: Cluster
   private let nodes: [NodeName: Value.Object]
   private let transport: any CommandTransport
@@ -26,17 +23,14 @@ package struct Observer: Sendable {
     clock: any RunClock = SystemClock()
   ) throws {
     self.clock = clock
-    rules = system.observe
-    voting = system.voting
-    dataPrograms = system.dataPrograms
-    beforeRun = system.beforeRun?.text
+    self.system = system
     self.cluster = cluster
     self.nodes = nodes
     self.transport = transport
-    questions = rules.questions.map { ($0, ShellTemplate.parse($0.run.text).template) }
-    view = try Query.compile(rules.view.text)
-    identify = try Query.compile(rules.identify.text)
-    comparison = try RestorationJudge(rules.compare)
+    questions = system.observe.questions.map { ($0, ShellTemplate.parse($0.run.text).template) }
+    view = try Query.compile(system.observe.view.text)
+    identify = try Query.compile(system.observe.identify.text)
+    comparison = try RestorationJudge(system.observe.compare)
   }
 
   /// For a run that adds or removes members itself: the inventory does not have these changes yet.
@@ -58,8 +52,8 @@ package struct Observer: Sendable {
     let others = lists.isEmpty ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
     reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
     reports += await ask(others.subtracting(first.map(\.node)).sorted())
-    var observation = agree(reports.sorted { $0.node < $1.node }, voting: voting)
-    observation.noteAbsent(of: expected, except: changes, listsDead: rules.listsDead)
+    var observation = agree(reports.sorted { $0.node < $1.node }, voting: system.voting)
+    observation.noteAbsent(of: expected, except: changes, listsDead: system.observe.listsDead)
     return observation
   }
 
@@ -70,7 +64,7 @@ package struct Observer: Sendable {
     var deadline: ContinuousClock.Instant?
     while true {
       let observation = await observe()
-      let isSettled = observation.membership.map { $0.leader != nil || !voting.hasLeader } ?? false
+      let isSettled = observation.membership.map { $0.leader != nil || !system.voting.hasLeader } ?? false
       let isOver = deadline.map { clock.now >= $0 } ?? false
       if isSettled || isOver || Task.isCancelled { return observation }
       deadline = deadline ?? clock.now + patience
@@ -97,8 +91,8 @@ package struct Observer: Sendable {
     do {
       let input = Value.Object(answers.map { ($0.question, $0.value) })
       var reading = ViewReading(
-        try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])]), voting)
-      if var view = memberView(&reading, reporter: node) {
+        try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])]), system.voting)
+      if var view = reading.memberView(of: node, identifying: self.node(of:)) {
         let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
         if !problems.isEmpty { view.problems = problems }
         return .view(view)
@@ -137,7 +131,7 @@ package struct Observer: Sendable {
       return Answer(question: question.name, complaint: "\(error)")
     }
     let result = try await transport.run(
-      CommandRequest(node: node, command: command, timeout: rules.timeout))
+      CommandRequest(node: node, command: command, timeout: system.observe.timeout))
     if let complaint = result.problem { return Answer(question: question.name, complaint: complaint) }
     do {
       return Answer(question: question.name, value: try question.parse.parse(result.stdout.bytes))
@@ -149,8 +143,8 @@ package struct Observer: Sendable {
   private func command(_ template: ShellTemplate, for node: NodeName) throws -> String {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = node
-    return try preamble(beforeRun, values: scope, programs: dataPrograms)
-      + template.render(programs: dataPrograms) { scope.text(at: $0.path) ?? "" }
+    return try preamble(system.beforeRun?.text, values: scope, programs: system.dataPrograms)
+      + template.render(programs: system.dataPrograms) { scope.text(at: $0.path) ?? "" }
   }
 
   /// The command for each question of `observe:`, by the question's name.
@@ -158,39 +152,6 @@ package struct Observer: Sendable {
     var commands: [String: String] = [:]
     for (rule, template) in questions { commands[rule.name] = try command(template, for: node) }
     return commands
-  }
-
-  private func memberView(_ view: inout ViewReading, reporter: NodeName) -> MemberView? {
-    let clusterName = view.take("cluster", "a text", \.asText)
-    let ownID = view.take("self", "a text", \.stringValue)
-    let ownTerm = view.take("term", "a whole number", \.intValue)
-    let leader = view.take("leader", "a member's id as a text, or null", \.stringValue)
-    let index = view.take("index", "a whole number", \.intValue)
-    let isHealthy = view.take("healthy", "true or false", \.boolValue)
-    let own = view.take("own", "a mapping", \.objectValue)
-    let members = view.take("members", "a list, or null", \.arrayValue)
-    // Systems without elections have no terms.
-    guard let cluster = clusterName, let selfID = ownID, let term = ownTerm ?? (voting.hasVotes ? nil : 0),
-      let listed = view.value["members"]
-    else { return nil }
-    let reported = members?.compactMap { member -> MemberView.ReportedMember? in
-      guard let id = member["id"]?.stringValue, let record = member.objectValue else { return nil }
-      return MemberView.ReportedMember(
-        id: MemberID(id), name: member["name"]?.stringValue ?? "",
-        isLearner: member["learner"]?.boolValue ?? false, node: node(of: member), record: record)
-    }
-    // A null list is fine, as learners give none. A list that is only partly readable is an error.
-    guard listed == .null || members != nil else { return nil }
-    guard reported?.count == members?.count else {
-      view.complain("a member of the view has no \"id\" that is a text")
-      return nil
-    }
-    var result = MemberView(
-      reporter: reporter, cluster: cluster, selfID: MemberID(selfID),
-      leader: voting.hasLeader ? leader.map { MemberID($0) } : nil, term: term, index: index,
-      isHealthy: isHealthy ?? false, members: reported, own: own)
-    result.groups = view.takeGroups()
-    return result
   }
 
   private func node(of member: Value) -> NodeName? {
