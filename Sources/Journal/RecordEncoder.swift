@@ -5,7 +5,7 @@ internal import Platform
 /// Writes records as lines. It writes the envelope directly, and not through a `Value`, because every act waits for
 /// this.
 struct RecordEncoder: ~Copyable {
-  private var writer: DataWriter
+  private let writer: DataWriter
   private var hasher = SHA256Hasher()
 
   init(mask: SecretMask) { writer = DataWriter(mask: mask) }
