@@ -43,7 +43,7 @@ package struct Receipt: Sendable, Hashable {
   /// Deletes the receipts of a finished run, and makes the node refuse later requests with its token. Otherwise a
   /// request from a dead connection would find no receipt, and the act would run again.
   package static func cleanUpCommand(run: RunID, fence: Fence? = nil) -> String {
-    Receipt(run: run, name: "-").shell(["forget", "\(run)", "-", "", "", "", ""] + words(fence))
+    shell(["forget", "\(run)", "-", "", "", "", ""] + words(fence))
   }
 
   /// Tells how far the act is. Neither waits for it nor changes anything on the node.
@@ -60,9 +60,6 @@ package struct Receipt: Sendable, Hashable {
   private static func words(_ fence: Fence?) -> [String] {
     fence.map { ["\($0.cluster)", "\($0.token)"] } ?? []
   }
-
-  /// `exec` replaces the login shell.
-  private func shell(_ arguments: [String]) -> String { "exec " + NodeScript.receipt.command(arguments) }
 
   package typealias Answer = (state: State, stdout: CapturedOutput)
 
@@ -91,26 +88,18 @@ package struct Receipt: Sendable, Hashable {
       let isCertain = result.exit == .status(notStarted) && words.isEmpty
       return (isCertain ? .notStarted(reason: reason) : .unknown(reason: reason), .init())
     }
-    switch words[1] {
-    case "never": return (.never, .init())
-    case "outranked":
-      return (
-        .outranked(
-          token: words.count > 2 ? Int(words[2]) ?? 0 : 0, run: words.count > 3 ? String(words[3]) : ""),
-        .init()
-      )
-    case "done":
-      if words.count > 2, let exit = Int(words[2]) { return (.done(exit: exit), rest) }
-      return (.unknown(reason: "its receipt does not say how it ended"), rest)
-    default:
-      let reason =
-        switch words.dropFirst(2).first {
-        case "rebooted": "the node was rebooted before its end was on disk"
-        case "forgotten": "the node deleted its receipt after \(daysKept) days"
-        default: "its process on the node died before it ended"
-        }
-      return (.unknown(reason: reason), rest)
-    }
+    let detail = words.dropFirst(2).first ?? ""
+    let state: State =
+      switch (words[1], detail) {
+      case ("never", _): .never
+      case ("outranked", _): .outranked(token: Int(detail) ?? 0, run: words.count > 3 ? String(words[3]) : "")
+      case ("done", _):
+        Int(detail).map(State.done) ?? .unknown(reason: "its receipt does not say how it ended")
+      case (_, "rebooted"): .unknown(reason: "the node was rebooted before its end was on disk")
+      case (_, "forgotten"): .unknown(reason: "the node deleted its receipt after \(daysKept) days")
+      default: .unknown(reason: "its process on the node died before it ended")
+      }
+    return (state, ["never", "outranked"].contains(words[1]) ? CapturedOutput() : rest)
   }
 
   /// As receipt.sh has it.
@@ -128,3 +117,6 @@ extension Receipt.Progress {
     line = lines.last { !$0.allSatisfy(\.isWhitespace) }.map(String.init) ?? ""
   }
 }
+
+/// `exec` replaces the login shell.
+private func shell(_ arguments: [String]) -> String { "exec " + NodeScript.receipt.command(arguments) }
