@@ -11,19 +11,14 @@ package enum LockScript {
 
   /// Takes the lock if the node's token is lower, and the lock is free or its token is at most `over`.
   /// Renews the heartbeat if this run has the lock already.
-  package static func take(
-    _ fence: Fence, run: RunID?, over: Int, leaseSeconds: Int, note: LockNote
-  ) -> String {
-    shell(
-      [
-        "take", "\(fence.cluster)", "\(fence.token)", run?.rawValue ?? "", "\(over)", "\(leaseSeconds)",
-        note.text,
-      ])
+  package static func take(_ fence: Fence, run: RunID, over: Int, leaseSeconds: Int, note: LockNote) -> String
+  {
+    shell(["take", "\(fence.cluster)", "\(fence.token)", "\(run)", "\(over)", "\(leaseSeconds)", note.text])
   }
 
   /// Restores the previous record after a failed attempt to take the lock. No act has used its token.
-  package static func giveBack(_ fence: Fence, run: RunID?, note: LockNote) -> String {
-    shell(["give-back", "\(fence.cluster)", "\(fence.token)", run?.rawValue ?? "", note.text])
+  package static func giveBack(_ fence: Fence, run: RunID, note: LockNote) -> String {
+    shell(["give-back", "\(fence.cluster)", "\(fence.token)", "\(run)", note.text])
   }
 
   /// Releases the lock. The token stays.
