@@ -82,17 +82,13 @@ package enum JournalCopy {
     _ path: String, _ storage: any JournalStorage,
     _ body: (any JournalFile) throws(SystemError) -> Result
   ) throws(JournalError) -> Result? {
-    do throws(SystemError) {
-      let file = try open(path, storage)
-      for _ in 0..<lockTries {
-        if try file.tryLock() { return try body(file) }
-        // Perhaps another process only adds records to the copy.
-        usleep(2_000)
-      }
-      return nil
-    } catch {
-      throw .system(error)
+    let file = try systemCall(open(path, storage))
+    for _ in 0..<lockTries {
+      if try systemCall(file.tryLock()) { return try systemCall(body(file)) }
+      // Perhaps another process only adds records to the copy.
+      usleep(2_000)
     }
+    return nil
   }
 
   private static let lockTries = 50

@@ -20,15 +20,12 @@ struct JournalScanner: ~Copyable {
   private var isSkippingLongLine = false
   /// All lines since the first one that holds a lost block. They are an incomplete end, unless a line follows that
   /// cannot belong to one.
-  private var doubtful: [Doubtful] = []
+  private var doubtful: [(line: Int, found: Decoded)] = []
   private var tailOffset = 0
   private var expected: (sequence: Int, previous: SHA256Digest)? = (0, .zero)
   private var hasher = SHA256Hasher()
 
-  private struct Doubtful {
-    let line: Int
-    let found: Result<JournalRecord, RecordDecoder.Failure>
-  }
+  private typealias Decoded = Result<JournalRecord, RecordDecoder.Failure>
 
   /// Calls `visit` for each sound record, even where the chain is broken.
   mutating func feed(_ chunk: [UInt8], visit: (JournalRecord) -> Void) {
@@ -46,8 +43,7 @@ struct JournalScanner: ~Copyable {
     pending += rest
     if pending.count >= JournalFormat.recordByteLimit, !isSkippingLongLine {
       isSkippingLongLine = true
-      settleDoubts(visit: visit)
-      reportLongLine()
+      reportLongLine(visit: visit)
     }
     if isSkippingLongLine {
       offset += pending.count
@@ -67,15 +63,10 @@ struct JournalScanner: ~Copyable {
     let start = offset
     offset += bytes.count + 1
     defer { line += 1 }
-    if isSkippingLongLine {
-      isSkippingLongLine = false
-      expected = nil
-      return
-    }
     // A line gets the same verdict wherever the chunks end.
-    if bytes.count >= JournalFormat.recordByteLimit {
-      settleDoubts(visit: visit)
-      reportLongLine()
+    if isSkippingLongLine || bytes.count >= JournalFormat.recordByteLimit {
+      if !isSkippingLongLine { reportLongLine(visit: visit) }
+      isSkippingLongLine = false
       expected = nil
       return
     }
@@ -84,7 +75,7 @@ struct JournalScanner: ~Copyable {
     }
     if canBeOfTail(found, bytes, at: start) {
       if doubtful.isEmpty { tailOffset = start }
-      doubtful.append(Doubtful(line: line, found: found))
+      doubtful.append((line, found))
     } else {
       settleDoubts(visit: visit)
       take(found, isLost: false, visit: visit)
@@ -92,9 +83,7 @@ struct JournalScanner: ~Copyable {
   }
 
   /// Only the last records, which share one sync, may contain blocks that never reached the disk.
-  private func canBeOfTail(
-    _ found: Result<JournalRecord, RecordDecoder.Failure>, _ bytes: ArraySlice<UInt8>, at start: Int
-  ) -> Bool {
+  private func canBeOfTail(_ found: Decoded, _ bytes: ArraySlice<UInt8>, at start: Int) -> Bool {
     guard doubtful.count < JournalFormat.sharedSyncLimit else { return false }
     return switch found {
     case .success(let record): !doubtful.isEmpty && JournalFormat.mayShareSync(record.kind)
@@ -112,9 +101,7 @@ struct JournalScanner: ~Copyable {
     doubtful = []
   }
 
-  private mutating func take(
-    _ found: Result<JournalRecord, RecordDecoder.Failure>, isLost: Bool, visit: (JournalRecord) -> Void
-  ) {
+  private mutating func take(_ found: Decoded, isLost: Bool, visit: (JournalRecord) -> Void) {
     switch found {
     case .success(let record):
       check(record)
@@ -151,7 +138,8 @@ struct JournalScanner: ~Copyable {
         ?? "the first record does not say which format the journal has")
   }
 
-  private mutating func reportLongLine() {
+  private mutating func reportLongLine(visit: (JournalRecord) -> Void) {
+    settleDoubts(visit: visit)
     report(.form, "a record is longer than the limit of \(JournalFormat.recordByteLimit) bytes")
   }
 
