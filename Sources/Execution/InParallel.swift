@@ -1,4 +1,4 @@
-/// The results in the order of the items, with at most so many at the same time.
+/// Runs `body` for at most `limit` items at a time. The results are in the order of the items.
 package func inParallel<Item: Sendable, Result: Sendable>(
   _ items: [Item], atMost limit: Int = .max, _ body: @escaping @Sendable (Item) async throws -> Result
 ) async rethrows -> [Result] {

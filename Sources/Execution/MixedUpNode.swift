@@ -1,8 +1,8 @@
 package import Model
 package import Transport
 
-/// A node whose `ssh: host` leads to the machine of another node. Its member answers at the node's own address all the
-/// same, so that no observation shows it, and an act would change the wrong machine.
+/// A node whose `ssh: host` leads to the machine of another node. An act would change the wrong machine. Observations
+/// do not show this, because the member still answers at the node's own address.
 package struct MixedUpNode: Hashable, Sendable {
   package var node: NodeName
   package var host: String

@@ -102,7 +102,7 @@ package struct Receipt: Sendable, Hashable {
     return (state, ["never", "outranked"].contains(words[1]) ? CapturedOutput() : rest)
   }
 
-  /// As receipt.sh has it.
+  /// Must match receipt.sh.
   package static let daysKept = 30
 }
 

@@ -37,7 +37,7 @@ extension RunMachine {
     }
     let dueUndos = undos.sortedKeys { $0 == .pending }.map(RunAction.undo)
     let due = plan.steps.filter { !passed.contains($0.id) && $0.needs.allSatisfy(passed.contains) }
-    return withoutEarlyQuestions(retries + dueUndos + due.flatMap(actions))
+    return holdingBackApprovals(retries + dueUndos + due.flatMap(actions))
   }
 
   private func actions(of step: PlannedStep) -> [RunAction] {
@@ -46,7 +46,7 @@ extension RunMachine {
     let open = step.taskKeys.filter { !isPassed($0) }
     let batch = open.map { step.tasks[$0.index].batch }.min()
     return open.filter { step.tasks[$0.index].batch == batch }
-      .filter { tasks[$0] == .pending && !followsOpenLateAct(step, $0) }.map { .start($0) }
+      .filter { tasks[$0] == .pending && !followsRetriedDeferredAct(step, $0) }.map { .start($0) }
   }
 
   /// Undoes one step at a time, because the guards must see the cluster as the previous undo left it. Batches of

@@ -4,7 +4,7 @@ import Planning
 extension RunMachine {
   /// belay asks for an approval only when no other step can run. So the operator sees all results, and if the run stops
   /// to wait for the answer, no step is half done.
-  func withoutEarlyQuestions(_ ready: [RunAction]) -> [RunAction] {
+  func holdingBackApprovals(_ ready: [RunAction]) -> [RunAction] {
     let questions = ready.filter { if case .ask = $0 { true } else { false } }
     guard let first = questions.first else { return ready }
     if questions.count < ready.count { return ready.filter { !questions.contains($0) } }

@@ -7,13 +7,13 @@ extension RunMachine {
     if let undoAttempt { return Receipt(run: run, name: "\(key).undo.\(undoAttempt)") }
     // A retry after a failure is a new attempt with its own receipt. A lost request is sent again under the same
     // receipt.
-    let retry = fresh(key)
+    let retry = laterReceipts(of: key)
     return Receipt(
       run: run, name: retry > 0 ? "\(key).retry.\(retry)" : "\(key)", attempt: attempts[key] ?? 1)
   }
 
   /// How many new receipts the task has had after its first one.
-  func fresh(_ key: TaskKey) -> Int { retries[key, default: 0] + restarts[key, default: 0] }
+  func laterReceipts(of key: TaskKey) -> Int { retries[key, default: 0] + restarts[key, default: 0] }
 
   /// An act or undo that a node runs now.
   package struct RunningAct: Sendable, Equatable {

@@ -4,16 +4,16 @@ import Planning
 /// Outcomes that became known later: from a receipt, or from an operator.
 extension RunMachine {
   /// An operator may settle only deferred acts, and outcomes that belay cannot find out.
-  mutating func settle(_ task: TaskKey, _ ruling: Ruling, _ word: String) throws(IllegalEvent) {
+  mutating func settle(_ task: TaskKey, _ ruling: Ruling, _ reason: String) throws(IllegalEvent) {
     try require(mayBeRuled(task), "an operator cannot settle the outcome of \(task) now")
     switch ruling {
     case .done: tasks[task] = .done
-    case .failed: tasks[task] = .failed(reason: word, mayHaveActed: true)
+    case .failed: tasks[task] = .failed(reason: reason, mayHaveActed: true)
     case .never where phase == .forward:
       tasks[task] = .pending
       restarts[task, default: 0] += 1
     case .never:
-      tasks[task] = .failed(reason: word, mayHaveActed: actedBefore(task))
+      tasks[task] = .failed(reason: reason, mayHaveActed: actedBefore(task))
       if undos[task] == .pending, !actedBefore(task) { undos[task] = nil }
     case .undone: break
     }

@@ -53,7 +53,7 @@ extension RunMachine {
   }
 
   /// The operator has resumed a paused run, so belay retries failed undos and checks unknown outcomes again.
-  mutating func goOnAfterHalt() {
+  mutating func resumeAfterHalt() {
     guard halt != nil else { return }
     halt = .goingOn
     for (task, state) in undos { if case .owed = state { undos[task] = .pending } }

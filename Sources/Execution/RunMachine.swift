@@ -70,7 +70,7 @@ package struct RunMachine: Sendable {
   package private(set) var reopening: String?
   /// How often an operator declared that a task did not run. Each time, the task starts again with a new receipt.
   package internal(set) var restarts: [TaskKey: Int] = [:]
-  package internal(set) var late = LateActs()
+  package internal(set) var late = DeferredActs()
   /// Set after a rolling change has failed. It undoes its unfinished turns and pauses. A turn is all steps for one node.
   package internal(set) var halt: Halt?
   /// The turns that an operator left out, and why.
@@ -117,35 +117,36 @@ package struct RunMachine: Sendable {
     case .reopened(_, let why): try reopen(why)
     case .paused(let reason): pause = pause ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
-    case .ruled(let task, let ruling, let person, let because):
-      try settle(task, ruling, "\(person) says so: \(because)")
+    case .ruled(let task, let ruling, let operatorName, let because):
+      try settle(task, ruling, "\(operatorName) says so: \(because)")
       if late.isCatchingUp {
         if ruling == .never { late.wanted.insert(task) }
-        waitAgain(task)
+        deferAgain(task)
       }
       beginTurnsAgain()
     // A resume makes the run go on. An undo that was in flight is due again, and first checks whether anything is left
     // to undo.
     case .resumed:
-      takeUpLateActs()
+      retryDeferredActs()
       interruption = reopening
       pause = nil
       waitingFor = nil
       takenOver = nil
       for task in runningUndos { undos[task] = .pending }
-      goOnAfterHalt()
+      resumeAfterHalt()
     case .moved(let old, let new):
       for (task, node) in sentTo where node == .controller && elsewhere[task] == nil { elsewhere[task] = old }
       elsewhere = elsewhere.filter { $0.value != new }
       host = new
-    case .skipped(let turn, let person, let because): try skip(turn, "\(person) left it out: \(because)")
+    case .skipped(let turn, let operatorName, let because):
+      try skip(turn, "\(operatorName) left it out: \(because)")
     case .locked(let fence, _):
       let known = fences[fence.cluster]?.token ?? 0
       try require(
         plan.lockedClusters.contains(fence.cluster) && fence.token > known,
         "this run cannot have token \(fence.token) of \(fence.cluster) now")
       // Each run that takes the lock raises the token by one.
-      if fence.cluster == plan.cluster, known > 0, fence.token > known + 1 { late.othersWorked = true }
+      if fence.cluster == plan.cluster, known > 0, fence.token > known + 1 { late.hadOtherRuns = true }
       fences[fence.cluster] = fence
     case .takenOver(let reason):
       takenOver = takenOver ?? reason
@@ -157,9 +158,9 @@ package struct RunMachine: Sendable {
     case .awaiting(let step):
       try require(actions.contains(.ask(step)), "\(step) needs no approval now")
       waitingFor = step
-    case .answered(let step, let approved, let person, let why):
+    case .answered(let step, let approved, let operatorName, let why):
       try require(actions.contains(.ask(step)), "\(step) needs no approval now")
-      let denial = "\(person) did not approve" + (why.isEmpty ? "" : ": \(why)")
+      let denial = "\(operatorName) did not approve" + (why.isEmpty ? "" : ": \(why)")
       tasks[TaskKey(step, 0)] = approved ? .done : .failed(reason: denial, mayHaveActed: false)
     case .signed(let signature):
       try require(plan.approval != nil && !hasActed, "the plan needs no signature now")
@@ -269,7 +270,7 @@ package struct RunMachine: Sendable {
 
   /// If a step tolerates the failure of an act, belay undoes this act at once.
   private mutating func undoToleratedFailure(_ task: TaskKey) {
-    if late.isCatchingUp { return waitAgain(task) }
+    if late.isCatchingUp { return deferAgain(task) }
     guard case .failed(_, mayHaveActed: true)? = tasks[task], step(task.step)?.role == .act,
       isTolerated(task), undos[task] == nil
     else { return }

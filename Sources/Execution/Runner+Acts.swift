@@ -13,8 +13,8 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return record(.postponed(task: key, node: place, why: why))
     }
-    // Wait here and not behind the intent: the observation must not get old.
-    if let reason = await lackOfStore(within: world.delivering) {
+    // Wait for the store before observing, or the observation would get too old.
+    if let reason = await storeProblem(within: world.delivering) {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }
@@ -23,7 +23,7 @@ extension Runner {
     let mustObserve = plan.isJudged(step.effect) || task.isBoundLate || isRefusedOnMembers
     // If the observation gets too old while the members confirm the lock, everything is checked again.
     for _ in 0..<3 {
-      let context = mustObserve ? await look(purpose: "before \(step.id)") : unobserved
+      let context = mustObserve ? await observe(purpose: "before \(step.id)") : unobserved
       if mustObserve, let outcome = outcomeWithoutAct(step, key, in: context) { return finish(key, outcome) }
       guard let node = context.scope.node(at: task.place) else {
         return refuse(key, "the cluster has no leader")
@@ -34,7 +34,7 @@ extension Runner {
       let scope = context.scope.inside(step.locals).at(node, loop: task.loop)
       let order: NodeOrder
       do { order = try self.order(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
-      guard await stillHolds(or: { refuse(key, $0) }) else { return }
+      guard await holdsLock(or: { refuse(key, $0) }) else { return }
       if isFresh(context) { return await journalAndSend(order, to: node, step, key, context) }
     }
     refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
@@ -44,11 +44,11 @@ extension Runner {
     _ order: NodeOrder, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
   ) async {
     guard isStillToStart(key) else { return }
-    if let reason = lackOfRoom() { return refuse(key, reason) }
+    if let reason = diskSpaceProblem() { return refuse(key, reason) }
     record(.intended(task: key, node: node, command: order.display, attempt: nextAttempt(key)))
-    await secure()
+    await syncJournal()
     guard canAct else { return }
-    if let reason = await lackOfStore(within: .seconds(1)) {
+    if let reason = await storeProblem(within: .seconds(1)) {
       guard canAct, machine.takenOver == nil else { return }
       finish(key, .unknown(reason: reason))
       return record(.settled(task: key, as: neverStarted(key)))
@@ -183,8 +183,8 @@ extension Runner {
 
   /// An operator's `--settle` counts only if belay cannot find out the outcome.
   func applyRuling(on key: TaskKey) {
-    guard let word = world.rulings[key], word.ruling != .undone, machine.mayBeRuled(key) else { return }
-    record(.ruled(task: key, as: word.ruling, by: word.by, because: word.because))
+    guard let settled = world.rulings[key], settled.ruling != .undone, machine.mayBeRuled(key) else { return }
+    record(.ruled(task: key, as: settled.ruling, by: settled.by, because: settled.because))
   }
 
   /// Judges the saved output in the same way as if belay had seen the act end.
@@ -201,7 +201,7 @@ extension Runner {
   /// The act never started, so it may be sent again. Limits the attempts, because a node that cannot keep receipts
   /// would give this answer each time.
   private func neverStarted(_ key: TaskKey) -> Settlement {
-    let attempts = (machine.attempts[key] ?? 0) - machine.fresh(key)
+    let attempts = (machine.attempts[key] ?? 0) - machine.laterReceipts(of: key)
     guard attempts >= 3, case .unknown(let why)? = machine.tasks[key] else { return .neverStarted }
     return .without(effect: "it could not be started in \(attempts) attempts: \(why)")
   }
@@ -232,7 +232,7 @@ extension Runner {
   /// Observes whether the act had its effect. Members may learn of a change late, so check twice before you rely on a
   /// missing effect.
   func hasLanded(_ key: TaskKey, _ step: PlannedStep, purpose: String, checkingTwice: Bool) async -> Bool? {
-    let landed = await look(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
+    let landed = await observe(purpose: purpose).scope.hasLanded(step, step.tasks[key.index])
     guard landed == false, checkingTwice else { return landed }
     await world.clock.sleep(for: Self.membershipDelay)
     return await hasLanded(key, step, purpose: purpose, checkingTwice: false)

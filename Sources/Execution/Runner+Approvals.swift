@@ -33,8 +33,9 @@ extension Runner {
     let answer = await world.approve(question) { await self.isStopping }
     guard canAct, machine.actions.contains(.ask(id)) else { return }
     switch answer {
-    case .approved(let person): record(.answered(step: id, approved: true, by: person, why: ""))
-    case .denied(let person, let why): record(.answered(step: id, approved: false, by: person, why: why))
+    case .approved(let operatorName): record(.answered(step: id, approved: true, by: operatorName, why: ""))
+    case .denied(let operatorName, let why):
+      record(.answered(step: id, approved: false, by: operatorName, why: why))
     case .nobody, .stopped: record(.awaiting(step: id))
     }
   }

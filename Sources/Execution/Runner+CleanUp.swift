@@ -5,7 +5,7 @@ internal import Transport
 
 extension Runner {
   /// Deletes the run's receipts and backups on the nodes. If this fails, the leftovers do no harm.
-  func forgetReceipts() async {
+  func cleanUpNodes() async {
     var commands: [CleanUp] = []
     func add(_ node: NodeName, _ command: String, _ user: String?) {
       commands.append(CleanUp(node: node, command: command, user: user))

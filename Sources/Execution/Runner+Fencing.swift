@@ -6,7 +6,7 @@ package import Planning
 extension Runner {
   /// Whether the run still holds its lock, so that the next act may start. Calls `otherwise` if the members cannot
   /// confirm the lock. Stops the run if the lock is lost.
-  func stillHolds(or otherwise: (String) -> Void) async -> Bool {
+  func holdsLock(or otherwise: (String) -> Void) async -> Bool {
     while canAct {
       switch await world.lock?.obstacle(among: scope.now?.membership?.lockMembers) {
       case nil: return machine.takenOver == nil

@@ -6,11 +6,11 @@ import Planning
 extension Runner {
   /// Returns when all records so far are on disk, or when the journal has failed: see `canAct`. Steps that start
   /// together share one sync, which the first of them does.
-  func secure() async {
+  func syncJournal() async {
     if isSyncDue { return await withCheckedContinuation { waitingForSync.append($0) } }
     isSyncDue = true
     // Let the other steps write their intents first. They are ready, and only wait for this actor.
-    for _ in 0..<Self.patience where handedOut > 0 { await Task.yield() }
+    for _ in 0..<Self.yieldLimit where unstartedActions > 0 { await Task.yield() }
     isSyncDue = false
     let others = waitingForSync
     waitingForSync = []
@@ -19,11 +19,11 @@ extension Runner {
     do { try journal.sync() } catch { journalFailure = error }
   }
 
-  private static let patience = 10_000
+  private static let yieldLimit = 10_000
 
   /// Why no act may start: the store lacks records of this run. Undos do not ask for this, since a rollback must not
   /// wait for a database. It may be the one under repair.
-  func lackOfStore(within limit: Duration) async -> String? {
+  func storeProblem(within limit: Duration) async -> String? {
     guard let store = world.store else { return nil }
     let patience = Patience(limit, clock: world.clock)
     while true {
@@ -40,7 +40,7 @@ extension Runner {
 
   /// Why a task must not start: the disk has no room for its records. The end of the run can still be written, because
   /// belay reserved room for it before the first act.
-  func lackOfRoom(forUndo isUndo: Bool = false) -> String? {
+  func diskSpaceProblem(forUndo isUndo: Bool = false) -> String? {
     do throws(JournalError) {
       // Running tasks still have to record their outputs.
       let needed =

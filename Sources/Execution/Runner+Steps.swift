@@ -7,7 +7,7 @@ import Planning
 extension Runner {
   func decide(_ id: StepID) async {
     guard let step = plan.step(id), case .when(let text) = step.condition else { return }
-    let scope = await look(purpose: "when of \(id)").scope
+    let scope = await observe(purpose: "when of \(id)").scope
     do {
       let runs = try Query.compile(text).isTrue(.null, scope.inside(step.locals).bindings)
       record(.decided(step: id, runs: runs))
@@ -29,19 +29,19 @@ extension Runner {
   }
 
   /// Observes the cluster, and journals the observation.
-  func look(purpose: String) async -> ActContext {
+  func observe(purpose: String) async -> ActContext {
     guard let observer else { return unobserved }
     var observation: Observation
-    var looks = 0
+    var count = 0
     repeat {
       let start = world.clock.now
       observation = await observer.observeSettled()
-      looks += 1
+      count += 1
       // An observation takes this long only if the machine slept. Then its first answers are too old.
-      let isWhole = world.clock.now - start < .seconds(30) || looks > 2
+      let isRecent = world.clock.now - start < .seconds(30) || count > 2
       if observation.reachedNoNode {
         guard await hadNoNetwork(isKnown: true) else { return unobserved }
-      } else if isWhole {
+      } else if isRecent {
         break
       }
     } while canAct
@@ -52,25 +52,25 @@ extension Runner {
   }
 
   /// Observes the cluster before the run reports success, because a member may have failed since the last observation.
-  func lookAtTheEnd(_ exit: Int) async {
-    let isThrough =
+  func observeAtTheEnd(_ exit: Int) async {
+    let isFinished =
       exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.pause == nil
       || machine.isBetweenTurns
-    guard isThrough, machine.hasActed, let observer else { return }
-    let observation = if let justSeen { justSeen } else { await observer.observe() }
+    guard isFinished, machine.hasActed, let observer else { return }
+    let observation = if let freshObservation { freshObservation } else { await observer.observe() }
     remember(observation)
     record(.observed(purpose: "at the end", observation: observation))
   }
 
   private func check(_ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey) async {
     guard isStillToStart(key) else { return }
-    if let reason = lackOfRoom() { return refuse(key, reason) }
+    if let reason = diskSpaceProblem() { return refuse(key, reason) }
     let scope = scope
     record(
       .intended(
         task: key, node: scope.node(at: task.place), command: task.act?.display ?? "",
         attempt: nextAttempt(key)))
-    await secure()
+    await syncJournal()
     let eventsBefore = eventCount
     var checker = checker
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
@@ -82,9 +82,9 @@ extension Runner {
     }
     // An interrupted check proves nothing.
     guard canAct, machine.takenOver == nil else { return }
-    if let observation = attempt.observation { remember(observation, from: attempt.lookedAt) }
+    if let observation = attempt.observation { remember(observation, from: attempt.observedAt) }
     finish(key, attempt.outcome, attempt.output)
-    if task.work == .query, eventCount == eventsBefore + 1 { justSeen = attempt.observation }
+    if task.work == .query, eventCount == eventsBefore + 1 { freshObservation = attempt.observation }
   }
 
   func nextAttempt(_ key: TaskKey) -> Int { (machine.attempts[key] ?? 0) + 1 }

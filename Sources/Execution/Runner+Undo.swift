@@ -27,10 +27,10 @@ extension Runner {
     } catch {
       return leavePending(key, "\(error)")
     }
-    guard await stillHolds(or: { leavePending(key, $0) }), await !hasLostTheStore() else { return }
+    guard await holdsLock(or: { leavePending(key, $0) }), await !hasLostTheStore() else { return }
     // Meanwhile, the operator may have stopped the run.
     guard machine.actions.contains(.undo(key)) else { return }
-    if let reason = lackOfRoom(forUndo: true) { return leavePending(key, reason) }
+    if let reason = diskSpaceProblem(forUndo: true) { return leavePending(key, reason) }
     record(
       .undoIntended(
         task: key, node: node, command: order.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
@@ -56,7 +56,7 @@ extension Runner {
     }
     guard canAct, machine.takenOver == nil else { return }
     if let observation = attempt.observation {
-      remember(observation, from: attempt.lookedAt)
+      remember(observation, from: attempt.observedAt)
       record(.observed(purpose: "after undoing \(step.id)", observation: observation))
     }
     let failure = UndoOutcome.owed(reason: "the undo ran, but its check failed: \(attempt.reason)")
@@ -71,17 +71,17 @@ extension Runner {
   {
     // Starting a member cannot cost the quorum, so it must be possible even if the members do not agree.
     let isJudged = plan.isJudged(step.undo.effect)
-    let needsLook =
+    let mustObserve =
       step.landed != nil || isJudged || step.tasks[key.index].undo?.dependsOnTheCluster == true
     // Long after the run, the member may have been removed or replaced.
-    let looksForOthers = machine.reopening != nil && step.undo.effect != nil
-    guard needsLook || looksForOthers, observer != nil else { return nil }
+    let mayBeReplaced = machine.reopening != nil && step.undo.effect != nil
+    guard mustObserve || mayBeReplaced, observer != nil else { return nil }
     var patience = Patience(world.comparing, clock: world.clock)
     var isSure = false
     while true {
-      context = await look(purpose: "before undoing \(step.id)")
+      context = await observe(purpose: "before undoing \(step.id)")
       let membership = context.membership
-      if membership == nil, needsLook { return .owed(reason: context.reasonForNoMembership) }
+      if membership == nil, mustObserve { return .owed(reason: context.reasonForNoMembership) }
       switch preparation(in: context).standing(of: key, step) {
       case .blocked(let why): return .owed(reason: why)
       case .notYet where canAct && !patience.isOver: await patience.pause(Self.membershipDelay)
@@ -162,7 +162,7 @@ extension Runner {
         guard (try? preparation(in: context).order(for: key, step, on: node).command) == order.command else {
           return (.owed(reason: "the cluster changed before belay could undo it"), TaskOutput())
         }
-        guard await stillHolds(or: { reason = $0 }) else { break }
+        guard await holdsLock(or: { reason = $0 }) else { break }
         mayHaveBegun = false
       }
       do {

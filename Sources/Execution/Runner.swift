@@ -63,16 +63,16 @@ package actor Runner {
   /// Whether the store did not answer when the last undo began.
   var isStoreLate = false
   /// When the observation in `scope.now` began.
-  private var seenAt: ContinuousClock.Instant?
+  private var observedAt: ContinuousClock.Instant?
   private(set) var eventCount = 0
   /// The observation of a check that ran alone and has just ended; nil after any further event.
-  var justSeen: Observation?
+  var freshObservation: Observation?
   /// Whether the journal already says that no node can be reached.
   var isOffline = false
   /// All nodes were unreachable for too long. The run does and records nothing more, as if belay had died.
   private(set) var isCutOff = false
   /// How many actions have a task but have not started yet.
-  private(set) var handedOut = 0
+  private(set) var unstartedActions = 0
 
   package init(world: World, machine: RunMachine, journal: JournalWriter) {
     self.world = world
@@ -98,9 +98,9 @@ package actor Runner {
     for key in machine.running { finish(key, .unknown(reason: "belay stopped while this step was running")) }
     if let journalFailure { throw journalFailure }
     for key in machine.undecided + machine.waiting { applyRuling(on: key) }
-    for (key, word) in world.rulings.sorted(by: { $0.key < $1.key })
-    where word.ruling == .undone && machine.reopening != nil {
-      record(.ruled(task: key, as: .undone, by: word.by, because: word.because))
+    for (key, settled) in world.rulings.sorted(by: { $0.key < $1.key })
+    where settled.ruling == .undone && machine.reopening != nil {
+      record(.ruled(task: key, as: .undone, by: settled.by, because: settled.because))
     }
     let exit = await withTaskGroup(of: RunAction.self, returning: ExitCode?.self) { group in
       var inFlight: Set<RunAction> = []
@@ -112,14 +112,14 @@ package actor Runner {
           if action.isStart, running >= max(1, world.atOnce) { continue }
           if case .end(let exit) = action {
             guard inFlight.isEmpty else { continue }
-            await lookAtTheEnd(exit)
+            await observeAtTheEnd(exit)
             // The operator may have stopped the run during that observation.
             guard machine.actions.contains(action) else { continue rounds }
             return end(with: exit)
           }
           inFlight.insert(action)
           if action.isStart { running += 1 }
-          handedOut += 1
+          unstartedActions += 1
           group.addTask {
             await self.perform(action)
             return action
@@ -136,7 +136,7 @@ package actor Runner {
       return nil
     }
     if let journalFailure { throw journalFailure }
-    if exit == .done || exit == .rolledBack { await forgetReceipts() }
+    if exit == .done || exit == .rolledBack { await cleanUpNodes() }
     return exit ?? .interrupted
   }
 
@@ -195,7 +195,7 @@ package actor Runner {
     Set(machine.sentTo.values).union(machine.undoSentTo.values).subtracting([.controller])
   }
 
-  /// Journals an event and applies it. An intent also needs `secure()` before its command is sent. After a failed
+  /// Journals an event and applies it. An intent also needs `syncJournal()` before its command is sent. After a failed
   /// write, the run records and starts nothing more.
   func record(_ event: RunEvent) {
     guard journalFailure == nil, !isCutOff else { return }
@@ -209,7 +209,7 @@ package actor Runner {
       try journal.append(entry, durable: !JournalFormat.mayShareSync(entry.kind))
       machine = next
       eventCount += 1
-      justSeen = nil
+      freshObservation = nil
       switch event {
       case .finished(let task, .done, _), .settled(let task, .done, _):
         scope.steps[task.step] = machine.outputs[task.step]
@@ -234,12 +234,12 @@ package actor Runner {
   /// Keeps the newest observation. Steps run in parallel, so an older observation may arrive after a newer one.
   func remember(_ observation: Observation, from time: ContinuousClock.Instant? = nil) {
     let time = time ?? world.clock.now
-    guard seenAt.map({ $0 <= time }) ?? true else { return }
-    (scope.now, seenAt) = (observation, time)
+    guard observedAt.map({ $0 <= time }) ?? true else { return }
+    (scope.now, observedAt) = (observation, time)
   }
 
   private func perform(_ action: RunAction) async {
-    handedOut -= 1
+    unstartedActions -= 1
     switch action {
     case .decide(let step): await decide(step)
     case .start(let key): await start(key)

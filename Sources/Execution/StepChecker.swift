@@ -23,9 +23,9 @@ package struct StepChecker: Sendable {
     package var left: Double?
     /// The values that `expect:` compared, if it is not true.
     var found: String?
-    /// What this attempt saw of the cluster, and when; nil if it did not look.
+    /// This attempt's observation of the cluster, and its time; nil if it made none.
     package var observation: Observation?
-    var lookedAt: ContinuousClock.Instant?
+    var observedAt: ContinuousClock.Instant?
 
     package var reason: String {
       switch outcome {
@@ -77,12 +77,12 @@ package struct StepChecker: Sendable {
 
   package func attempt(_ step: PlannedStep, _ task: PlannedTask, in given: Scope) async -> Attempt {
     var scope = given.inside(step.locals)
-    guard needsLook(step, task, in: scope), let observer else { return await ask(step, task, in: scope) }
+    guard mustObserve(step, task, in: scope), let observer else { return await ask(step, task, in: scope) }
     let observation = await observer.observe()
     let time = clock.now
     scope.now = observation
     var attempt = await ask(step, task, in: scope)
-    (attempt.observation, attempt.lookedAt) = (observation, time)
+    (attempt.observation, attempt.observedAt) = (observation, time)
     return attempt
   }
 
@@ -113,7 +113,7 @@ package struct StepChecker: Sendable {
   }
 
   /// Whether the step depends on the cluster's state at this moment.
-  private func needsLook(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) -> Bool {
+  private func mustObserve(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) -> Bool {
     if case .leader = task.place { return true }
     if case .command(let command) = task.work, command.dependsOnTheCluster { return true }
     let settled: Set<String> = ["before", "inputs", "steps", "run"]
@@ -156,11 +156,11 @@ package struct StepChecker: Sendable {
         attempt.outcome = .failed(
           reason:
             "expected \(expect.line)\(findings.isEmpty ? "" : "; \(findings)")\(unhealthy(expect, scope))"
-            + "\(seen(parsed))\(blindness(scope))"
+            + "\(seen(parsed))\(disagreement(scope))"
         )
       }
     } catch let error as QueryError {
-      attempt.fail(for: error.message + blindness(scope))
+      attempt.fail(for: error.message + disagreement(scope))
     } catch let error as OutputError {
       attempt.fail(for: error.message)
     } catch {
@@ -170,7 +170,7 @@ package struct StepChecker: Sendable {
   }
 
   /// If the members do not agree, `$cluster` is unknown, and that is why the step failed.
-  private func blindness(_ scope: Scope) -> String {
+  private func disagreement(_ scope: Scope) -> String {
     guard let now = scope.now, now.membership == nil else { return "" }
     return "; \(now.reasonForNoMembership)"
   }

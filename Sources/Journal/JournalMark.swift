@@ -1,6 +1,6 @@
 package import Platform
 
-/// An empty file beside a journal that says something about it.
+/// A flag of a journal, kept as an empty file beside it.
 package enum JournalMark: String, Sendable {
   /// Another machine wrote the last records.
   case copy

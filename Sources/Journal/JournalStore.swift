@@ -7,7 +7,7 @@ package protocol JournalStore: PlanStore {
   func list(_ search: RunSearch) -> [ListedRun]
   /// The runs whose last record does not end them, oldest first.
   func unfinishedRuns() -> [String]
-  /// The file of the run's journal, with all records that can be had now. There may be none.
+  /// The file of the run's journal, with all records that are available now. There may be none.
   func journal(of run: String) -> String
   /// Why the store takes no records now; nil if it does. Ask before a new run, which needs the store for its first act.
   func outage() -> String?

@@ -61,7 +61,7 @@ package final class JournalWriter: Sendable {
     let contents = try JournalReader.read(file, path)
     if let tail = contents.tornTail { throw .torn(path: path, byteCount: tail.byteCount) }
     guard let head = contents.head else { throw .empty(path: path) }
-    // The belay that created the journal may have died before its name was on disk. An act must not outlive its intent.
+    // The belay that created the journal may have died before its name was on disk. A crash would then lose new intents.
     try systemCall(storage.syncDirectory(Path.parent(of: path)))
     let writer = JournalWriter(path: path, storage: storage, file: file, head: head, mask: mask)
     return (writer, contents)

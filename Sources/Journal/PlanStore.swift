@@ -2,11 +2,11 @@ internal import Platform
 
 /// Keeps saved plans with their signatures. The id of a plan is a name and 64 digits, such as `orders/7f3a…`.
 package protocol PlanStore: Sendable {
-  /// The ids that begin so.
+  /// The ids with this prefix.
   func plans(beginningWith text: String) -> [String]
   /// The ids of plans that may still wait for an approval.
   func recentPlans() -> [String]
-  /// The plan's file, with all signatures beside it that can be had now.
+  /// The plan's file, with all signatures beside it that are available now.
   func file(ofPlan id: String) -> String
   /// Call this after each change. On return, others can get the plan and its signatures.
   func sharePlan(_ id: String) throws(JournalError)

@@ -8,7 +8,7 @@ internal import Synchronization
 final class PostgresLink: Sendable {
   private let address: String
   private let connection = Mutex<Connection?>(nil)
-  /// The address of the server that answered last, as a number.
+  /// The IP address of the server that answered last.
   private let reached = Mutex<String?>(nil)
   /// Whether the store has the tables that this belay needs.
   private let isPrepared = Atomic(false)
@@ -18,7 +18,7 @@ final class PostgresLink: Sendable {
 
   init(_ address: String) { self.address = address }
 
-  /// Runs one statement, which is one transaction. After a lost answer, nothing tells whether it was committed.
+  /// Runs one statement, which is one transaction. After a lost answer, it is unknown whether it was committed.
   func rows(_ statement: String, _ values: [String] = []) throws(StoreProblem) -> [[String]] {
     if !isPrepared.load(ordering: .relaxed) {
       try prepare()

@@ -31,7 +31,7 @@ package final class PostgresStore: JournalStore {
 
   /// The machines that the database may be on.
   package var hosts: [String] {
-    // A name in the address may stand for a node that the inventory names by its number. A connection tells.
+    // A name in the address may stand for a node that the inventory lists by IP address. Connecting resolves it.
     _ = asking { try link.rows(Schema.version) }
     return isOffline ? [] : link.hosts
   }
@@ -153,7 +153,7 @@ package final class PostgresStore: JournalStore {
       try takeOver(run, journal.path, as: writer)
     } catch {
       // This machine wrote all records, so the run can at least be undone. Its acts wait for the store.
-      guard error.isPassing, !JournalCopy.isOne(journal.path) else {
+      guard error.isTemporary, !JournalCopy.isOne(journal.path) else {
         throw .store(
           reason: "the store does not take run \(run) from this machine: \(error.message); "
             + "to work without it, add --offline")

@@ -14,7 +14,7 @@ struct RecordCourier: ~Copyable {
   private let path: String
   private let writer: String
   private let link: PostgresLink
-  /// Nil until the store has said what its last record is, and after each doubt.
+  /// Nil until the store has said what its last record is, and after each failure.
   private var follower: JournalFollower?
   /// Read from the file, and not yet in the store.
   private var waiting: [JournalFollower.Line] = []
@@ -27,7 +27,7 @@ struct RecordCourier: ~Copyable {
 
   /// Sends the records up to this number; nil means all.
   mutating func deliver(upTo last: Int?) throws {
-    // An answer that was lost leaves a doubt, and so does a primary that was replaced. Ask then, and go on from there.
+    // After a lost answer or a failover, the store's last record is unknown. Ask for it, and continue from there.
     for _ in 0..<3 {
       if follower == nil { try findPlace() }
       if try send(upTo: last) { return }

@@ -1,12 +1,12 @@
-/// Why the store did not do what it was asked.
+/// Why a statement failed.
 struct StoreProblem: Error, CustomStringConvertible {
-  /// Five characters of SQL's standard; nil if the server gave no answer.
+  /// The SQLSTATE code; nil if the server gave no answer.
   var state: String?
   var message: String
   var description: String { message }
 
   /// Whether the same may succeed later: no answer, or a server that starts, stops, is full or is not the primary.
-  var isPassing: Bool {
+  var isTemporary: Bool {
     guard let state else { return true }
     return ["08", "53", "57", "40"].contains(String(state.prefix(2))) || state == "25006"
   }

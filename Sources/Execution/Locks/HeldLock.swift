@@ -97,7 +97,7 @@ package actor HeldLock: RunLock {
   }
 
   /// Releases the lock unless it is kept. One lost message must not leave the cluster locked, so it retries until a
-  /// majority of the members has answered. After `limit` it returns who could not be reached.
+  /// majority of the members has answered. After `limit` it returns the unreachable nodes.
   @discardableResult
   package func end(within limit: Duration = .seconds(30)) async -> [String] {
     renewal?.cancel()

@@ -60,7 +60,7 @@ package enum LockScript {
     package var isOccupied = false
   }
 
-  /// As record.sh and lock.sh have them.
+  /// Exit statuses of record.sh and lock.sh.
   private static let barredStatus = 77
   private static let occupiedStatus = 78
 }

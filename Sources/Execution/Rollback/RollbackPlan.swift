@@ -58,14 +58,14 @@ package struct RollbackPlan: Sendable {
   /// `files`: the files that the run wrote, as they are now.
   package init(
     _ replay: RunLog.Replay, seeing observation: Observation?, files: [TaskKey: ProbeResult],
-    nodes: [NodeName: Value.Object], secrets: [String: Secret], by person: String,
+    nodes: [NodeName: Value.Object], secrets: [String: Secret], by operatorName: String,
     on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:]
   ) throws {
     var machine = replay.machine
-    try machine.apply(.reopened(by: person, why: "to see what it would take"))
+    try machine.apply(.reopened(by: operatorName, why: "to see what it would take"))
     if let host, let old = replay.host(before: host) { try machine.apply(.moved(from: old, to: host)) }
-    for (task, word) in rulings where word.ruling == .undone {
-      try machine.apply(.ruled(task: task, as: .undone, by: word.by, because: word.because))
+    for (task, settled) in rulings where settled.ruling == .undone {
+      try machine.apply(.ruled(task: task, as: .undone, by: settled.by, because: settled.because))
     }
     run = replay.start.run
     plan = machine.plan

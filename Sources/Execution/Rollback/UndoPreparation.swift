@@ -25,7 +25,7 @@ struct UndoPreparation {
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
     // member.
     if machine.hasNotLanded(key, scope.hasLanded(step, step.tasks[key.index])),
-      !machine.mayAnotherUndoHide(step, key, listsDead: membership.listsDead == true)
+      !machine.mayBeHiddenByAnotherUndo(step, key, listsDead: membership.listsDead == true)
     {
       let findings =
         scope.landing(step, step.tasks[key.index]).map { $0.query.findings(.null, $0.bindings) } ?? ""
@@ -103,7 +103,7 @@ extension Scope {
 extension RunMachine {
   /// Whether the undo of another act may explain what the cluster shows. Then it does not prove that nothing is left of
   /// this act. Undos run in reverse order, but one that failed before runs after the others.
-  fileprivate func mayAnotherUndoHide(
+  fileprivate func mayBeHiddenByAnotherUndo(
     _ step: PlannedStep, _ key: TaskKey, listsDead: Bool
   ) -> Bool {
     guard tasks[key] == .done, let node = (step.undo.effect ?? step.effect)?.node else { return false }

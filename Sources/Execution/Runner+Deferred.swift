@@ -7,7 +7,7 @@ extension Runner {
   /// Why an act with `unreachable: later` has to wait; nil if it can run now.
   func reasonToWait(_ step: PlannedStep, _ key: TaskKey, on node: NodeName) async -> String? {
     guard step.unreachable == .later, node != .controller else { return nil }
-    if let first = machine.lateActBefore(step, on: node) { return "\(first.step) must run first" }
+    if let first = machine.deferredActBefore(step, on: node) { return "\(first.step) must run first" }
     do {
       let answer = try await world.transport.run(
         CommandRequest(node: node, command: "true", timeout: .seconds(10)))
@@ -16,7 +16,7 @@ extension Runner {
       return "\(node) cannot be reached: \(error.message)"
     }
     guard machine.late.isCatchingUp else { return nil }
-    let membership = await look(purpose: "before \(step.id), which had to wait").membership
-    return machine.reasonToLeaveLate(key, on: node, now: membership)
+    let membership = await observe(purpose: "before \(step.id), which had to wait").membership
+    return machine.reasonNotToRunDeferred(key, on: node, now: membership)
   }
 }

@@ -2,7 +2,7 @@ import Model
 package import Planning
 
 /// The deferred acts of a run.
-package struct LateActs: Hashable, Sendable {
+package struct DeferredActs: Hashable, Sendable {
   /// All acts that were ever deferred; some may be done by now.
   package var tasks: Set<TaskKey> = []
   /// Deferred acts with an unknown outcome.
@@ -10,7 +10,7 @@ package struct LateActs: Hashable, Sendable {
   /// Deferred acts that an operator still wants, although their node is a member again.
   package var wanted: Set<TaskKey> = []
   /// Whether another run has held the cluster's lock since this run stopped.
-  package var othersWorked = false
+  package var hadOtherRuns = false
   /// Whether the run was resumed with only deferred acts left. From then on, a failure or Ctrl-C undoes nothing.
   package var isCatchingUp = false
 }
@@ -51,7 +51,7 @@ extension RunMachine {
   }
 
   /// A resume tries the deferred acts again.
-  mutating func takeUpLateActs() {
+  mutating func retryDeferredActs() {
     if isOnlyWaiting {
       late.isCatchingUp = true
       left = left ?? lastSeen
@@ -62,7 +62,7 @@ extension RunMachine {
 
   /// A deferred act that failed is retried at the next resume. Its failure does not roll back the run, because
   /// everything else was finished long ago.
-  mutating func waitAgain(_ task: TaskKey) {
+  mutating func deferAgain(_ task: TaskKey) {
     guard late.tasks.contains(task) else { return }
     switch tasks[task] {
     case .failed(let reason, let mayHaveActed):
@@ -79,7 +79,7 @@ extension RunMachine {
 
   /// A deferred act on the same node that must run before this step. For example, belay must stop a member before it
   /// deletes the member's data.
-  func lateActBefore(_ step: PlannedStep, on node: NodeName?) -> TaskKey? {
+  func deferredActBefore(_ step: PlannedStep, on node: NodeName?) -> TaskKey? {
     var before = step.needs
     var seen: Set<StepID> = []
     while let id = before.popLast() {
@@ -96,15 +96,15 @@ extension RunMachine {
 
   /// Whether an earlier deferred act on this node is being retried now. Then this act must wait, even if the
   /// steps between them are done.
-  func followsOpenLateAct(_ step: PlannedStep, _ task: TaskKey) -> Bool {
+  func followsRetriedDeferredAct(_ step: PlannedStep, _ task: TaskKey) -> Bool {
     guard step.unreachable == .later, !late.tasks.isEmpty else { return false }
-    return lateActBefore(step, on: step.tasks[task.index].place.node).map { !isDeferred($0) } ?? false
+    return deferredActBefore(step, on: step.tasks[task.index].place.node).map { !isDeferred($0) } ?? false
   }
 
   /// Earlier versions of belay deferred such an act again at each resume, and their journals must stay readable.
   private func isDeferredAgain(_ task: TaskKey, of step: PlannedStep) -> Bool {
     phase == .forward && tasks[task] == .pending && late.tasks.contains(task)
-      && followsOpenLateAct(step, task)
+      && followsRetriedDeferredAct(step, task)
   }
 
   private func isDone(_ task: TaskKey) -> Bool {
@@ -121,16 +121,16 @@ extension RunMachine {
   }
 
   /// Why a deferred act must no longer run: its node has become a member again. Nil if it may run.
-  func reasonToLeaveLate(_ task: TaskKey, on node: NodeName, now membership: Membership?) -> String? {
+  func reasonNotToRunDeferred(_ task: TaskKey, on node: NodeName, now membership: Membership?) -> String? {
     guard late.isCatchingUp, late.tasks.contains(task), !late.wanted.contains(task) else { return nil }
     guard let membership else {
-      return late.othersWorked
+      return late.hadOtherRuns
         ? "another run has changed the cluster since, and belay cannot find out whether \(node) is a member again"
         : nil
     }
     // If the cluster's list omits dead members, the node may have come back by itself. Then the act is still wanted,
     // unless another run may have added it.
-    guard membership.listsDead == true || late.othersWorked,
+    guard membership.listsDead == true || late.hadOtherRuns,
       let now = membership.member(of: node), left?.member(of: node)?.id != now.id
     else { return nil }
     return
