@@ -85,17 +85,20 @@ enum SecretForms {
     }
   }
 
-  /// Plain, with `\/`, with `\uXXXX` for everything beyond ASCII, and as a JSON string within another one.
+  /// Encoders differ in `\/`, and in the characters that they write as `\uXXXX`: all beyond ASCII, or in Go those of
+  /// HTML. A JSON string may also stand within another one.
   private static func jsonEscaped(_ secret: [UInt8]) -> [[UInt8]] {
-    let plain = jsonEscaped(secret, slashes: false, unicode: false)
-    return [
-      plain, jsonEscaped(secret, slashes: true, unicode: false),
-      jsonEscaped(secret, slashes: false, unicode: true), jsonEscaped(secret, slashes: true, unicode: true),
-      jsonEscaped(plain, slashes: false, unicode: false),
+    let styles: [(Unicode.Scalar) -> Bool] = [
+      { _ in false }, { $0.value > 0x7E }, { "<>&\u{2028}\u{2029}".unicodeScalars.contains($0) },
     ]
+    let forms = styles.flatMap { style in
+      [false, true].map { jsonEscaped(secret, slashes: $0, inHex: style) }
+    }
+    return forms + forms.map { jsonEscaped($0, slashes: false, inHex: { _ in false }) }
   }
 
-  private static func jsonEscaped(_ text: [UInt8], slashes: Bool, unicode: Bool) -> [UInt8] {
+  private static func jsonEscaped(_ text: [UInt8], slashes: Bool, inHex: (Unicode.Scalar) -> Bool) -> [UInt8]
+  {
     var out: [UInt8] = []
     for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
       switch scalar {
@@ -104,7 +107,7 @@ enum SecretForms {
       case "\n": out += "\\n".utf8
       case "\t": out += "\\t".utf8
       case "\r": out += "\\r".utf8
-      case _ where scalar.value < 0x20 || unicode && scalar.value > 0x7E:
+      case _ where scalar.value < 0x20 || inHex(scalar):
         for unit in String(scalar).utf16 {
           out += "\\u".utf8
           out.append(hex: UInt32(unit), digits: 4)

@@ -37,6 +37,13 @@ import Testing
     #expect(masked.count < printed.count + SecretMask.replacement.utf8.count)
   }
 
+  /// etcd is written in Go, whose JSON encoder escapes `<`, `>` and `&`.
+  @Test func aSecretIsFoundInTheJSONOfGoPrograms() {
+    let mask = SecretMask(["a<b>&é"])
+    #expect(mask.apply(#"{"p":"a\u003cb\u003e\u0026é"}"#) == #"{"p":"‹secret›"}"#)
+    #expect(mask.apply(#"a\\u003cb\\u003e\\u0026é"#) == "‹secret›")
+  }
+
   @Test func aKeyOfManyLinesIsFoundLineByLine() {
     let key = "-----BEGIN KEY-----\nAAAAB3NzaC1yc2E\nZm9vYmFyYmF6\n-----END KEY-----\n"
     let mask = SecretMask([key])
