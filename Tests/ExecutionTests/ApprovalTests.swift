@@ -96,7 +96,7 @@ import Testing
     #expect(bench.acts() == [])
   }
 
-  @Test func withoutAPersonTheRunStopsAndCanBeTakenUp() async throws {
+  @Test func withoutAnOperatorTheRunStopsAndCanBeResumed() async throws {
     let bench = try Bench(steps)
     #expect(try await bench.start(bench.transport()) == .interrupted)
     #expect(Set(bench.acts()) == ["one", "aside"])
@@ -117,7 +117,7 @@ import Testing
   }
 
   /// A crash loses the answer, or the answer is on disk. belay never makes one up, and never asks twice.
-  @Test func aCrashWhileAPersonThinksAsksAgain() async throws {
+  @Test func anOpenQuestionIsRepeatedAfterACrash() async throws {
     let bench = try Bench(steps)
     let plan = try bench.plan()
     var machine = RunMachine(plan: plan)

@@ -261,5 +261,5 @@ extension CommandRequest {
   func runs(_ receipt: String) -> Bool { isAct && command.contains(" '\(receipt)' ") }
   var isAct: Bool { command.contains(" 'run' 'run-1' ") }
   /// Whether this request asks for the node's view of the cluster.
-  var isLook: Bool { command.contains("view.json") }
+  var isObservation: Bool { command.contains("view.json") }
 }

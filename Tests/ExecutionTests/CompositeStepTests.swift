@@ -62,7 +62,7 @@ import Testing
       whole.step(StepID("after"))?.needs.map(\.rawValue) == ["n1", "n2", "n3"].map { "rolling.\($0).seen" })
   }
 
-  @Test func aLoopOverNobodyIsNothing() async throws {
+  @Test func aLoopOverNoNodesDoesNothing() async throws {
     let bench = try Bench(
       Self.loop.replacing("{ member: members }", with: "{ member: spares }\n  empty: ok"))
     #expect(try await bench.start(bench.transport()) == .done)
@@ -136,7 +136,7 @@ import Testing
       try order(bench) == ["first.write", "first.read", "second.write", "second.read", "second", "check"])
   }
 
-  @Test("guarantee 6: what a called runbook did is undone with the rest")
+  @Test("guarantee 6: a rollback also undoes the acts of a called runbook")
   func aCallIsUndone() async throws {
     let bench = try Bench(
       Self.caller.replacing("= 'x n1'", with: "= y"), library: ["mini/write": Self.callee])
@@ -242,7 +242,7 @@ import Testing
     #expect(bench.acts(on: "n2") == ["n2", "undo"])
   }
 
-  @Test func anUndoThatIsOwedIsNotTolerated() async throws {
+  @Test func aFailedUndoIsNotTolerated() async throws {
     let bench = try Bench(many("max_failures: 1").replacing("echo undo >>", with: "exit 1; echo >>"))
     try await bad(bench, "n2")
     #expect(try await bench.start(bench.transport()) == .needsPerson)
@@ -257,7 +257,7 @@ import Testing
 
   // MARK: Progress
 
-  @Test func aPollThatMakesNoHeadwayIsGivenUp() async throws {
+  @Test func aPollWithoutProgressFails() async throws {
     let bench = try Bench(
       """
       lag:
@@ -297,7 +297,7 @@ import Testing
     #expect(try await bench.start(bench.transport()) == .done)
   }
 
-  @Test func headwayIsEveryNewLeast() {
+  @Test func onlyANewMinimumIsProgress() {
     var headway = Headway(patience: .seconds(10))
     let start = ContinuousClock().now
     func stall(_ left: Double?, _ seconds: Int) -> Bool {

@@ -38,14 +38,14 @@ import Testing
     }
   }
 
-  @Test("guarantee 8: a declared guard is asked on a fresh look, and its evidence is journaled")
+  @Test("guarantee 8: a declared guard judges a fresh observation, and its evidence is journaled")
   func allowed() async throws {
     let bench = try bench()
     #expect(try await bench.start(bench.transport()) == .done)
     #expect(try verdicts(bench) == ["stop copies allow n1,n2,n3"])
   }
 
-  @Test("guarantee 8: what has changed since planning is refused right before the act")
+  @Test("guarantee 8: a guard refuses the act if the cluster has changed since planning")
   func refusedLate() async throws {
     let bench = try bench("sed -i s/true/false/ ${here.home}/view.json")
     #expect(try bench.plan().isApplyable)
@@ -55,7 +55,7 @@ import Testing
     #expect(bench.acts() == [])
   }
 
-  @Test("guarantee 6: an undo is asked for like an act")
+  @Test("guarantee 6: guards judge an undo like an act")
   func undone() async throws {
     let bench = try bench()
     let exit = try await bench.start(

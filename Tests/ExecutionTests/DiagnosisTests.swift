@@ -153,7 +153,7 @@ import Transport
     #expect(report.findings.allSatisfy { !$0.evidence.isEmpty && !$0.means.contains("unknown") })
   }
 
-  @Test func whatCannotBeJudgedIsSaid() async throws {
+  @Test func aFindingThatCannotBeJudgedIsReported() async throws {
     let report = try await diagnose(Scenario(clocks: ["n1": "half past nine"]))
     #expect(report.steps.first { $0.step.id == StepID("clock") }?.problem != nil)
     #expect(report.findings == [])

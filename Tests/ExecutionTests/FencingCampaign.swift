@@ -8,7 +8,7 @@ import Transport
 /// Two controllers and real nodes. The lock holder is stopped at some point, and wakes up after the other has taken
 /// over.
 @Suite struct FencingCampaign {
-  @Test("guarantee 8: a holder that was stopped and wakes up after somebody took over does nothing more")
+  @Test("guarantee 8: a stopped lock holder that wakes up after a takeover does nothing more")
   func woken() async throws {
     try await Campaign("holders stopped past their lease", ci: 100, soak: 5_000).run { one in
       let stage = try FencingCase(&one)

@@ -46,7 +46,7 @@ import Transport
 
   private static let over = LockLoss.takenOver("the cluster was taken over for run other")
 
-  @Test("guarantee 8: every act and undo carries the token, in no more commands than without")
+  @Test("guarantee 8: every act and undo carries the fencing token, without extra commands")
   func carried() async throws {
     let plain = try Bench(Self.steps.replacing("CHECK", with: "false"))
     let wire = plain.transport()
@@ -75,7 +75,7 @@ import Transport
     #expect(try bench.replay().machine.fences.mapValues(\.token) == [ClusterName("c"): 7, below.cluster: 3])
   }
 
-  @Test("guarantee 8: a run that was taken over stops where it is, and can be taken up under a higher token")
+  @Test("guarantee 8: a run that was taken over stops, and can be resumed with a higher token")
   func takenOver() async throws {
     var bench = try bench(ToldLock(7, loss: Self.over))
     let stage = bench
@@ -98,7 +98,7 @@ import Transport
     #expect(bench.acts() == ["one", "two"])
   }
 
-  @Test("guarantee 8: so does one that is taken over on its way back")
+  @Test("guarantee 8: a run that is taken over during its rollback stops too")
   func takenOverWhileRollingBack() async throws {
     var bench = try bench(ToldLock(7, loss: Self.over), check: "false")
     let stage = bench
@@ -113,7 +113,7 @@ import Transport
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"])
   }
 
-  @Test("guarantee 8: a holder that learns of it before its act sends none")
+  @Test("guarantee 8: a lock holder that learns of a takeover sends no more acts")
   func knowsBefore() async throws {
     let bench = try bench(ToldLock(7, loss: Self.over, whenAsked: false))
     let transport = bench.transport()
@@ -122,16 +122,16 @@ import Transport
     #expect(try bench.events().allSatisfy { $0.kind != "intended" })
   }
 
-  @Test("guarantee 8: what nobody can confirm is not relied on")
+  @Test("guarantee 8: belay does not act on a lock that the members cannot confirm")
   func unconfirmed() async throws {
-    let bench = try bench(ToldLock(7, loss: .unconfirmed("nobody answers"), whenAsked: false))
+    let bench = try bench(ToldLock(7, loss: .unconfirmed("no member is reachable"), whenAsked: false))
     let transport = bench.transport()
     #expect(try await bench.start(transport) == .refused)
     #expect(transport.requests.allSatisfy { !$0.isAct })
-    #expect(try bench.replay().machine.firstFailure?.contains("nobody answers") == true)
+    #expect(try bench.replay().machine.firstFailure?.contains("no member is reachable") == true)
   }
 
-  @Test func aNodeWithANumberOfAnotherLifeIsAFailedStepAndNotTheEndOfTheRun() async throws {
+  @Test func aStrayTokenOnOneNodeFailsTheStepButKeepsTheLock() async throws {
     let bench = try bench(ToldLock(7))
     try await raise(bench, to: 57)
     #expect(try await bench.start(bench.transport()) == .rolledBack)

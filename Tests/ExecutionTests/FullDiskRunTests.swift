@@ -16,7 +16,7 @@ struct FullDiskRunTests {
     """
 
   @Test(
-    "guarantees 2 and 7: on a disk that has filled up nothing more is begun, and the way back is taken and recorded"
+    "guarantees 2 and 7: on a full disk no act starts, and the rollback is done and recorded"
   )
   func theEndCanAlwaysBeWritten() async throws {
     let bench = try Bench(Self.steps)
@@ -35,8 +35,8 @@ struct FullDiskRunTests {
     #expect(try JournalVerification.verify(bench.journalPath).isSound)
   }
 
-  @Test("guarantee 6: undos that the full disk has no room for are owed, and that is recorded too")
-  func whatCannotBeRecordedIsOwed() async throws {
+  @Test("guarantee 6: undos that do not fit on the full disk are recorded as pending")
+  func undosWithoutDiskSpaceStayPending() async throws {
     let acts = (10..<50).map {
       "a\($0): { act: A, at: n1, run: \"true\", rollback: { run: \"true\" } }"
     }

@@ -22,7 +22,7 @@ import Testing
     return view.json()
   }
 
-  @Test func whatANodeSaysIsShownAsText() async throws {
+  @Test func theOutputOfANodeIsShownAsText() async throws {
     let bench = try Bench(
       #"""
       write:

@@ -43,7 +43,7 @@ import Transport
     #expect(try bench.replay().machine.phase == .ended(exit: 0))
   }
 
-  @Test("a late act that fails undoes nothing, and is tried again at the next resume")
+  @Test("a deferred act that fails undoes nothing, and is retried at the next resume")
   func failure() async throws {
     let bench = try Bench(Self.steps)
     #expect(try await bench.start(off(bench)) == .interrupted)
@@ -56,7 +56,7 @@ import Transport
     #expect(bench.acts(on: "n3") == ["quiet", "quiet"] && bench.acts() == ["one"])
   }
 
-  @Test("guarantee 2: a late act waits for the late acts before it, also when one of them fails")
+  @Test("guarantee 2: a deferred act waits for earlier deferred acts, also when one of them fails")
   func inOrder() async throws {
     let bench = try Bench(
       """
@@ -104,7 +104,7 @@ import Transport
     #expect(run.actions == [.start(stop)])
   }
 
-  @Test("an operator says that a scrapped machine needs nothing more")
+  @Test("an operator can settle the deferred acts of a scrapped machine")
   func scrapped() async throws {
     let bench = try Bench(Self.steps)
     #expect(try await bench.start(off(bench)) == .interrupted)
@@ -121,7 +121,7 @@ import Transport
     #expect(bench.acts() == ["one", "undo-one"] && bench.acts(on: "n3") == [])
   }
 
-  @Test("a verification that fails while an act waits turns the run back")
+  @Test("a verification that fails while an act is deferred rolls the run back")
   func verificationFails() async throws {
     let bench = try Bench(Self.steps.replacing("run: \"true\" }", with: "run: \"false\" }"))
     // The unreachable node was healthy before the run, so the cluster is not restored.
@@ -131,7 +131,7 @@ import Transport
 
   /// This cluster's list omits dead members, so a member that is back may have come by itself.
   @Test(
-    "guarantee 2: a late act leaves a node alone that another run may have added again",
+    "guarantee 2: a deferred act leaves a node alone that another run may have added again",
     arguments: [(2, ExitCode.done, ["quiet"]), (5, .interrupted, [])])
   func addedAgain(token: Int, exit: ExitCode, acts: [String]) async throws {
     var bench = try Bench(Self.steps)

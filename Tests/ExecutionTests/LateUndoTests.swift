@@ -20,7 +20,7 @@ import Testing
     return (bench, machine)
   }
 
-  @Test func aServiceGoesBackToTheStateThatThePlanSaw() async throws {
+  @Test func aServiceIsRestoredToItsStateInThePlan() async throws {
     let steps =
       "stop: { act: Stop, at: n3, effect: { stop: n3 }, service: { name: db, state: stopped, enabled: false } }"
     let (bench, machine) = try await finished(steps, on: "n3") { machine in
@@ -32,7 +32,7 @@ import Testing
     #expect(try await machine.unitState("db") == "active enabled")
   }
 
-  @Test func settingsOfTwoActsGoBackByteForByte() async throws {
+  @Test func settingsOfTwoActsAreRestoredByteForByte() async throws {
     let steps = """
       tune: { act: Tune, at: n1, file: { path: "${here.home}/x.toml", set: { raft.tick_ms: 200 } } }
       again: { act: Tune more, at: n1, file: { path: "${here.home}/x.toml", set: { raft.tick_ms: 300 } } }
@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test(
-    "a copy is taken away again, but what it replaced is in no plan, and what came after it is left alone",
+    "a later rollback removes a copy, cannot restore the file that it replaced, and keeps newer files",
     arguments: [
       ("", "", ExitCode.rolledBack, nil, ""),
       ("printf old > key", "", .needsPerson, "new", "the plan holds only the SHA-256"),
@@ -104,7 +104,7 @@ import Testing
       ("rm -r keep", .needsPerson, "y\n", "is no longer there"),
       ("rm -r log.set-aside-run-1", .needsPerson, "x\n", "is no longer there"),
     ] as [(String, ExitCode, String, String)])
-  func whatWasEmptiedOrMoved(_ since: String, _ exit: ExitCode, _ left: String, _ why: String) async throws {
+  func wipedAndMovedPaths(_ since: String, _ exit: ExitCode, _ left: String, _ why: String) async throws {
     let (bench, machine) = try await finished(Self.emptied, spare: NodeName("n4"), on: "n4") { machine in
       try machine.installSystemd()
       try await machine.unit("db", active: "inactive", enabled: "enabled")

@@ -6,14 +6,14 @@ import Testing
 /// Several controllers at once. Their messages arrive one by one in any order, and some requests or answers are lost.
 @Suite struct LockRaceCampaign {
   @Test(
-    "guarantee 8: whoever begins never takes a cluster from a run that holds it, in whatever order things happen"
+    "guarantee 8: a new run never takes the lock from its holder, in any order of messages"
   )
   func neverTwo() async throws {
     try await Campaign("races for a lock", ci: 3_000, soak: 300_000).run { one in
       var race = LockRace(random: one.random)
       try race.play()
       return race.winners.count > 1
-        ? "several held it" : race.winners.isEmpty ? "nobody held it" : "one held it"
+        ? "several held it" : race.winners.isEmpty ? "no run held it" : "one held it"
     }
   }
 }
@@ -153,7 +153,7 @@ private struct LockRace {
       throw Broken(description: "two won with token \(token)")
     }
     if overwritten.contains("\(controller.run) \(token)"), !controller.isChallenged {
-      throw Broken(description: "\(controller.run) won with records that somebody else had overwritten")
+      throw Broken(description: "\(controller.run) won with records that another run had overwritten")
     }
     winners.append(index)
     if case .unlock = controller.claim {

@@ -63,7 +63,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 8: one run holds a cluster; others hear who, since when, and on which machine",
+    "guarantee 8: one run holds the lock; other runs see its operator, time and machine",
     arguments: shells)
   func held(_ kind: LocalShell.Kind) async throws {
     let cluster = try Cluster3(kind)
@@ -85,7 +85,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 3: a request that a node reads when its run has ended well and was forgotten starts nothing",
+    "guarantee 3: a request that arrives after its run has ended and was cleaned up starts nothing",
     arguments: shells)
   func tooLate(_ kind: LocalShell.Kind) async throws {
     let cluster = try Cluster3(kind)
@@ -113,7 +113,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 3: letting the lock go, and taking it, does not lose that a run was forgotten",
+    "guarantee 3: a node remembers a cleaned-up run when the lock is released and taken again",
     arguments: shells)
   func stillTooLate(_ kind: LocalShell.Kind) async throws {
     let cluster = try Cluster3(kind)
@@ -162,7 +162,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 8: what unlocks a cluster raises the token, and is told to the next run", arguments: shells)
+    "guarantee 8: an unlock raises the token, and the next run learns of it", arguments: shells)
   func unlocked(_ kind: LocalShell.Kind) async throws {
     let cluster = try Cluster3(kind)
     let lock = cluster.lock()
@@ -189,7 +189,7 @@ import Transport
       try await lock.take(.begin(RunID("B")), note: Self.note("B")).before.lastNote?.because == "it burnt")
   }
 
-  @Test func aLeaseIsRenewedAndReachesWhoMissedTheTaking() async throws {
+  @Test func aHeartbeatReachesMembersThatMissedTheLock() async throws {
     let cluster = try Cluster3()
     let partial = cluster.lock { $0.node == NodeName("n3") ? .refuse("off") : .none }
     let (fence, _) = try await partial.take(.begin(RunID("A")), note: Self.note("A"), leaseSeconds: 0)
@@ -202,7 +202,7 @@ import Transport
     #expect(holding?.isFresh == true && holding?.nodes.count == 3)
   }
 
-  @Test("guarantee 8: a holder that was away for longer than its lease asks before it acts")
+  @Test("guarantee 8: a lock holder whose heartbeat has expired confirms the lock before it acts")
   func awake() async throws {
     let cluster = try Cluster3()
     let (fence, _) = try await cluster.lock().take(.begin(RunID("A")), note: Self.note("A"))
@@ -212,13 +212,13 @@ import Transport
     }
     #expect(await woken(cluster.lock()) == nil)
     guard case .unconfirmed(let reason)? = await woken(cluster.lock { _ in .refuse("off") }) else {
-      Issue.record("it acts although nobody confirms its lock")
+      Issue.record("it acts although no member confirms its lock")
       return
     }
     #expect(reason.contains("n1: off"))
   }
 
-  @Test("guarantee 8: of two at once one gets it, whatever their messages do")
+  @Test("guarantee 8: two runs that race for the lock never both get it")
   func twoAtOnce() async throws {
     let cluster = try Cluster3()
     for round in 0..<4 {
@@ -232,7 +232,7 @@ import Transport
       }
       #expect(fences.count <= 1)
       guard let fence = fences.first, let holding = await cluster.lock().read().holding else {
-        #expect(await cluster.lock().read().holding == nil, "nobody got it, and it is free")
+        #expect(await cluster.lock().read().holding == nil, "no run got it, and it is free")
         continue
       }
       #expect(holding.token == fence.token)
@@ -241,7 +241,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 8: a record that cannot be read lets nobody pass",
+    "guarantee 8: an unreadable lock record blocks every run",
     arguments: ["", "x\n\n0\n\n", "-1\n\n0\n\n", "5\nA\n"])
   func damaged(_ record: String) async throws {
     let cluster = try Cluster3()
@@ -262,7 +262,7 @@ import Transport
   }
 
   @Test(
-    "what a node does with a lock is what the races suppose it does",
+    "the lock script behaves like the model that the race tests use",
     arguments: [.sh, .busybox].filter(shells.contains))
   func script(_ kind: LocalShell.Kind) async throws {
     try await Campaign("a node's lock under \(kind)", ci: 4, soak: 500).run { one in

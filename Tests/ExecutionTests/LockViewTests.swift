@@ -108,7 +108,7 @@ import Transport
     }
   }
 
-  @Test func aSpareNodeOfAnotherLifeRaisesTheNumberOnlyWhenEverybodyIsTold() throws {
+  @Test func aStrayTokenOnASpareCountsOnlyWhenAllNodesAreAsked() throws {
     var view = Self.view(["3 -", "3 -", "3 -"])
     view.records[NodeName("s1")] = LockRecord(token: 57, run: RunID("old"))
     #expect(view.token == 3 && view.highestToken == 57 && view.holding == nil)
@@ -125,7 +125,7 @@ import Transport
       !Self.view(["7 unlock", "7 unlock", "6 A"]).isWon(ticket, by: .unlock(force: true), LockNote(by: "me")))
   }
 
-  @Test("a run of this machine whose process lives is not taken up, whatever BELAY_HOME it was started with")
+  @Test("a run whose process lives on this machine cannot be resumed, from any BELAY_HOME")
   func alive() throws {
     let view = Self.view(["6 A 40", "6 A 40", "?"])
     #expect(throws: LockRefusal.self) { try view.decide(Self.again) { $0.host == "laptop" } }
@@ -134,7 +134,7 @@ import Transport
   }
 
   @Test(
-    "more than a whole lease is left only if the node's clock was set back: that is none",
+    "a heartbeat counts as expired if the node's clock was set back",
     arguments: [60, 61])
   func leaseFromTheFuture(_ seconds: Int) throws {
     let answer = CommandResult(

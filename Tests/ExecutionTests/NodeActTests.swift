@@ -32,7 +32,7 @@ import Testing
 
   // MARK: Services
 
-  @Test("a service goes back to the state that it had", arguments: shells)
+  @Test("an undo restores the state of a service", arguments: shells)
   func services(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     try machine.installSystemd()
@@ -81,7 +81,7 @@ import Testing
 
   // MARK: Moving aside
 
-  @Test("what is moved aside comes back, and nothing is overwritten", arguments: shells)
+  @Test("an undo restores a path that was moved aside, and overwrites nothing", arguments: shells)
   func moving(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     let path = "\(machine.home)/data"
@@ -178,7 +178,7 @@ import Testing
       path: "\(machine.home)/\(path)", service: "db", archive: archive ? "\(machine.home)/keep" : nil)
   }
 
-  @Test("what is wiped is archived first, and comes back", arguments: shells)
+  @Test("a wipe archives the data first, and its undo restores the data", arguments: shells)
   func wiping(_ kind: LocalShell.Kind) async throws {
     let machine = try await machineWithData(kind)
     let before = try await listing(machine)

@@ -9,7 +9,7 @@ import Transport
 /// The time limit that belay puts around each check, run by real shells.
 @Suite struct NodeTimeLimitTests {
   @Test(
-    "a node ends what is still running when the time is up, also with the `timeout` of busybox",
+    "a node ends a command that times out, also with the `timeout` of busybox",
     arguments: LocalShell.Kind.allCases.filter(\.isInstalled))
   func ends(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)

@@ -124,7 +124,7 @@ private final class LeapingClock: RunClock {
   enum Outage: String, CaseIterable { case inAct, beforeAct, inCheck, inUndo }
 
   @Test(
-    "while no node can be reached, nothing is called failed: the run waits, or stops and is resumed",
+    "while all nodes are unreachable, no step fails: the run waits, or stops and is resumed",
     arguments: Outage.allCases, [true, false])
   func offline(_ outage: Outage, comesBack: Bool) async throws {
     var bench = try Self.bench(outage == .inUndo ? "false" : "true")

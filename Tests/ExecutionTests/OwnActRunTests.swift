@@ -68,7 +68,7 @@ import Transport
         || !LocalShell.isRoot)
   }
 
-  @Test func settingsGoBackByteForByte() async throws {
+  @Test func settingsAreRestoredByteForByte() async throws {
     let bench = try Bench(Self.settings + "\n" + Self.failing)
     let machine = try machine(bench)
     let before = "old = 1\n[raft]\r\n  tick_ms =100"
@@ -86,7 +86,7 @@ import Transport
     #expect(machine.text("x.toml") == "old = 2\n")
   }
 
-  @Test func settingsOfWhatCannotBeReadAreRefused() async throws {
+  @Test func settingsOfAnUnreadableFileAreRefused() async throws {
     let bench = try Bench(Self.settings)
     let machine = try machine(bench)
     for (content, reason) in [
@@ -137,7 +137,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 5: when its controller dies at a write to the journal, a run resumed restores the service all the same"
+    "guarantee 5: a resumed run restores the service after belay died at a write to the journal"
   )
   func resumed() async throws {
     let text = Self.service + "\n" + Self.failing
@@ -201,7 +201,7 @@ import Transport
     #expect(try machine(changed).text("key") == nil)
   }
 
-  @Test("guarantee 14: a run that writes one file several times goes back step by step")
+  @Test("guarantee 14: a run that writes one file several times is undone step by step")
   func oneFileSeveralTimes() async throws {
     let scratch = ScratchDirectory()
     for name in ["one", "two"] { try replaceFile(scratch.path(of: name), with: Array(name.utf8)) }
@@ -252,7 +252,7 @@ import Transport
     _ = try await machine.run("mkdir data log; echo x > data/.x; echo y > log/y")
   }
 
-  @Test func aStrangerIsWipedAndRestored() async throws {
+  @Test func aSpareIsWipedAndRestored() async throws {
     let bench = try Bench(Self.wipe("n4") + "\n" + Self.failing, spare: NodeName("n4"))
     let machine = try machine(bench, "n4")
     try await prepare(machine)
@@ -260,7 +260,7 @@ import Transport
     #expect(try await machine.run("cat data/.x log/y; ls keep").stdout.text == "x\ny\n")
   }
 
-  @Test func aStrangerIsWiped() async throws {
+  @Test func aSpareIsWiped() async throws {
     let bench = try Bench(Self.wipe("n4"), spare: NodeName("n4"))
     let machine = try machine(bench, "n4")
     try await prepare(machine)

@@ -2,7 +2,7 @@
 import Testing
 
 @Suite struct PatienceTests {
-  @Test("what took long because nobody was there is given back; being late is not")
+  @Test("the sleep of the machine extends a timeout, and a short delay does not")
   func absences() {
     var patience = Patience(.zero, clock: SystemClock())
     #expect(patience.isOver)
@@ -12,7 +12,7 @@ import Testing
     #expect(!patience.isOver, "a laptop slept for an hour")
   }
 
-  @Test func whatStoodStillWhileNobodyLookedIsNotStuck() {
+  @Test func aStepIsNotStuckBecauseTheMachineSlept() {
     var headway = Headway(patience: .seconds(10))
     let start = ContinuousClock.now
     #expect(headway.stall(left: 5, at: start) == nil)

@@ -72,7 +72,7 @@ import Testing
     #expect(summary.happened.contains("rolling.n2: ann left it out: its disk is broken"), "\(summary)")
   }
 
-  @Test("guarantee 6: what could not be undone is tried again before the node's next turn")
+  @Test("guarantee 6: a failed undo is retried before the node's next turn")
   func undoFails() async throws {
     let bench = try await bench(failingOn: "n2")
     try await bench.type("touch stuck")

@@ -13,7 +13,7 @@ import Transport
   }
   private func isUnknown(_ state: Receipt.State) -> Bool { if case .unknown = state { true } else { false } }
 
-  @Test("guarantee 4: after a reboot the outcome of what was under way is unknown", arguments: shells)
+  @Test("guarantee 4: after a reboot the outcome of a running act is unknown", arguments: shells)
   func rebooted(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     _ = try await run("exit 0", in: machine)
@@ -28,7 +28,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 3: what is left of runs of long ago goes with the next run, but not what is running, nor that it was there",
+    "guarantee 3: a run deletes old receipts, but keeps running acts and a mark of the old run",
     arguments: shells)
   func longAgo(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
@@ -90,8 +90,8 @@ import Transport
     #expect(try await send(late, to: machine).state == .done(exit: 0))
   }
 
-  @Test("guarantee 3: a claim that could not be finished is taken back")
-  func claimWithoutPaper() async throws {
+  @Test("guarantee 3: a node removes a claim that it could not finish")
+  func unfinishedClaim() async throws {
     let machine = try LocalShell()
     // A limit on the size of files simulates a full disk. The claim fits, but its input does not.
     let command = receipt.runCommand("echo x >> acts", timeoutSeconds: 5, inputSize: 99_999)
@@ -119,7 +119,7 @@ import Transport
     #expect(machine.text("acts") == "claimed\nacted\n")
   }
 
-  @Test("guarantee 4: an outcome counts after a reboot only if what the act printed had come to the disk")
+  @Test("guarantee 4: an outcome counts after a reboot only if the act's output reached the disk")
   func outputBeforeOutcome() async throws {
     let machine = try LocalShell()
     try machine.install("sync", script: "case $* in *.out*) [ ! -e broken ] ;; *.exit*) touch told ;; esac")

@@ -32,7 +32,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 3: a connection that hangs in the middle of the input keeps nobody from asking",
+    "guarantee 3: a connection that hangs in the middle of the input does not block a request for the outcome",
     arguments: shells)
   func hanging(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)

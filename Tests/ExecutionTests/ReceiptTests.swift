@@ -7,7 +7,7 @@ import Transport
 
 /// The receipt's script, run by real shells.
 @Suite struct ReceiptTests: ReceiptBench {
-  @Test("guarantee 3: an act runs once, and whoever asks again learns how it ended", arguments: shells)
+  @Test("guarantee 3: an act runs once, and a second request gets its outcome", arguments: shells)
   func once(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     #expect(try await ask(machine) == .never)
@@ -25,7 +25,7 @@ import Transport
     #expect(machine.text("acts") == "x\n")
   }
 
-  @Test("a look at a running act tells how far it is, and changes nothing", arguments: shells)
+  @Test("a request for the progress of a running act changes nothing", arguments: shells)
   func look(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     func look() async throws -> Receipt.Progress? {
@@ -53,7 +53,7 @@ import Transport
     #expect(try await look() == Receipt.Progress(line: "over") && machine.text("got") == "12345")
   }
 
-  @Test("guarantee 3: what was said never to have begun does not begin any more", arguments: shells)
+  @Test("guarantee 3: after the answer “never started”, that attempt can no longer start", arguments: shells)
   func neverIsForEver(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     #expect(try await ask(machine, attempt: 2) == .never)
@@ -73,7 +73,7 @@ import Transport
     #expect(try await ask(machine, attempt: 3) == .done(exit: 0))
   }
 
-  @Test("guarantee 3: of ten callers at once, one runs it and all hear of it", arguments: shells)
+  @Test("guarantee 3: of ten requests at once, one runs the act and all get its outcome", arguments: shells)
   func tenAtOnce(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     let states = try await withThrowingTaskGroup(of: Receipt.State.self) { group in
@@ -86,7 +86,9 @@ import Transport
     #expect(machine.text("acts") == "x\n")
   }
 
-  @Test("guarantee 3: it goes on when its connection is gone, and is waited for", arguments: shells)
+  @Test(
+    "guarantee 3: an act continues without its connection, and the next request waits for it",
+    arguments: shells)
   func connectionGone(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     let act = """
@@ -111,7 +113,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 4: when its runner is killed the outcome is unknown, not before the act is over",
+    "guarantee 4: if its runner is killed, the outcome is reported as unknown only after the act has ended",
     arguments: shells)
   func runnerKilled(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
@@ -143,7 +145,7 @@ import Transport
     #expect(["", "Z\n"].contains(state), "what it started still runs")
   }
 
-  @Test("guarantee 15: what an act prints is bounded", arguments: shells)
+  @Test("guarantee 15: the output of an act is limited", arguments: shells)
   func hugeOutput(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     for (size, isWhole) in [(Receipt.outputLimit, true), (3_000_000, false)] {
@@ -186,7 +188,7 @@ import Transport
   }
 
   @Test(
-    "guarantee 4: an answer that is none is unknown",
+    "guarantee 4: an unreadable answer means an unknown outcome",
     arguments: [
       ("", 0), ("nonsense\n", 0), ("belay-receipt\n", 0), ("belay-receipt done\n", 0),
       ("belay-receipt done x\n", 0),

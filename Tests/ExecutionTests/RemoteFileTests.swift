@@ -33,7 +33,8 @@ import Testing
     try await machine.run("stat -c '%a %U:%G' \(path); cksum < \(path); ls -A").stdout.text
   }
 
-  @Test("guarantee 14: what was there comes back byte for byte, with its mode and owner", arguments: shells)
+  @Test(
+    "guarantee 14: an undo restores the old file byte for byte, with its mode and owner", arguments: shells)
   func putAndRestore(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     _ = try await machine.run(#"printf 'old\000\377 text without a newline' > f; chmod 4751 f"#)
@@ -49,7 +50,7 @@ import Testing
     #expect(try await state("f", on: machine) == before)
   }
 
-  @Test("guarantee 14: what was not there is gone again", arguments: shells)
+  @Test("guarantee 14: an undo removes a new file", arguments: shells)
   func absentBefore(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     #expect(try await put(Array("one".utf8), at: "f", on: machine).isSuccess)
@@ -61,7 +62,7 @@ import Testing
     #expect(try await machine.run("ls -A").stdout.text == "")
   }
 
-  @Test("guarantee 14: a run that writes a file twice goes back step by step")
+  @Test("guarantee 14: a run that writes a file twice is undone step by step")
   func twoActsOnOneFile() async throws {
     let machine = try LocalShell()
     _ = try await machine.run("printf original > f")
@@ -120,7 +121,7 @@ import Testing
     #expect(try await machine.run("ls -A | sort").stdout.text == "dangling\nf\ntarget\n")
   }
 
-  @Test("guarantee 9: what changed since the plan was made is not replaced", arguments: shells)
+  @Test("guarantee 9: a file that changed since planning is not replaced", arguments: shells)
   func changedMeanwhile(_ kind: LocalShell.Kind) async throws {
     let machine = try LocalShell(kind)
     _ = try await machine.run("printf theirs > f")
@@ -143,7 +144,7 @@ import Testing
     #expect(machine.text("f") == "ours")
   }
 
-  @Test("guarantee 14: half of a content is not put in place", arguments: shells)
+  @Test("guarantee 14: incomplete content does not replace a file", arguments: shells)
   func brokenUpload(_ kind: LocalShell.Kind) async throws {
     let whole = Array("the whole".utf8)
     for arrival in [sha256(whole).hex, "size:\(whole.count)"] {
@@ -159,7 +160,7 @@ import Testing
     }
   }
 
-  @Test func whatIsNoFileIsNotReplaced() async throws {
+  @Test func onlyRegularFilesAreReplaced() async throws {
     let machine = try LocalShell()
     _ = try await machine.run("mkdir d")
     #expect(try await !put([65], at: "d", on: machine).isSuccess)
@@ -167,7 +168,9 @@ import Testing
     #expect(try await machine.run("ls -A d").stdout.text == "")
   }
 
-  @Test("guarantee 11: a path stays a path", arguments: ["a b", "-rf", "$(touch x)", "it's", "*", "a\nb"])
+  @Test(
+    "guarantee 11: a path never runs as shell code",
+    arguments: ["a b", "-rf", "$(touch x)", "it's", "*", "a\nb"])
   func hostileNames(_ name: String) async throws {
     let machine = try LocalShell()
     let path = "\(machine.home)/\(name)"
@@ -203,7 +206,7 @@ import Testing
     }
   }
 
-  @Test func aLookTellsWhatIsThere() async throws {
+  @Test func aProbeDescribesTheFile() async throws {
     let machine = try LocalShell()
     _ = try await machine.run("printf 'a\\nb' > f; chmod 640 f; ln -s f link; mkdir d")
     let transport = FakeTransport([NodeName("n1"): machine]) { _ in .none }
@@ -225,7 +228,7 @@ import Testing
     }
   }
 
-  @Test func whatBelayKeptIsForgottenWhenTheRunEndsWell() async throws {
+  @Test func backupsAreDeletedWhenTheRunSucceeds() async throws {
     let machine = try LocalShell()
     _ = try await machine.run("printf old > f")
     for name in ["f", "g"] { #expect(try await put([65], at: name, on: machine).isSuccess) }

@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test(
-    "guarantees 3 and 5: when its controller dies at a write to the journal, a run resumed reaches the same end",
+    "guarantees 3 and 5: a resumed run reaches the same end after belay died at a write to the journal",
     arguments: scenarios)
   func everywhere(_ scenario: Scenario) async throws {
     let (text, exit, acts) = (scenario.steps, scenario.exit, scenario.acts)

@@ -42,7 +42,7 @@ import Testing
   }
 
   @Test(
-    "guarantee 6: a next attempt that nobody saw, and that came to nothing",
+    "guarantee 6: a retry with an unknown outcome that had no effect",
     arguments: [Settlement.without(effect: "none"), .undecidable(reason: "who knows")])
   func cameToNothing(_ settlement: Settlement) throws {
     var run = try triedOnce()

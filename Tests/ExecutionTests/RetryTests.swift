@@ -35,19 +35,19 @@ import Transport
     #expect(try retries(bench) == [true, true])
   }
 
-  @Test func itIsTriedOnlySoOften() async throws {
+  @Test func retriesAreLimited() async throws {
     let bench = try Bench(steps(tries: 9, "idempotent: true"))
     #expect(try await bench.start(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["one", "one", "one", "undo-one"])
   }
 
-  @Test func whatTheClusterShowsNothingOfIsTriedAgain() async throws {
+  @Test func anActWithoutEffectIsRetried() async throws {
     let bench = try Bench(steps(tries: 2, #"landed: $cluster.members | any(.name == "n9")"#))
     #expect(try await bench.start(bench.transport()) == .done)
     #expect(bench.acts() == ["one", "one"])
   }
 
-  @Test func whatTheClusterShowsIsNot() async throws {
+  @Test func anActWithAnEffectIsNotRetried() async throws {
     let bench = try Bench(steps(tries: 2, #"landed: $cluster.members | any(.name == "n1")"#))
     #expect(try await bench.start(bench.transport()) == .rolledBack)
     #expect(bench.acts() == ["one", "undo-one"])
@@ -63,7 +63,7 @@ import Transport
     #expect(settled)
   }
 
-  @Test func nothingIsTriedAgainWhileNobodyKnowsHowAnotherActEnded() async throws {
+  @Test func aRetryWaitsWhileAnotherOutcomeIsUnknown() async throws {
     let bench = try Bench(
       steps(tries: 2, "idempotent: true").replacing("every: 1ms", with: "every: 500ms") + """
 
@@ -89,7 +89,7 @@ import Transport
 
   /// The process that writes the receipt is killed, so the outcome stays unknown.
   @Test(arguments: [("retries: 2", ExitCode.done, ["one", "one"]), ("", .needsPerson, ["one", "undo-one"])])
-  func anOutcomeThatNobodySawIsTriedAgainIfTwiceIsAsGood(
+  func anIdempotentActIsRetriedAfterAnUnknownOutcome(
     retries: String, exit: ExitCode, acts: [String]
   ) async throws {
     let bench = try Bench(
@@ -119,7 +119,7 @@ import Transport
     #expect(bench.acts() == ["one", "undo-one"])
   }
 
-  @Test func aRehearsedFailureIsSeenThrough() async throws {
+  @Test func aRehearsedFailureIsNotRetried() async throws {
     let bench = try Bench(steps(tries: 1, "idempotent: true"))
     let rehearsal = Rehearsal(step: StepID("one"), moment: .at)
     #expect(try await bench.start(bench.transport(), rehearsal: rehearsal) == .rolledBack)

@@ -50,7 +50,7 @@ extension RunMachine {
   }
 
   /// A run whose check failed and whose third act could not be undone.
-  fileprivate static func owing() throws -> RunMachine {
+  fileprivate static func withPendingUndo() throws -> RunMachine {
     var run = try machine(after: "first", "second", "third")
     try run.start("check")
     try run.apply(.finished(task: key("check"), outcome: .failed(reason: "no"), output: TaskOutput()))
@@ -93,7 +93,7 @@ extension RunMachine {
     return run
   }
 
-  @Test("the batches of `serial:` go back one after the other, the last one first")
+  @Test("the batches of `serial:` are undone one after the other, the last one first")
   func batches() throws {
     var run = try batchedRollback()
     #expect(run.actions == [.undo(batched[1]), .undo(batched[2])])
@@ -133,9 +133,9 @@ extension RunMachine {
     #expect(throws: IllegalEvent.self, "nothing is left to undo") { try run.reopen() }
   }
 
-  @Test("guarantee 6: what is owed is due again, and what is undone is not undone twice")
-  func owing() throws {
-    var run = try RunMachine.owing()
+  @Test("guarantee 6: pending undos are due again, and no act is undone twice")
+  func withPendingUndo() throws {
+    var run = try RunMachine.withPendingUndo()
     #expect(run.pendingWork.map(\.kind) == [.undo, .irreversible, .cluster])
     #expect(run.pendingWork[0].node == NodeName("n1") && run.pendingWork[0].command == "u")
     try run.reopen()
@@ -146,26 +146,26 @@ extension RunMachine {
     #expect(run.owed.isEmpty && !run.hasPendingWork)
   }
 
-  @Test func owedTwiceItIsStillOwedAndMayBeTriedAgain() throws {
-    var run = try RunMachine.owing()
+  @Test func anUndoThatFailedTwiceCanBeRetried() throws {
+    var run = try RunMachine.withPendingUndo()
     for attempt in 2...3 {
       try run.reopen()
       try run.apply(.unwinding(reason: "again"))
       try run.undo(("third", .owed(reason: "still unreachable")))
-      try run.apply(.compared(restoration: .unknown(reason: "nobody answers")))
+      try run.apply(.compared(restoration: .unknown(reason: "no member is reachable")))
       try run.end(6)
       #expect(run.undoAttempts[key("third")] == attempt)
     }
     let summary = run.summary(exit: .needsPerson, run: RunID("r"))
     #expect(summary.owed.contains("undo of third: still unreachable"))
-    #expect(summary.owed.contains("the cluster could not be compared with before: nobody answers"))
+    #expect(summary.owed.contains("the cluster could not be compared with before: no member is reachable"))
     #expect(summary.next == "belay rollback r")
   }
 
   @Test("an operator settles an undo that was done by hand, and only in a rollback")
   func settledByHand() throws {
     let word = RunEvent.ruled(task: key("third"), as: .undone, by: "ann", because: "I stopped it")
-    var run = try RunMachine.owing()
+    var run = try RunMachine.withPendingUndo()
     #expect(throws: IllegalEvent.self) { try run.apply(word) }
     try run.reopen()
     try run.apply(word)
@@ -177,7 +177,7 @@ extension RunMachine {
   }
 
   /// Removing n3 is what makes it safe to stop it. Its file stays until it is stopped.
-  @Test("guarantee 6: an undo that a guard refused is asked for again once the membership has changed")
+  @Test("guarantee 6: an undo that a guard refused is retried once the membership has changed")
   func refusedUndo() throws {
     let steps = """
       write: { act: Write, at: n3, run: "true", rollback: { run: "true" } }
@@ -203,7 +203,7 @@ extension RunMachine {
     #expect(run.actions == [.compare], "not without end")
   }
 
-  @Test func anOutcomeThatNobodyKnewIsAskedForAgain() throws {
+  @Test func anUnknownOutcomeIsCheckedAgain() throws {
     var run = try RunMachine.undecidable()
     try run.apply(.unwinding(reason: "third"))
     try run.undo(("third", .owed(reason: "x")), ("first", .undone))
@@ -216,7 +216,7 @@ extension RunMachine {
     #expect(run.actions == [.compare])
   }
 
-  @Test("a run that was left half done goes back too, and then only back, whoever takes it up")
+  @Test("a half-done run can be rolled back, and a resume then continues the rollback")
   func halfDone() throws {
     var run = try machine(after: "first")
     try run.start("second")
@@ -235,7 +235,7 @@ extension RunMachine {
     try run.undo(("first", .undone))
   }
 
-  @Test func whatChangedNothingOrIsUndoneIsNotReopened() throws {
+  @Test func aRunWithNothingToUndoIsNotReopened() throws {
     var fresh = try machine()
     #expect(throws: IllegalEvent.self) { try fresh.reopen() }
     try fresh.apply(.finished(task: key("first"), outcome: .refused(reason: "no"), output: TaskOutput()))
@@ -250,7 +250,7 @@ extension RunMachine {
     }
   }
 
-  @Test func aRunThatIsStoppedToBeKeptStartsNothingAndUndoesNothing() throws {
+  @Test func aPausedRunStartsNothingAndUndoesNothing() throws {
     var run = try machine(after: "first")
     try run.start("second")
     try run.apply(.paused(reason: "Ctrl-C"))
@@ -263,7 +263,7 @@ extension RunMachine {
     #expect(run.actions == [.start(key("third"))])
   }
 
-  @Test func theRollbackStopsWhereItIsToo() throws {
+  @Test func aRollbackCanBePaused() throws {
     var run = try RunMachine.finished()
     try run.reopen()
     try run.apply(.unwinding(reason: "ann asked for it"))
@@ -277,7 +277,7 @@ extension RunMachine {
   }
 
   @Test(
-    "guarantee 4: a person's decision settles what nothing else can, and nothing else",
+    "guarantee 4: an operator can settle only outcomes that belay cannot find out",
     arguments: [
       (Ruling.done, [RunAction.start(key("check"))]),
       (.failed, [.rollBack(reason: "third: ann says so: I looked")]),
@@ -295,7 +295,7 @@ extension RunMachine {
     }
   }
 
-  @Test func inTheRollbackWhatNeverHappenedIsNotUndone() throws {
+  @Test func anActThatNeverRanIsNotUndone() throws {
     for (ruling, undos) in [(Ruling.never, ["first"]), (.done, ["third", "first"])] {
       var run = try RunMachine.undecidable()
       try run.apply(.unwinding(reason: "third"))

@@ -127,7 +127,7 @@ extension Bench {
   }
 
   @Test(
-    "guarantee 6: what others changed since is said and left as it is, and settled once it is as the run left it"
+    "guarantee 6: a rollback reports and keeps a file that others changed, and undoes it once their change is gone"
   )
   func changedSince() async throws {
     let bench = try await finished()
@@ -146,8 +146,8 @@ extension Bench {
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"])
   }
 
-  @Test("guarantee 6: an undo that is owed to an unreachable node is done when the node is back")
-  func owedIsSettled() async throws {
+  @Test("guarantee 6: a pending undo on an unreachable node is done when the node is back")
+  func pendingUndoIsDoneLater() async throws {
     let bench = try Bench(Self.failing)
     let away = bench.transport {
       $0.node == NodeName("n2") && $0.runs("file.0.undo.1") ? .refuse("no route") : .none
@@ -164,7 +164,7 @@ extension Bench {
     #expect(bench.machines[NodeName("n2")]?.text("f") == nil)
   }
 
-  @Test("guarantees 3 and 5: when belay dies at a write while it undoes a finished run, it is taken up again")
+  @Test("guarantees 3 and 5: the rollback of a finished run can be continued after belay died at a write")
   func everywhere() async throws {
     let whole = FaultyStorage()
     let model = try await finished()
@@ -246,21 +246,23 @@ extension Bench {
     #expect(began.duration(to: .now) < .seconds(20), "it was waited for")
   }
 
-  @Test("guarantee 6: after the way back the cluster is restored, partly restored, or nobody can tell")
+  @Test("guarantee 6: after a rollback the cluster is restored, partly restored, or its state is unknown")
   func comparison() async throws {
     var bench = try await finished()
     bench.offline = .zero
     try bench.show(members: [("n1", "n1"), ("n2", "n2")])
     #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
     #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
-    let minority = bench.transport { $0.isLook && $0.node != NodeName("n1") ? .refuse("no route") : .none }
+    let minority = bench.transport {
+      $0.isObservation && $0.node != NodeName("n1") ? .refuse("no route") : .none
+    }
     #expect(try await bench.rollBack(minority) == .needsPerson)
     guard case .unknown? = try bench.replay().machine.restoration else {
       Issue.record("a minority answered, yet it is known")
       return
     }
     // If no node answers, belay's own network may be down. This says nothing about the cluster.
-    let silent = bench.transport { $0.isLook ? .refuse("no route") : .none }
+    let silent = bench.transport { $0.isObservation ? .refuse("no route") : .none }
     #expect(try await bench.rollBack(silent) == .interrupted)
     #expect(try bench.replay().machine.restoration == nil)
     for name in Bench.names { try bench.show(on: name) }
@@ -272,7 +274,7 @@ extension Bench {
   // MARK: Outcomes that an operator settles
 
   @Test(
-    "guarantee 4: a person settles what no receipt can, under their name; a fact comes first",
+    "guarantee 4: an operator settles an unknown outcome under their name, unless belay can find it out",
     arguments: [Ruling.done, .failed, .never])
   func word(_ ruling: Ruling) async throws {
     let key = TaskKey(StepID("two"), 0)
@@ -299,7 +301,7 @@ extension Bench {
     }
   }
 
-  @Test func stoppedToBeKeptItGoesOnLater() async throws {
+  @Test func aPausedRunCanBeResumed() async throws {
     let bench = try Bench(Self.steps)
     let pausing = RunnerBox()
     let transport = bench.transport { request in

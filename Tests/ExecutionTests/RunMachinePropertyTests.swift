@@ -169,7 +169,7 @@ import Testing
   }
 
   @Test(
-    "guarantees 2, 3 and 6: no sequence of events undoes what was not done, starts anything twice or never ends"
+    "guarantees 2, 3 and 6: in any order of events, a run undoes only acts that started, starts none twice, and ends"
   )
   func randomRuns() throws {
     let plan = try Bench.planner(Self.steps).plan(PlanningFacts(observation: Bench.observation))
@@ -215,7 +215,7 @@ import Testing
         Issue.record("a run that was reopened does not end: seed \(seed)")
         return
       }
-      #expect([5, 6].contains(exit), "it only goes back: seed \(seed)")
+      #expect([5, 6].contains(exit), "it only rolls back: seed \(seed)")
       if exit == 5 { return }
     }
   }

@@ -74,7 +74,7 @@ extension RunMachine {
     try run.ends(0)
   }
 
-  @Test("guarantee 6: a verification that fails starts the way back, in reverse")
+  @Test("guarantee 6: a failed verification starts the rollback, in reverse order")
   func rollback() throws {
     var run = try machine()
     try run.does("first", "second", "third")
@@ -107,7 +107,7 @@ extension RunMachine {
     try run.ends(5)
   }
 
-  @Test func whatFailedMayHaveActedAndIsUndoneToo() throws {
+  @Test func aFailedActIsUndoneToo() throws {
     var run = try machine()
     try run.start("first")
     try run.finish("first", .failed(reason: "exit status 1"))
@@ -117,7 +117,7 @@ extension RunMachine {
   }
 
   @Test(
-    "guarantee 4: an unknown outcome is settled, and each way has its own end",
+    "guarantee 4: each way to settle an unknown outcome leads to its own next action",
     arguments: [
       (Settlement.done(how: "receipt"), [RunAction.start(key("second"))]),
       (.failed(reason: "exit 1"), [.rollBack(reason: "first: exit 1")]),
@@ -135,7 +135,7 @@ extension RunMachine {
     guard case .rollBack? = next.first else { return }
     try run.apply(.unwinding(reason: ""))
     if case .without = settlement {
-      #expect(run.actions == [.compare], "what had no effect is not undone")
+      #expect(run.actions == [.compare], "an act without effect needs no undo")
     } else {
       try run.undoes("first")
     }
@@ -144,10 +144,10 @@ extension RunMachine {
   }
 
   @Test(
-    "guarantee 6: an undo that is owed, or a cluster that differs, needs a person",
+    "guarantee 6: a pending undo, or a cluster that differs, needs an operator",
     arguments: [
       (UndoOutcome.owed(reason: "unreachable"), Restoration.restored, 6),
-      (.undone, .differs(["missing: n3"]), 6), (.undone, .unknown(reason: "nobody answers"), 6),
+      (.undone, .differs(["missing: n3"]), 6), (.undone, .unknown(reason: "no member is reachable"), 6),
       (.nothingToUndo(why: "it never came"), .restored, 5),
     ])
   func owed(_ outcome: UndoOutcome, _ restoration: Restoration, _ exit: Int) throws {
@@ -162,7 +162,7 @@ extension RunMachine {
     #expect(summary.owed.isEmpty == (exit == 5))
   }
 
-  @Test func anOwedUndoDoesNotKeepTheOthersFromBeingDone() throws {
+  @Test func aFailedUndoDoesNotStopTheOthers() throws {
     var run = try machine()
     try run.does("first", "second", "third")
     try run.start("check")
@@ -224,7 +224,7 @@ extension RunMachine {
     }
   }
 
-  @Test func aStepForEachOfNobodyIsPassed() throws {
+  @Test func aStepForAnEmptyListIsPassed() throws {
     var run = try machine(
       """
       nobody:
@@ -255,8 +255,8 @@ extension RunMachine {
     #expect(run.actions == [.start(key("a")), .start(key("b"))])
   }
 
-  @Test("a person is asked, and the run stops for them, only when no undo is in flight")
-  func nobodyIsAskedDuringAnUndo() throws {
+  @Test("belay asks for an approval only when no undo is running")
+  func noApprovalDuringAnUndo() throws {
     var run = try machine(
       """
       some: { act: Some, at: [n1, n2], max_failures: 1, run: "true", rollback: { run: "true" } }
@@ -302,11 +302,11 @@ extension RunMachine {
     #expect(throws: IllegalEvent.self) { try run.start("first") }
     #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "while it runs")) }
     try run.finish("first", .unknown(reason: "lost"))
-    #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "while nobody knows")) }
+    #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "while an outcome is unknown")) }
     #expect(throws: IllegalEvent.self) { try run.finish("first") }
     try run.apply(.settled(task: key("first"), as: .failed(reason: "no")))
     try run.apply(.unwinding(reason: "no"))
-    #expect(throws: IllegalEvent.self, "nothing is started on the way back") { try run.start("second") }
+    #expect(throws: IllegalEvent.self, "nothing is started during a rollback") { try run.start("second") }
     #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "twice")) }
   }
 

@@ -21,7 +21,7 @@ import Transport
   private let scratch = ScratchDirectory(inMemory: true)
 
   @Test(
-    "guarantee 1: whatever a power loss takes, no act and no undo had begun whose intent is not on the disk")
+    "guarantee 1: after a power loss, the intent of every started act and undo is on the disk")
   func everyActHasItsIntent() async throws {
     let bench = try Bench(Self.steps)
     let disk = VolatileDisk()
@@ -83,7 +83,7 @@ extension Bench {
     printing count: Int = 0, _ sent: @escaping @Sendable (String) async throws -> Void
   ) -> FakeTransport {
     transport { request in
-      if request.isLook {
+      if request.isObservation {
         return .answer(
           CommandResult(
             exit: .status(0), stdout: CapturedOutput(bytes: Array(Bench.view(of: request.node).utf8))))

@@ -95,7 +95,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(undone == ["file", "two", "one"])
   }
 
-  @Test("guarantee 8: what the guard refuses is not started; what was done before is undone")
+  @Test("guarantee 8: an act that the guard refuses does not start, and earlier acts are undone")
   func guardRefusal() async throws {
     let bench = try Bench(steps)
     // The member was healthy when the plan was made.
@@ -113,7 +113,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(verdicts == [.refuse])
   }
 
-  @Test("guarantee 8: refused before any act changes nothing")
+  @Test("guarantee 8: a run that is refused before its first act changes nothing")
   func firstActRefused() async throws {
     let bench = try Bench(
       """
@@ -142,7 +142,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
       if request.runs("two.0.undo.1") {
         looks.withLock { $0 = 1 }
         for name in Bench.names { try? stage.show(on: name, unhealthy: [NodeName("n3")]) }
-      } else if request.isLook {
+      } else if request.isObservation {
         let count = looks.withLock { looks in
           if looks > 0 { looks += 1 }
           return looks
@@ -160,7 +160,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(looks.withLock { $0 } < 40, "it is not waited for without end")
   }
 
-  @Test("guarantee 6: an undo that cannot be done is owed, and a person is needed")
+  @Test("guarantee 6: an undo that cannot be done stays pending, and needs an operator")
   func unreachableInTheRollback() async throws {
     let bench = try Bench(failing(steps))
     let transport = bench.transport { request in
@@ -187,7 +187,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(settled)
   }
 
-  @Test("guarantee 3: what never reached its node is started once more, and once only")
+  @Test("guarantee 3: an act that never reached its node is sent again, and runs once")
   func neverReached() async throws {
     let bench = try Bench(steps)
     let refused = Mutex(false)
@@ -276,7 +276,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(a < b ? order[a..<b].contains("look") : order[b..<a].contains("end b"), "\(order)")
   }
 
-  @Test("guarantee 6: what was still being looked at when another act failed is not started on the way back")
+  @Test("guarantee 6: an act that is still being judged when another act fails does not start")
   func lateStart() async throws {
     let bench = try Bench(
       """
@@ -287,7 +287,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     let path = bench.journalPath
     let transport = bench.transport { request in
       // The observation before b lasts until a has failed.
-      for _ in 0..<500 where request.isLook {
+      for _ in 0..<500 where request.isObservation {
         let records = (try? JournalReader.read(path).records) ?? []
         if records.contains(where: { $0.kind == "finished" && $0.data["task"]?["step"] == "a" }) { break }
         try? await Task.sleep(for: .milliseconds(20))
@@ -299,11 +299,11 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(!transport.requests.contains { $0.runs("b.0") })
   }
 
-  @Test func anInterruptionDuringTheLookStartsNothing() async throws {
+  @Test func anInterruptionDuringTheObservationStartsNothing() async throws {
     let bench = try Bench(steps)
     let runner = Mutex<Runner?>(nil)
     let transport = bench.transport { request in
-      if request.isLook { await runner.withLock { $0 }?.interrupt("SIGINT") }
+      if request.isObservation { await runner.withLock { $0 }?.interrupt("SIGINT") }
       return .none
     }
     let exit = try await bench.start(transport) { begun in runner.withLock { $0 = begun } }
@@ -314,7 +314,7 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     #expect(try bench.replay().machine.phase == .ended(exit: 5))
   }
 
-  @Test("a rehearsed failure goes the way back", arguments: Rehearsal.Moment.allCases)
+  @Test("a rehearsed failure starts a rollback", arguments: Rehearsal.Moment.allCases)
   func rehearsals(_ moment: Rehearsal.Moment) async throws {
     let bench = try Bench(steps)
     let exit = try await bench.start(

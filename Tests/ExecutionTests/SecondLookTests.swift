@@ -6,7 +6,7 @@ import Testing
 
 /// Members hear of changes late, so belay looks twice before it relies on a missing effect.
 @Suite struct SecondLookTests {
-  @Test("guarantee 6: an effect that comes round late is undone", arguments: [true, false])
+  @Test("guarantee 6: an effect that appears late is undone", arguments: [true, false])
   func lateEffect(comesRound: Bool) async throws {
     let bench = try Bench(
       """
@@ -20,7 +20,7 @@ import Testing
     let looks = Mutex<Int?>(nil)
     let transport = bench.transport { request in
       if request.runs("one.0") { looks.withLock { $0 = 0 } }
-      guard request.isLook else { return .none }
+      guard request.isObservation else { return .none }
       let count = looks.withLock { looks in
         looks = looks.map { $0 + 1 }
         return looks ?? 0
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test(
-    "a member that registers by itself is removed once it has come, and not waited for without end",
+    "belay waits a limited time for a member that registers by itself, and removes it",
     arguments: [true, false])
   func memberThatComesByItself(comes: Bool) async throws {
     var bench = try Bench(
@@ -50,7 +50,7 @@ import Testing
     bench.comparing = .seconds(3)
     let looks = Mutex(0)
     let transport = bench.transport { [bench] request in
-      guard comes, request.isLook,
+      guard comes, request.isObservation,
         looks.withLock({
           $0 += 1; return $0
         }) == 7

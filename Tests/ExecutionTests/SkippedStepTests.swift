@@ -11,7 +11,7 @@ import Testing
     """
 
   /// If a step is skipped, the steps after it must still wait for the steps before it.
-  @Test func aSkippedStepHandsOnWhatItWouldHaveWaitedFor() throws {
+  @Test func aSkippedStepPassesItsNeedsOn() throws {
     let plan = try Bench.planner(Self.steps).plan(PlanningFacts(observation: Bench.observation))
     try #require(plan.step(StepID("second"))?.isSkipped == true)
     var machine = RunMachine(plan: plan)

@@ -47,7 +47,7 @@ import Testing
     #expect(found == ["one": 7, "two": 1])
   }
 
-  @Test func whatFailedOrNeverEndedTellsNothing() throws {
+  @Test func failedAndUnfinishedStepsHaveNoDuration() throws {
     #expect(try durations([(1, begin("one", 0)), (2, begin("one", 1)), (3, end("one", 0))]).isEmpty)
     let failed = try durations([
       (1, begin("one", 0)), (2, begin("one", 1)), (3, end("one", 0)),

@@ -78,7 +78,7 @@ import Transport
       transport.requests.filter { $0.command.contains("one.0") }.map(\.rootFor) == ["ann", "ann", "ann"])
   }
 
-  @Test func theLastNodeCountsWhoeverAnswersLast() throws {
+  @Test func theLastNodeWinsInAnyOrderOfAnswers() throws {
     let one = StepID("one")
     for order in [[0, 1, 2], [2, 1, 0], [1, 2, 0]] {
       var outputs = StepOutputs()

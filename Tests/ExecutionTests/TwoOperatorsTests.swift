@@ -138,7 +138,7 @@ struct TwoOperatorsTests {
     _ = try await Self.lock(scratch, Logins.stranger, shell).take(.begin(RunID("S")), note: Self.note("S"))
   }
 
-  @Test("what cannot be looked into is not free")
+  @Test("a lock that this login cannot read does not count as free")
   func hidden() async throws {
     let scratch = try await Self.nodes()
     let (fence, _) = try await Self.lock(scratch, 0).take(.begin(RunID("R")), note: Self.note("R"))
@@ -152,7 +152,7 @@ struct TwoOperatorsTests {
     #expect(fence.token == 1)
   }
 
-  @Test("root makes the place for a group of administrators")
+  @Test("root creates the directory of locks for a group of administrators")
   func madeByRoot() async throws {
     let scratch = try await Self.nodes(isPrepared: false)
     _ = try await Self.lock(scratch, 0).take(.begin(RunID("R")), note: Self.note("R"))
@@ -166,7 +166,7 @@ struct TwoOperatorsTests {
     #expect(made.stdout.text == "2775 \(group)\n2775 \(group)\n")
   }
 
-  @Test("guarantee 3: a run is not taken up with another login, which could not see its receipts")
+  @Test("guarantee 3: a run cannot be resumed with another login, which could not see its receipts")
   func otherLogin() async throws {
     let scratch = try await Self.nodes()
     let (fence, _) = try await Self.lock(scratch, Logins.alice).take(.begin(RunID("A")), note: Self.note("A"))
@@ -211,7 +211,7 @@ struct TwoOperatorsTests {
     #expect(await held.obstacle(among: seen.lockMembers) != nil)
   }
 
-  @Test("one lost message does not keep the cluster from others after a run has ended")
+  @Test("one lost message does not leave the cluster locked after a run")
   func releasedAgain() async throws {
     let machines = try Dictionary(
       uniqueKeysWithValues: ["n1", "n2", "n3"].map { (NodeName($0), try LocalShell()) })

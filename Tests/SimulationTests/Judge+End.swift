@@ -131,7 +131,7 @@ extension Judge {
         object("guarantee 6: exit 6, and \(key) is still there but not owed: \(summary.owed)")
       }
     }
-    if summary.owed.isEmpty { object("exit 6, and nothing is owed") }
+    if summary.owed.isEmpty { object("exit 6, and nothing is pending") }
   }
 
   private func names(_ text: String, _ step: String) -> Bool {

@@ -7,7 +7,7 @@ import Testing
 
 /// The same failures as in generated runbooks, for every shipped runbook.
 @Suite struct ShippedRunbookCampaign {
-  @Test("guarantee 6: wherever an act of a shipped runbook fails, the end is clean or says what is owed")
+  @Test("guarantee 6: wherever an act of a shipped runbook fails, the run ends clean or lists pending undos")
   func shippedRunbooks() async throws {
     let cast = try ShippedCast()
     let campaign = Campaign(

@@ -134,9 +134,9 @@ final class Simulation {
     try takeUp(death, fault: fault)
   }
 
-  /// `goesBack`: roll the run back, even if it has ended.
+  /// `rollsBack`: roll the run back, even if it has ended.
   private func takeUp(
-    _ death: Controller.Death? = nil, fault: MountedDisk.Fault? = nil, goesBack: Bool = false
+    _ death: Controller.Death? = nil, fault: MountedDisk.Fault? = nil, rollsBack: Bool = false
   ) throws -> End {
     world.controller?.die()
     world.simulator.wait(world.pick(100...20_000))
@@ -149,13 +149,13 @@ final class Simulation {
       let replay = try RunLog.replay(contents.records)
       controller.world.judge.takeUp(replay.events.map(\.event), replay.machine)
       if case .ended(let exit) = replay.machine.phase,
-        !goesBack || RollbackPlan.needlessness(of: replay.machine) != nil
+        !rollsBack || RollbackPlan.needlessness(of: replay.machine) != nil
       {
         throw HasEnded(exit: exit)
       }
       let runner = Runner(
         world: try scenario.world(controller), machine: replay.machine, journal: journal)
-      if goesBack, RollbackPlan.needlessness(of: replay.machine) == nil {
+      if rollsBack, RollbackPlan.needlessness(of: replay.machine) == nil {
         await runner.reopen(by: "tester", why: "it was not wanted after all")
       } else {
         await runner.resumed(by: "tester")
@@ -210,7 +210,7 @@ final class Simulation {
         if world.happens(300) { world.losePower() }
         end = life < lives ? try resume(death(), fault: fault()) : try resume()
       case .ended(let exit) where isWantedBack(exit):
-        end = try life < lives ? takeUp(death(), fault: fault(), goesBack: true) : takeUp(goesBack: true)
+        end = try life < lives ? takeUp(death(), fault: fault(), rollsBack: true) : takeUp(rollsBack: true)
       case .ended(.interrupted): end = try resume(life < lives ? death() : nil)
       case .ended, .neverBegan: return end
       }

@@ -10,7 +10,7 @@ import Testing
   private static let sharing = 10
 
   @Test(
-    "guarantees 1 to 8: whatever breaks, and wherever the controller dies, nothing is done that was not promised"
+    "guarantees 1 to 8: they hold whatever breaks, and wherever the controller dies"
   )
   func simulation() async throws {
     let campaign = Campaign("simulation", ci: 2_000, soak: 200_000)
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test(
-    "guarantee 5: a run that dies on its way, and again while it is taken up, has its end after the next resume"
+    "guarantee 5: a run that dies, and dies again during its resume, ends after the next resume"
   )
   func crashPairs() async throws {
     let campaign = Campaign("crash during recovery and rollback", ci: 500, soak: 20_000)
@@ -65,10 +65,10 @@ import Testing
       try twice.mustHold(after: end)
       return end.text
     }
-    if Campaign.isWhole { #expect(backwards > campaign.size / 5, "\(backwards) were on their way back") }
+    if Campaign.isWhole { #expect(backwards > campaign.size / 5, "\(backwards) were rolling back") }
   }
 
-  @Test("a seed is one run: the same again, to the last event", arguments: [3, 17, 40])
+  @Test("the same seed gives the same events", arguments: [3, 17, 40])
   func sameAgain(_ number: Int) async throws {
     var cast = Cast(seed: 1)
     let scenario = try #require(try cast.scenario(number))

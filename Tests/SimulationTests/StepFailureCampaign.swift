@@ -5,7 +5,8 @@ import Testing
 
 /// Makes each act fail in every way, also with its undo failing. Each run must end clean or list what is pending.
 @Suite struct StepFailureCampaign {
-  @Test("guarantee 6: wherever an act of a generated runbook fails, the end is clean or says what is owed")
+  @Test(
+    "guarantee 6: wherever an act of a generated runbook fails, the run ends clean or lists pending undos")
   func generatedGraphs() async throws {
     let campaign = Campaign("failing steps of generated runbooks", ci: 12, soak: 500)
     var count = SabotagedRuns.Count()

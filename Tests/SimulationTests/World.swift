@@ -106,7 +106,9 @@ final class World: @unchecked Sendable {
     let node = request.node
     let command = NodeCommand(request)
     func unknown(_ reason: String) { answer(.success(CommandResult(exit: .unknown(reason: reason)))) }
-    simulator.after(Int(request.timeout.components.seconds) * 1000) { unknown("nobody waited for its end") }
+    simulator.after(Int(request.timeout.components.seconds) * 1000) {
+      unknown("belay did not wait for its end")
+    }
     if case .check(let text) = command { judge.willAsk(text) }
     var answer = answer
     if case .view = command { judge.looked(controller) }
