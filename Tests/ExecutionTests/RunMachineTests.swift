@@ -32,41 +32,6 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
   RunMachine(plan: try Bench.planner(steps).plan(PlanningFacts(observation: Bench.observation)))
 }
 
-private func key(_ step: String) -> TaskKey { TaskKey(StepID(step), 0) }
-
-extension RunMachine {
-  fileprivate mutating func start(_ step: String) throws {
-    try apply(.intended(task: key(step), node: NodeName("n1"), command: "true", attempt: 1))
-  }
-
-  fileprivate mutating func finish(_ step: String, _ outcome: TaskOutcome = .done) throws {
-    try apply(.finished(task: key(step), outcome: outcome, output: TaskOutput()))
-  }
-
-  fileprivate mutating func does(_ steps: String...) throws {
-    for step in steps {
-      #expect(actions == [.start(key(step))])
-      try start(step)
-      #expect(actions == [])
-      try finish(step)
-    }
-  }
-
-  fileprivate mutating func undoes(_ step: String, _ outcome: UndoOutcome = .undone) throws {
-    #expect(actions == [.undo(key(step))])
-    try apply(.undoIntended(task: key(step), node: NodeName("n1"), command: "true", attempt: 1))
-    #expect(actions == [])
-    try apply(.undoFinished(task: key(step), outcome: outcome, output: TaskOutput()))
-  }
-
-  fileprivate mutating func ends(_ exit: Int) throws {
-    #expect(actions == [.end(exit: exit)])
-    try apply(.ended(exit: exit, summary: RunSummary(happened: "")))
-    #expect(phase == .ended(exit: exit))
-    #expect(actions == [])
-  }
-}
-
 @Suite struct RunMachineTests {
   @Test func success() throws {
     var run = try machine()
