@@ -50,7 +50,7 @@ struct AnsibleInventory {
         let near = didYouMean(name, among: groupNames)
         throw Stop(
           .usage, "Ansible has no host and no group \"\(name)\"",
-          help: near ?? "groups: \(groupNames.joined(separator: ", "))")
+          help: near ?? "groups: \(groupNames.commaList)")
       }
       for host in hosts where !found.contains(host) { found.append(host) }
     }

@@ -25,7 +25,7 @@ struct Approvals: Sendable {
     let steps = plan.steps.filter { $0.role == .approve && !$0.isSkipped }.map(\.id)
     for step in approved.union(denied) where !steps.contains(step) {
       let near = suggestion(for: step.rawValue, among: steps.map(\.rawValue)).map { "; did you mean \($0)?" }
-      let all = steps.isEmpty ? "; it has none" : "; it has \(steps.map(\.rawValue).joined(separator: ", "))"
+      let all = steps.isEmpty ? "; it has none" : "; it has \(steps.commaList)"
       throw UsageError("the plan has no approve step \"\(step)\"\(near ?? all)")
     }
     if let both = approved.intersection(denied).min() {

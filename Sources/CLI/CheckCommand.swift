@@ -28,7 +28,7 @@ extension Command {
     } else if arguments.has(.json) {
       for diagnostic in diagnostics { session.print(diagnostic.json.json()) }
     } else if diagnostics.isEmpty {
-      session.print("\(check.counted) checked, nothing found")
+      session.print("\(check.summary) checked, nothing found")
     } else {
       session.say(renderDiagnostics(diagnostics, sources: check.sources, colour: session.paint.isOn))
       session.say("`belay explain \(diagnostics[0].code)` says more")
@@ -44,7 +44,7 @@ private func nothingToCheck(_ session: Session) throws -> Stop {
     .usage, "nothing was checked: there is nothing to check in \(try currentDirectory())",
     details: [
       "no runbook and no system in "
-        + (directories.isEmpty ? "runbooks/, which is not there" : directories.joined(separator: ", ")),
+        + (directories.isEmpty ? "runbooks/, which is not there" : directories.commaList),
       "no inventory.yaml, and none was named with -i or BELAY_INVENTORY",
     ],
     help: "go to the directory that holds runbooks/, or name a file or a directory: belay check PATH")
@@ -62,14 +62,11 @@ private struct Check {
 
   var hasSubject: Bool { runbooks + systems + inventories > 0 }
 
-  var counted: String {
-    let parts = [
-      (runbooks, "runbook"), (systems, "system"), (samples, "sample"), (inventories, "inventory"),
-    ]
-    let texts = parts.filter { $0.0 > 0 }.map { count, noun in
-      count == 1 ? "1 \(noun)" : "\(count) \(noun == "inventory" ? "inventories" : "\(noun)s")"
-    }
-    return texts.joined(separator: ", ")
+  var summary: String {
+    [
+      counted(runbooks, "runbook"), counted(systems, "system"), counted(samples, "sample"),
+      counted(inventories, "inventory", plural: "inventories"),
+    ].filter { !$0.hasPrefix("0 ") }.commaList
   }
 
   mutating func find(_ arguments: Arguments, _ session: Session) async throws {

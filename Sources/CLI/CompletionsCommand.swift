@@ -8,7 +8,7 @@ extension Command {
     let names = CompletionShell.allCases.map(\.rawValue)
     guard let name = arguments.positionals.first, arguments.positionals.count == 1,
       let shell = CompletionShell(rawValue: name)
-    else { throw UsageError("belay completions needs one shell: \(names.joined(separator: ", "))") }
+    else { throw UsageError("belay completions needs one shell: \(names.commaList)") }
     session.print(shell.script(for: Command.all))
     return .done
   }

@@ -56,7 +56,7 @@ enum DatabaseSearch {
     let found = answers.reduce(into: Set<String>()) { $0.formUnion($1.found) }.sorted()
     if found.count == 1 {
       let holders = zip(nodes, answers).filter { !$1.found.isEmpty }.map(\.0.name.rawValue)
-      session.say("\(found[0]) runs on \(holders.joined(separator: ", "))")
+      session.say("\(found[0]) runs on \(holders.commaList)")
       return found[0]
     }
     let problems = answers.compactMap(\.problem)
@@ -66,7 +66,7 @@ enum DatabaseSearch {
         ? "belay could not look for a database on any host"
         : found.isEmpty
           ? "none of the databases that belay knows runs there"
-          : "more than one database runs there: \(found.joined(separator: ", "))",
+          : "more than one database runs there: \(found.commaList)",
       details: problems,
       help: "say which it is: --system \((found.isEmpty ? known : found).joined(separator: "|"))")
   }

@@ -30,7 +30,7 @@ extension GivenHost {
     let address = isAddress ? host : await hostAddress(host) ?? host
     return "      \(name): { address: \(address.contains(":") ? Value.string(address).json() : address)"
       + (isSpare ? ", state: spare" : "")
-      + (settings.isEmpty ? "" : ", ssh: { \(settings.joined(separator: ", ")) }") + " }\n"
+      + (settings.isEmpty ? "" : ", ssh: { \(settings.commaList) }") + " }\n"
   }
 }
 

@@ -10,7 +10,7 @@ private enum GraphFormat: String, CaseIterable {
 extension Flag {
   static let format = Flag(
     name: "format", value: "FORMAT",
-    help: "\(GraphFormat.allCases.map(\.rawValue).joined(separator: ", ")) (default text; svg needs graphviz)"
+    help: "\(GraphFormat.allCases.commaList) (default text; svg needs graphviz)"
   )
 }
 
@@ -39,7 +39,7 @@ extension Command {
     let names = GraphFormat.allCases.map(\.rawValue)
     let near = suggestion(for: name, among: names)
     throw UsageError(
-      "--format is one of \(names.joined(separator: ", ")), not \"\(name)\""
+      "--format is one of \(names.commaList), not \"\(name)\""
         + (near.map { "; did you mean \($0)?" } ?? ""))
   }
 

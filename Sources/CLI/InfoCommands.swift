@@ -31,7 +31,7 @@ extension Command {
       if !arguments.has(.json) {
         session.print(
           "\(cluster.name)  (\(cluster.system.value))"
-            + (depends.isEmpty ? "" : "  depends on \(depends.joined(separator: ", "))"))
+            + (depends.isEmpty ? "" : "  depends on \(depends.commaList)"))
       }
       for node in cluster.nodes {
         let host =

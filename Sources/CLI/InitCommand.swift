@@ -40,7 +40,7 @@ extension Command {
     for cluster in inventory.clusters {
       let count = cluster.nodes.count { $0.state == .member }
       session.print(
-        "wrote \(path): cluster \(cluster.name) of \(cluster.system.value) with \(count) member\(count == 1 ? "" : "s")"
+        "wrote \(path): cluster \(cluster.name) of \(cluster.system.value) with \(counted(count, "member"))"
       )
     }
     let spare = inventory.clusters.flatMap(\.nodes).first { $0.state == .spare }?.name.rawValue
@@ -63,13 +63,13 @@ extension Command {
     if let fleet {
       return Stop(
         .usage, "belay init --ansible needs the group of each cluster: orders=GROUP",
-        help: "groups: \(fleet.groupNames.joined(separator: ", "))")
+        help: "groups: \(fleet.groupNames.commaList)")
     }
     let config = Host.loginDirectory.flatMap { try? readFile(Path.join($0, ".ssh/config"), limit: 1 << 20) }
     let hosts = configuredHosts(String(decoding: config ?? [], as: UTF8.self))
     return Stop(
       .usage, "belay init needs the hosts of a cluster: belay init db1 db2 db3",
-      help: hosts.isEmpty ? nil : "your ssh_config names \(hosts.prefix(30).joined(separator: ", "))")
+      help: hosts.isEmpty ? nil : "your ssh_config names \(hosts.prefix(30).commaList)")
   }
 }
 
@@ -77,7 +77,7 @@ extension Session {
   fileprivate func show(_ notes: [AnsibleInventory.Note: [String]]) {
     func list(_ title: String, taken: Bool) {
       let chosen = notes.filter { $0.key.isTaken == taken }
-        .map { "\($0.key.name): \($0.key.text)  (\($0.value.joined(separator: ", ")))" }.sorted()
+        .map { "\($0.key.name): \($0.key.text)  (\($0.value.commaList))" }.sorted()
       if !chosen.isEmpty { say(title) }
       for line in chosen { say("  \(visible(line))") }
     }
@@ -132,8 +132,7 @@ private struct FirstCluster {
       (word: $0, system: DatabaseSearch.otherNames[$0] ?? $0)
     }
     if let named, !systems.contains(named.system) {
-      throw Stop(
-        .usage, "there is no system \"\(named.word)\"", help: "there are: \(systems.joined(separator: ", "))")
+      throw Stop(.usage, "there is no system \"\(named.word)\"", help: "there are: \(systems.commaList)")
     }
     // Only the variables from Ansible depend on the system.
     let given = fleet == nil ? try await givenNodes() : ""

@@ -15,7 +15,7 @@ extension Command {
     case "up" where words.count == 1:
       let standIns = standIns
       guard LabSpec.realSystems.contains(system) || standIns[system] != nil else {
-        let known = (LabSpec.realSystems + standIns.keys.sorted()).joined(separator: ", ")
+        let known = (LabSpec.realSystems + standIns.keys.sorted()).commaList
         throw UsageError("there is no lab for \"\(system)\"; labs exist for: \(known)")
       }
       // `etcd-tls` is etcd, set up in another way.
@@ -46,7 +46,7 @@ extension Command {
       return .done
     default:
       throw UsageError(
-        "usage: belay lab up|down|status, or belay lab fault NODE FAULT (\(LabFault.words.joined(separator: ", ")))"
+        "usage: belay lab up|down|status, or belay lab fault NODE FAULT (\(LabFault.words.commaList))"
       )
     }
   }

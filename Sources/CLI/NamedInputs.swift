@@ -104,14 +104,14 @@ struct NamedInputs {
   private func tooMany(
     _ words: [String], for inputs: [InputDeclaration], of runbook: Runbook, _ cluster: Cluster?
   ) -> UsageError {
-    let named = runbook.inputs.filter(\.type.isOfNodes).map { "--set \($0.name)=…" }.joined(separator: ", ")
+    let named = runbook.inputs.filter(\.type.isOfNodes).map { "--set \($0.name)=…" }.commaList
     let takes =
       switch inputs.count {
       case 0: "no node" + (named.isEmpty ? "" : " besides \(named)")
       case 1: "only its input \(inputs[0].name)"
-      default: "only its inputs \(inputs.map(\.name).joined(separator: ", "))"
+      default: "only its inputs \(inputs.map(\.name).commaList)"
       }
-    let given = words.map { "\"\($0)\"" }.joined(separator: ", ")
+    let given = words.map { "\"\($0)\"" }.commaList
     var message = "`\(runbook.name.last)` takes \(takes); you gave \(given)"
     if let cluster, words.contains(cluster.name.rawValue) {
       message += ". To choose the cluster, write --limit \(cluster.name)"

@@ -65,7 +65,7 @@ extension Inventory {
         "it is a node of \(cluster.name)"
       } else {
         didYouMean(name, among: names)
-          ?? "the inventory has \(names.prefix(8).joined(separator: ", "))\(names.count > 8 ? ", …" : "")"
+          ?? "the inventory has \(names.prefix(8).commaList)\(names.count > 8 ? ", …" : "")"
       }
     throw Stop(.usage, "no cluster is called \"\(name)\"", help: help)
   }

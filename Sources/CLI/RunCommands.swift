@@ -91,7 +91,7 @@ extension Command {
     guard isLate || workspace.planner.sources == plan.sources else {
       throw Stop(
         .changed, "the files that this run was planned from have changed since",
-        help: "restore the reviewed versions: \(plan.sources.keys.sorted().joined(separator: ", "))")
+        help: "restore the reviewed versions: \(plan.sources.keys.sorted().commaList)")
     }
     try workspace.refuseOlderRule(than: plan)
     workspace.warnOfStore(session)
@@ -115,9 +115,7 @@ extension Plan {
     let found = ids.filter { ".\($0).".contains(".\(name).") }
     guard found.isEmpty else { return found }
     let near = didYouMean(name, among: ids.map(\.rawValue))
-    throw Stop(
-      .usage, "there is no step \"\(name)\"",
-      help: near ?? "steps: \(ids.map(\.rawValue).joined(separator: ", "))")
+    throw Stop(.usage, "there is no step \"\(name)\"", help: near ?? "steps: \(ids.commaList)")
   }
 }
 

@@ -64,9 +64,7 @@ struct RunStore: Sendable {
       }
       throw Stop(.usage, "no run is called \"\(text)\"", help: "`belay runs` lists them")
     default:
-      throw Stop(
-        .usage, "\"\(text)\" could be \(matching.map(\.rawValue).joined(separator: ", "))",
-        help: "type more of it")
+      throw Stop(.usage, "\"\(text)\" could be \(matching.commaList)", help: "type more of it")
     }
   }
 

@@ -21,7 +21,7 @@ extension Session {
     let others = Set(entries.map(\.name.rawValue)).subtracting([first.name.rawValue]).sorted()
     return runbook.helpText
       + (others.isEmpty
-        ? "" : "\nother systems: \(others.map { "belay help \($0)" }.joined(separator: ", "))\n")
+        ? "" : "\nother systems: \(others.map { "belay help \($0)" }.commaList)\n")
   }
 }
 

@@ -43,7 +43,7 @@ private struct RunbookListing {
 
   var text: String {
     guard let runbook else { return "\(entry.name)  invalid: see `belay check \(entry.name)`" }
-    let covers = runbook.covers.isEmpty ? "" : "  [\(runbook.covers.joined(separator: ", "))]"
+    let covers = runbook.covers.isEmpty ? "" : "  [\(runbook.covers.commaList)]"
     return "\(entry.name)  \(runbook.summary)\(covers)"
   }
 

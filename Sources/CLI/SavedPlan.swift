@@ -28,7 +28,7 @@ struct SavedPlan {
     let ids = store.plans(beginningWith: name)
     guard let id = ids.first else { return nil }
     guard ids.count == 1 else {
-      throw Stop(.usage, "\"\(name)\" could be \(ids.joined(separator: ", "))", help: "type more of it")
+      throw Stop(.usage, "\"\(name)\" could be \(ids.commaList)", help: "type more of it")
     }
     return SavedPlan(name: name, path: store.file(ofPlan: id), id: id)
   }

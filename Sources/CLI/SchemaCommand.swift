@@ -20,11 +20,11 @@ extension Command {
     summary: "a format as JSON Schema, for editors and other programs", flags: []
   ) { arguments, session in
     guard let name = arguments.positionals.first, arguments.positionals.count == 1 else {
-      throw UsageError("belay schema needs one format: \(formats.joined(separator: ", "))")
+      throw UsageError("belay schema needs one format: \(formats.commaList)")
     }
     guard let schema = try jsonSchema(of: name) else {
       let near = didYouMean(name, among: formats).map { "; \($0)" } ?? ""
-      throw UsageError("there is no format \"\(name)\"\(near); there are \(formats.joined(separator: ", "))")
+      throw UsageError("there is no format \"\(name)\"\(near); there are \(formats.commaList)")
     }
     session.print(schema.json())
     return .done

@@ -13,8 +13,7 @@ extension Command {
     if arguments.has(.watch) {
       let clusters = try await session.clusters(arguments)
       guard clusters.count == 1, let cluster = clusters.first else {
-        throw UsageError(
-          "--watch takes one cluster; there are \(clusters.map(\.name.rawValue).joined(separator: ", "))")
+        throw UsageError("--watch takes one cluster; there are \(clusters.map(\.name).commaList)")
       }
       try await cluster.watch(arguments, session)
     }

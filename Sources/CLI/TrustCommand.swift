@@ -63,19 +63,16 @@ extension Command {
     }
     for (file, keys) in Dictionary(grouping: wanted, by: \.file) { try append(keys.map(\.line), to: file) }
     if !wanted.isEmpty {
-      session.say("recorded \(wanted.map(\.node.rawValue).joined(separator: ", ")) in \(files(of: wanted))")
+      session.say("recorded \(wanted.map(\.node).commaList) in \(files(of: wanted))")
     }
     let others = new.filter { key in !wanted.contains { $0.line == key.line } }
     guard others.isEmpty else {
-      throw Stop(
-        .refused,
-        "not recorded, because no --fingerprint matches: \(others.map(\.node.rawValue).joined(separator: ", "))"
-      )
+      throw Stop(.refused, "not recorded, because no --fingerprint matches: \(others.map(\.node).commaList)")
     }
     return code
   }
 }
 
 private func files(of keys: [ShownHostKey]) -> String {
-  Set(keys.map(\.file)).sorted().joined(separator: ", ")
+  Set(keys.map(\.file)).sorted().commaList
 }

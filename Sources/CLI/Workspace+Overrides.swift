@@ -21,7 +21,7 @@ extension Workspace {
         throw Stop(
           .usage,
           "no guard \"\(name)\" can be overridden: \(system?.name.rawValue ?? "nothing") declares "
-            + (known.isEmpty ? "none" : known.map(\.name).joined(separator: ", ")),
+            + (known.isEmpty ? "none" : known.map(\.name).commaList),
           help: near ?? "only guards of `system.yaml` can be overridden, never the quorum guard")
       }
       guard declared.isOverridable else {

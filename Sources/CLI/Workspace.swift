@@ -178,7 +178,7 @@ struct Workspace: Sendable {
     if candidates.count > 1 {
       throw Stop(
         .usage,
-        "this command fits more than one cluster: \(candidates.map(\.name.rawValue).joined(separator: ", "))",
+        "this command fits more than one cluster: \(candidates.map(\.name).commaList)",
         help: "name one with --limit CLUSTER")
     }
     return candidates.first

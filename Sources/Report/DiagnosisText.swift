@@ -34,7 +34,7 @@ package struct DiagnosisText {
         member.label + (member.isLeader ? " (leader)" : "") + (member.isVoter ? "" : " (learner)")
           + (member.health == .healthy ? "" : " " + member.health.rawValue)
       } + membership.missing.map { "\($0) missing" }
-    return "  observed: \(visible(members.joined(separator: ", "))); term \(membership.term)\n"
+    return "  observed: \(visible(members.commaList)); term \(membership.term)\n"
       + observation.disagreements.map { "  problem: \(visible($0))\n" }.joined()
   }
 

@@ -42,9 +42,8 @@ private struct DiagnosticRenderer {
   func count(_ diagnostics: [Diagnostic]) -> String {
     let errors = diagnostics.count { $0.severity == .error }
     let warnings = diagnostics.count - errors
-    let parts = [(errors, "error"), (warnings, "warning")].filter { $0.0 > 0 }
-      .map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }
-    return parts.isEmpty ? "" : paint(parts.joined(separator: ", "), errors > 0 ? .error : .warning) + "\n"
+    let parts = [(errors, "error"), (warnings, "warning")].filter { $0.0 > 0 }.map { counted($0, $1) }
+    return parts.isEmpty ? "" : paint(parts.commaList, errors > 0 ? .error : .warning) + "\n"
   }
 
   private func gutterWidth(_ diagnostic: Diagnostic) -> Int {

@@ -159,10 +159,8 @@ package struct LiveProgress: Sendable {
 
   /// Where the step runs, or where it will run.
   private func place(of id: StepID) -> String {
-    let planned = plan.step(id)?.tasks.map(\.place).filter { $0 != .belay }.map(\.text) ?? []
-    let nodes = (places[id] ?? planned).reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-    if nodes.isEmpty { return "" }
-    return "  @" + (nodes.count > 3 ? "\(nodes.count) nodes" : nodes.joined(separator: ", "))
+    let nodes = places[id]?.withoutRepetitions ?? plan.step(id)?.places ?? []
+    return nodes.isEmpty ? "" : "  @" + briefList(ofNodes: nodes)
   }
 
   // MARK: Area
@@ -250,9 +248,8 @@ package struct LiveProgress: Sendable {
     }
     let undone = Set(acted.filter(\.undo.acts).map(\.id))
     let kept = acted.count { $0.stays(whenUndoing: undone) }
-    let promise = undone.isEmpty ? "Ctrl-C stops" : "Ctrl-C undoes \(undone.count) \(acts(undone.count))"
-    return promise + (kept > 0 ? "; \(kept) \(acts(kept)) cannot be undone" : "")
+    let promise = undone.isEmpty ? "Ctrl-C stops" : "Ctrl-C undoes \(counted(undone.count, "act"))"
+    return promise + (kept > 0 ? "; \(counted(kept, "act")) cannot be undone" : "")
   }
 
-  private func acts(_ count: Int) -> String { count == 1 ? "act" : "acts" }
 }

@@ -46,7 +46,7 @@ struct Measurement: Sendable {
     if speed > 0, last.left > 0 {
       parts.append("about \(roughly(max(1, last.left / speed - (now - last.at))))")
     }
-    return parts.joined(separator: ", ")
+    return parts.commaList
   }
 }
 

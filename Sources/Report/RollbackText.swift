@@ -66,7 +66,7 @@ package struct RollbackText {
 
   private var closing: String {
     let blocked = rollback.undos.count { $0.obstacle != nil }
-    var text = "\(rollback.undos.count) \(rollback.undos.count == 1 ? "undo" : "undos")"
+    var text = counted(rollback.undos.count, "undo")
     if blocked > 0 { text += "; \(blocked) cannot be undone now" }
     if !rollback.undone.isEmpty { text += "; \(rollback.undone.count) done before" }
     return text + ". belay checks the guards again before each one, and then compares the cluster with "
@@ -84,10 +84,7 @@ package struct RollbackText {
     let voters = membership.voters.map(label).joined(separator: " ")
     let learners = membership.learners.map { " + learner \(label($0))" }.joined()
     guard membership.hasVotes else { return membership.members.map(label).joined(separator: " ") }
-    let count = membership.voters.count
-    let spare = membership.healthyVoters.count - quorum(of: count)
-    return "\(voters)\(learners): \(count) voter\(count == 1 ? "" : "s"), quorum \(quorum(of: count)), "
-      + (spare < 0 ? "no quorum" : "tolerates \(spare) more failure\(spare == 1 ? "" : "s")")
+    return "\(voters)\(learners): \(TimelineEntry(membership, after: nil).numbers)"
   }
 
   private func label(_ member: Member) -> String {

@@ -89,7 +89,7 @@ package struct StatusText {
       return version
     }
     let lag = newest - index
-    return "\(version)\(version.isEmpty ? "" : ", ")\(lag) \(lag == 1 ? "entry" : "entries") behind"
+    return "\(version)\(version.isEmpty ? "" : ", ")\(counted(lag, "entry", plural: "entries")) behind"
   }
 
   private func problem(of node: NodeName) -> String {

@@ -37,7 +37,7 @@ extension Command {
     {
       throw Stop(
         .refused, "\(key.person) made this plan; its author cannot approve it",
-        help: "ask a colleague" + (state.others.isEmpty ? "" : ": \(state.others.joined(separator: ", "))"))
+        help: "ask a colleague" + (state.others.isEmpty ? "" : ": \(state.others.commaList)"))
     }
     if state.tally.approvals.contains(where: { !names.isDisjoint(with: $0.principals) }) {
       // The store may have failed the first time.
@@ -60,7 +60,7 @@ extension Command {
   private static func next(_ missing: Int, _ name: String) -> String {
     missing == 0
       ? "all approvals are given: belay apply \(visible(name))"
-      : "\(missing) more \(missing == 1 ? "approval is" : "approvals are") missing: belay approve \(visible(name))"
+      : "\(counted(missing, "more approval is", plural: "more approvals are")) missing: belay approve \(visible(name))"
   }
 
   /// Returns after the operator confirmed the plan above, or gave the digest of a plan reviewed elsewhere.

@@ -21,7 +21,7 @@ struct ApprovalState {
     return authors + tally.approvals.map { "approved by   \($0.person), key \($0.fingerprint)" }
       + tally.discounted.map { "not counted   \($0.why)" }
       + unusable.map { "not counted   \($0.file): \($0.why)" }
-      + (tally.missing > 0 && !others.isEmpty ? ["could approve \(others.joined(separator: ", "))"] : [])
+      + (tally.missing > 0 && !others.isEmpty ? ["could approve \(others.commaList)"] : [])
   }
 }
 
@@ -164,7 +164,7 @@ extension Plan {
       throw Stop(
         .refused,
         "this plan can never be applied: it needs \(approval.people) besides \(key.person), and \(path) names "
-          + (others.isEmpty ? "nobody else" : "only \(others.sorted().joined(separator: ", "))"),
+          + (others.isEmpty ? "nobody else" : "only \(others.sorted().commaList)"),
         help: "ask for fewer, or have more people added to \(path)")
     }
     return key

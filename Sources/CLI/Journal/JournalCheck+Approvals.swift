@@ -109,7 +109,7 @@ extension JournalCheck {
   }
 
   private func names(_ signatures: [PlanSignature]) -> String {
-    signatures.map { $0.purpose == .author ? "\($0.person) (author)" : $0.person }.joined(separator: ", ")
+    signatures.map { $0.purpose == .author ? "\($0.person) (author)" : $0.person }.commaList
   }
 }
 

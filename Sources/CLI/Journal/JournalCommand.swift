@@ -46,9 +46,7 @@ extension Command {
       let asked = JournalTask.all.first { $0.name == words.first }
       return UsageError("usage: \(asked?.line ?? "belay journal \(names.joined(separator: "|")) RUN")")
     }
-    let near =
-      didYouMean(name, among: names).map { "; \($0)" }
-      ?? "; it knows \(names.joined(separator: ", "))"
+    let near = didYouMean(name, among: names).map { "; \($0)" } ?? "; it knows \(names.commaList)"
     return UsageError(
       "`belay journal` does not know \"\(name)\"\(near)")
   }

@@ -24,7 +24,7 @@ extension LockView.Holding {
   }
 
   var life: String {
-    let place = "token \(token) on \(nodes.map(\.rawValue).joined(separator: ", "))"
+    let place = "token \(token) on \(nodes.commaList)"
     guard let silenceSeconds else { return place }
     let heartbeat = "last heartbeat \(silenceSeconds) s ago"
     if isGone { return "\(place); \(heartbeat): its process no longer runs. It still holds the lock" }

@@ -66,7 +66,7 @@ extension ViewReader.View {
       let near = view["operation"]?.stringValue.flatMap { suggestion(for: $0, among: known) }
       throw wrong(
         "operation",
-        "operation must be one of \(known.joined(separator: ", "))"
+        "operation must be one of \(known.commaList)"
           + (near.map { "; did you mean \"\($0)\"?" } ?? ""))
     }
     guard let target = view["target"]?.stringValue, !target.isEmpty else {

@@ -156,7 +156,7 @@ extension Workspace {
     guard !others.isEmpty else { return }
     session.say(
       session.paint("note", .warning) + ": changed since the run was planned: "
-        + others.map { visible($0) }.joined(separator: ", ")
+        + others.map { visible($0) }.commaList
         + "; the rollback uses the undo steps of the original plan")
   }
 }

@@ -23,7 +23,7 @@ struct SkippedTurns: Sendable {
     let open = machine.halt == nil ? [] : machine.openTurns
     for name in names {
       guard let turn = open.first(where: { $0.node.rawValue == name }) else {
-        let nodes = open.map(\.node.rawValue).joined(separator: ", ")
+        let nodes = open.map(\.node).commaList
         throw Stop(
           .usage, "\(name) cannot be left out; nothing was changed",
           help: open.isEmpty ? "the run has not paused between two nodes" : "still to do: \(nodes)")

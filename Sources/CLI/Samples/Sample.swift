@@ -106,7 +106,7 @@ extension Sample {
       Diagnostic(
         .error, "bad-sample", "\(Path.join(folder, name)) belongs to no \(kind)",
         help: didYouMean(name, among: known)
-          ?? "remove it; there are: \(known.joined(separator: ", "))")
+          ?? "remove it; there are: \(known.commaList)")
     }
   }
 }

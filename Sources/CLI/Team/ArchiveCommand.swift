@@ -44,9 +44,7 @@ extension Command {
       }
     }
     let plans = try store.archivePlans(before: time, in: directory)
-    session.say(
-      "moved \(moved) \(moved == 1 ? "run" : "runs") and \(plans) \(plans == 1 ? "plan" : "plans") to \(visible(directory))"
-    )
+    session.say("moved \(counted(moved, "run")) and \(counted(plans, "plan")) to \(visible(directory))")
     return code
   }
 }

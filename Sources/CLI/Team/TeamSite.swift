@@ -124,7 +124,7 @@ actor TeamSite {
       if missing > 0 {
         task = TeamHTML.Task(
           Self.title(file.plan),
-          "the plan of \(approval.author ?? "an unknown author") needs \(missing) more \(missing == 1 ? "approval" : "approvals")",
+          "the plan of \(approval.author ?? "an unknown author") needs \(counted(missing, "more approval"))",
           command: "belay approve \(id.dropLast(52))", link: "?plan=\(id)")
       }
     }

@@ -139,7 +139,7 @@ struct Worker: Sendable {
     else {
       throw Stop(
         .refused,
-        "the plan uses the inventory \(theirs.joined(separator: ", ")), and the worker uses \(own.joined(separator: ", "))"
+        "the plan uses the inventory \(theirs.commaList), and the worker uses \(own.commaList)"
       )
     }
     guard plan.cluster == cluster.name else { throw Stop(.refused, "the plan is not for \(cluster.name)") }

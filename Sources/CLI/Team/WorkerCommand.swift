@@ -29,7 +29,7 @@ extension Command {
       stop.make()
       worker.log("\(signal): the worker stops after its current run. A second signal stops it at once")
     }
-    worker.log("waiting for runs on \(clusters.count == 1 ? "1 cluster" : "\(clusters.count) clusters")")
+    worker.log("waiting for runs on \(counted(clusters.count, "cluster"))")
     var trouble: String?
     while !stop.isMade {
       if ContinuousClock.now - loaded > .seconds(60) {

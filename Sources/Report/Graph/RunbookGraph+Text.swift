@@ -30,7 +30,7 @@ extension RunbookGraph {
     let needs = needs(of: index)
     if needs.isEmpty { return index == 0 ? "\n" : "\n" + paint("  starts at once", .quiet) + "\n" }
     if needs == [index - 1] { return paint("  ↓", .quiet) + "\n" }
-    let names = needs.map { visible(nodes[$0].id.rawValue) }.joined(separator: ", ")
+    let names = needs.map { visible(nodes[$0].id.rawValue) }.commaList
     return "\n" + paint("  after \(names) ↓", .quiet) + "\n"
   }
 }

@@ -111,17 +111,17 @@ extension Step {
   }
 
   private var batches: String? {
-    let sizes = serial.map { "in batches of " + $0.map(\.text).joined(separator: ", ") }
+    let sizes = serial.map { "in batches of " + $0.map(\.text).commaList }
     let failures = maxFailures.map { "until more than \($0.text) failed" }
     let parts = [sizes, failures].compactMap { $0 }
-    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    return parts.isEmpty ? nil : parts.commaList
   }
 
   private var place: String? {
     let at = at.map { "at \($0.value)" }
     let each = each.map { "for each \($0.variable) of \($0.over.value)" }
     let parts = [at, each].compactMap { $0 }
-    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    return parts.isEmpty ? nil : parts.commaList
   }
 }
 

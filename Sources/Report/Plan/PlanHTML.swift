@@ -127,8 +127,7 @@ package struct PlanHTML {
         return "<li><code>\(HTML.text(undo.step.rawValue))</code>\n"
           + undo.actions.map { text($0) }.joined() + (after ?? "") + "</li>\n"
       }
-      let summary =
-        "at \(failing.joined(separator: ", "))<span class=\"soft\">\(HTML.text(rollback.opening))</span>"
+      let summary = "at \(failing.commaList)<span class=\"soft\">\(HTML.text(rollback.opening))</span>"
       let more = rollback.more > 0 ? "<p>\(HTML.text(rollback.moreText))</p>\n" : ""
       let stays =
         rollback.stays.isEmpty

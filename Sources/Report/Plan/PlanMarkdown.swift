@@ -95,7 +95,7 @@ package struct PlanMarkdown {
 
   private var rollback: String {
     let parts = page.review.rollbacks.map { rollback in
-      let failing = rollback.failing.map { Markdown.htmlCode($0.rawValue) }.joined(separator: ", ")
+      let failing = rollback.failing.map { Markdown.htmlCode($0.rawValue) }.commaList
       var body = ""
       for (index, undo) in rollback.undos.enumerated() {
         body += "\(index + 1)) \(Markdown.code(undo.step.rawValue))"

@@ -15,7 +15,7 @@ extension PlanPage {
       List(
         title: "Looked up again right before use",
         rows: review.late.map { late in
-          let users = late.steps.map(\.rawValue).joined(separator: ", ")
+          let users = late.steps.commaList
           return Fact(
             label: "${\(late.path)}",
             text: (late.now.map { "now \($0); " } ?? "not known yet; ") + "for \(users)")
@@ -42,7 +42,7 @@ extension PlanReview.Rollback {
   /// Says which nodes are finished and stay so.
   var pause: String {
     guard let finished else { return "" }
-    return "; the run pauses, and what is finished stays: \(finished.map(\.rawValue).joined(separator: ", "))"
+    return "; the run pauses, and what is finished stays: \(finished.commaList)"
   }
 
   var nothing: String? {
@@ -51,5 +51,5 @@ extension PlanReview.Rollback {
   }
 
   var moreText: String { "and \(more) more, each the undo of an earlier act" }
-  var staysText: String { stays.map(\.rawValue).joined(separator: ", ") }
+  var staysText: String { stays.commaList }
 }

@@ -33,10 +33,7 @@ struct StepParts {
     var part = PlanPage.StepPart(
       number: number, id: step.id, role: step.role, title: step.title, details: [],
       isPointOfNoReturn: false, isRefused: refusals[step.id] != nil, needs: step.needs,
-      places: step.tasks.map(\.place).filter { $0 != .belay }.map(\.text).reduce(into: []) {
-        if !$0.contains($1) { $0.append($1) }
-      },
-      loopNode: loopNode(step.id))
+      places: step.places, loopNode: loopNode(step.id))
     if case .skipped(let because) = step.condition {
       part.skipped = because
       return part
@@ -60,7 +57,7 @@ struct StepParts {
   private func order(of step: PlannedStep, _ number: Int) -> [PlanPage.Detail] {
     var facts: [PlanPage.Fact] = []
     if step.needs != [above[step.id]].compactMap(\.self) {
-      let after = step.needs.map(\.rawValue).joined(separator: ", ")
+      let after = step.needs.commaList
       facts.append(
         after.isEmpty
           ? PlanPage.Fact(label: "starts", text: "at once") : PlanPage.Fact(label: "after", text: after))
@@ -122,7 +119,7 @@ struct StepParts {
         PlanPage.Fact(label: "tolerates", text: "\(step.tolerates) of \(step.tasks.count) that fail"))
     }
     if let time = times[step.id] {
-      let runs = "\(time.runs) earlier \(time.runs == 1 ? "run" : "runs")"
+      let runs = counted(time.runs, "earlier run")
       facts.append(PlanPage.Fact(label: "took", text: "\(roughly(time.seconds)) in \(runs)"))
     }
     for phrase in step.danger ?? [] {

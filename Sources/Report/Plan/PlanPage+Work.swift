@@ -26,7 +26,7 @@ extension PlanPage.Action.Work {
 extension PlanPage.FileChange {
   init(_ file: PlannedFile) {
     let details = [file.mode.map { "mode \($0)" }, file.owner].compactMap(\.self)
-    title = "write \(file.path)" + (details.isEmpty ? "" : " (\(details.joined(separator: ", ")))")
+    title = "write \(file.path)" + (details.isEmpty ? "" : " (\(details.commaList))")
     switch file.previous {
     case .absent:
       now = "no file"

@@ -101,7 +101,7 @@ extension PlanPage {
     inputs = plan.inputs.sorted { $0.key < $1.key }.map { Fact(label: $0.key, text: $0.value.text) }
     facts = plan.before.map(Fact.observed) ?? []
     if let cluster, let depends = plan.depends {
-      let others = depends.map(\.rawValue).joined(separator: ", ")
+      let others = depends.commaList
       facts.append(Fact(label: "locks", text: "\(cluster), and \(others), which it depends on"))
     }
     facts.append(.state(of: plan))
@@ -119,9 +119,7 @@ extension PlanPage {
     self.steps = plan.steps.enumerated().map { steps.part($1, number: $0 + 1) }
     let running = plan.steps.filter { !$0.isSkipped }
     let acts = running.count { $0.role == .act }
-    counts =
-      "\(acts) \(acts == 1 ? "act" : "acts"), \(running.count - acts) "
-      + (running.count - acts == 1 ? "check" : "checks")
+    counts = "\(counted(acts, "act")), \(counted(running.count - acts, "check"))"
   }
 }
 
@@ -130,7 +128,7 @@ extension PlanPage.Fact {
     let count = plan.knownLater.count
     var texts = [plan.applyable ? "ready to apply" : "refused"]
     if count > 0 {
-      texts.append("\(count) \(count == 1 ? "value is" : "values are") known only during the run")
+      texts.append("\(counted(count, "value is", plural: "values are")) known only during the run")
     }
     if plan.errored { texts.append("some facts could not be looked up") }
     return Self(label: "plan", text: texts.joined(separator: "; "), tone: plan.errored ? .error : nil)
@@ -154,13 +152,13 @@ extension PlanPage.Fact {
     let members =
       membership.members.map { member in
         let marks = [member.isLeader ? "leader" : nil, member.isVoter ? nil : "learner"].compactMap(\.self)
-        let text = member.label + (marks.isEmpty ? "" : " (\(marks.joined(separator: ", ")))")
+        let text = member.label + (marks.isEmpty ? "" : " (\(marks.commaList))")
         return member.health == .healthy ? text : "\(text) \(member.health.rawValue)"
       } + membership.missing.map { "\($0) missing" }
     let areHealthy = membership.members.allSatisfy { $0.health == .healthy } && membership.missing.isEmpty
     return [
       Self(
-        label: "observed", text: "\(members.joined(separator: ", ")); term \(membership.term)",
+        label: "observed", text: "\(members.commaList); term \(membership.term)",
         tone: areHealthy ? nil : .warning)
     ] + [reported(observation)].compactMap(\.self)
   }

@@ -82,11 +82,9 @@ extension PlanReview.Rollback {
 extension TimelineEntry {
   /// For example `3 voters, quorum 2, tolerates 1 more failure`.
   var numbers: String {
-    quorum == 0
-      ? "\(voters.count) \(voters.count == 1 ? "member" : "members")"
-      : "\(voters.count) \(voters.count == 1 ? "voter" : "voters"), quorum \(quorum), "
-        + (tolerates < 0
-          ? "no quorum" : "tolerates \(tolerates) more \(tolerates == 1 ? "failure" : "failures")")
+    guard quorum > 0 else { return counted(voters.count, "member") }
+    let reserve = tolerates < 0 ? "no quorum" : "tolerates \(counted(tolerates, "more failure"))"
+    return "\(counted(voters.count, "voter")), quorum \(quorum), \(reserve)"
   }
 
   static func shortened(_ names: [String]) -> String {

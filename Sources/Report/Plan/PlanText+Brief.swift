@@ -17,7 +17,7 @@ extension PlanText {
     }
     let skipped = page.steps.count { $0.skipped != nil }
     if skipped > 0 {
-      lines.prose([Span("\(skipped) \(skipped == 1 ? "step is" : "steps are") not needed", .dim)], indent: 5)
+      lines.prose([Span("\(counted(skipped, "step is", plural: "steps are")) not needed", .dim)], indent: 5)
     }
     closing(&lines)
     return lines.text
@@ -46,14 +46,14 @@ extension PlanText {
     let pauses = page.review.rollbacks.contains { $0.finished != nil }
     let start =
       pauses ? "the run pauses; finished nodes stay, the rest" : final.isEmpty ? "everything" : "all"
-    let end = final.isEmpty ? "" : " but \(final.map(\.step.rawValue).joined(separator: ", "))"
+    let end = final.isEmpty ? "" : " but \(final.map(\.step).commaList)"
     lines.prose(
       [Span("if a step fails: ", .dim), Span("\(start) is undone\(end)", final.isEmpty ? nil : .warning)],
       indent: 2, hang: 4)
   }
 
   private func outline(_ step: PlanPage.StepPart, _ lines: inout TerminalLines) {
-    let places = step.places.count > 3 ? "\(step.places.count) nodes" : step.places.joined(separator: ", ")
+    let places = briefList(ofNodes: step.places)
     Self.head(of: step, &lines, end: places.isEmpty ? [] : [Span("  @\(places)", .quiet)])
     for case .fact(let fact) in step.details where fact.tone == .error {
       lines.prose([Span("\(fact.label): ", .error), Span(fact.text)], indent: 5, hang: 7)

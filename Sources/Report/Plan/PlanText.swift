@@ -142,7 +142,7 @@ package struct PlanText {
     let width = labelWidth(page.review.rollbacks.flatMap { $0.undos.map(\.step.rawValue) })
     var shown: Set<StepID> = []
     for rollback in alike(page.review.rollbacks) {
-      let steps = rollback.failing.map(\.rawValue).joined(separator: ", ")
+      let steps = rollback.failing.commaList
       lines.prose(
         [Span("at \(steps)", .strong), Span((rollback.nothing ?? "") + rollback.pause)], indent: 2, hang: 4)
       var known: [String] = []

@@ -4,6 +4,9 @@ import Model
 import Planning
 
 extension PlannedStep {
+  /// The nodes on which it runs; empty for a check without a command.
+  var places: [String] { tasks.map(\.place).filter { $0 != .belay }.map(\.text).withoutRepetitions }
+
   /// The undo's commands and nodes. The same command on several nodes is listed once.
   var undoActions: [PlanReview.Action] {
     guard undo.acts else { return [] }

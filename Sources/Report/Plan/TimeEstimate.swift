@@ -45,9 +45,9 @@ package struct TimeEstimate: Codable, Hashable, Sendable {
   /// For example `about 1 min 20 s, judging by 4 earlier runs; never measured: gone`.
   package var text: String {
     var text = seconds < 1 ? "" : "about "
-    text += "\(roughly(seconds)), judging by \(runs) earlier \(runs == 1 ? "run" : "runs")"
+    text += "\(roughly(seconds)), judging by \(counted(runs, "earlier run"))"
     if !unknown.isEmpty {
-      text += "; never measured: \(unknown.map(\.rawValue).joined(separator: ", "))"
+      text += "; never measured: \(unknown.commaList)"
     }
     return text
   }

@@ -159,7 +159,7 @@ extension RunPage {
           rows.append(
             Row(
               step: step.id, number: index + 1,
-              place: names.count > 3 ? "\(names.count) nodes" : names.joined(separator: ", "),
+              place: briefList(ofNodes: names),
               took: isLarge && names.count > 1 ? "" : roughly(seconds), bars: bars))
         }
       }

@@ -23,7 +23,7 @@ package struct RunText {
       if machine.takenOver != nil { return "taken over" }
       if machine.isOnlyWaiting {
         let nodes = Set(machine.lateDebts.compactMap(\.node?.rawValue)).sorted()
-        return "waits for \(nodes.joined(separator: ", "))"
+        return "waits for \(nodes.commaList)"
       }
       if machine.halt != nil {
         return "paused" + (machine.openTurns.first.map { " before \($0.node)" } ?? "")

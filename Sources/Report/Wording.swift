@@ -1,0 +1,17 @@
+/// For example `1 act` or `3 acts`.
+package func counted(_ count: Int, _ singular: String, plural: String? = nil) -> String {
+  "\(count) \(count == 1 ? singular : plural ?? singular + "s")"
+}
+
+extension Sequence<String> {
+  package var commaList: String { joined(separator: ", ") }
+}
+
+extension Sequence where Element: RawRepresentable<String> {
+  package var commaList: String { map(\.rawValue).commaList }
+}
+
+/// A few nodes by name, more nodes by their number.
+func briefList(ofNodes names: [String]) -> String {
+  names.count > 3 ? "\(names.count) nodes" : names.commaList
+}
