@@ -115,12 +115,8 @@ private struct ExecGroup {
 /// Who looked at what: a line for each command, in `.belay/exec.jsonl`.
 private enum ExecLog {
   static func note(_ command: String, _ answers: [ExecAnswer]) throws {
-    var exits = Value.Object()
-    for answer in answers { exits[answer.node.rawValue] = answer.exit.map { .number(Double($0)) } ?? .null }
-    let line: Value = [
-      "time": .string("\(Timestamp.now)"), "by": .string(Host.userName), "command": .string(command),
-      "exits": .object(exits),
-    ]
-    try append([line.json()], to: Path.join(RunStore().directory, "exec.jsonl"))
+    let exits = Value.object(.init(answers.map { ($0.node.rawValue, $0.exit?.asJSON ?? .null) }))
+    let line = jsonLine(["time": "\(Timestamp.now)", "by": Host.userName, "command": command, "exits": exits])
+    try append([line], to: Path.join(RunStore().directory, "exec.jsonl"))
   }
 }

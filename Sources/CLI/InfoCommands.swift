@@ -37,14 +37,12 @@ extension Command {
         let host =
           "\(node.ssh.user.map { "\($0)@" } ?? "")\(node.ssh.host ?? node.address):\(node.ssh.port ?? 22)"
         if arguments.has(.json) {
-          let value: Value = [
-            "format": 1, "cluster": .string(cluster.name.rawValue),
-            "system": .string(cluster.system.value.rawValue),
-            "depends": .array(depends.map { .string($0) }),
-            "node": .string(node.name.rawValue), "address": .string(node.address),
-            "state": .string(node.state.rawValue), "ssh": .string(host), "vars": .object(node.variables),
-          ]
-          session.print(value.json())
+          session.print(
+            jsonLine([
+              "format": 1, "cluster": cluster.name, "system": cluster.system.value, "depends": depends,
+              "node": node.name, "address": node.address, "state": node.state.rawValue, "ssh": host,
+              "vars": Value.object(node.variables),
+            ]))
         } else {
           session.print("  \(node.name)  \(node.address)  \(node.state.rawValue)  ssh \(host)")
         }

@@ -23,17 +23,15 @@ struct Notifier: Sendable {
   /// `text`: one sentence for people. `next`: the command to type.
   func tell(_ moment: Moment, _ text: String, next: String? = nil, exit: ExitCode? = nil) {
     let (text, next) = (mask.apply(text), next ?? "belay show \(run)")
-    let notice: Value = [
-      "format": 1, "event": .string(moment.rawValue), "run": .string(run.rawValue),
-      "runbook": .string(runbook.rawValue),
-      "cluster": cluster.map { .string($0.rawValue) } ?? .null, "by": .string(operatorName),
-      "host": .string(Host.name), "text": .string(isURL ? message(text, next) : text),
-      "next": .string(next), "exit": exit.map { .number(Double($0.rawValue)) } ?? .null,
-    ]
+    let notice = jsonLine([
+      "format": 1, "event": moment.rawValue, "run": run, "runbook": runbook, "cluster": cluster,
+      "by": operatorName, "host": Host.name, "text": isURL ? message(text, next) : text, "next": next,
+      "exit": exit?.rawValue,
+    ])
     // A variable may have 128 KiB, and a notice is much shorter.
-    if isURL { return BackgroundPost(url: target, log: log).send(notice.json()) }
+    if isURL { return BackgroundPost(url: target, log: log).send(notice) }
     let script = #"printf '%s\n' "$NOTICE" | timeout -k 5 30 /bin/sh -c 'eval "$COMMAND"'"#
-    runInBackground(script, with: ["COMMAND": target, "NOTICE": notice.json()], log: log)
+    runInBackground(script, with: ["COMMAND": target, "NOTICE": notice], log: log)
   }
 
   /// Chats show only `text`. In Slack, `<!channel>` would call everybody.

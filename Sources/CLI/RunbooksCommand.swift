@@ -48,16 +48,12 @@ private struct RunbookListing {
   }
 
   var json: String {
-    let value: Value = [
-      "format": 1, "name": .string(entry.name.rawValue), "path": .string(entry.path),
-      "system": entry.name.system.map { .string($0.rawValue) } ?? .null,
-      "verb": runbook?.verb.map { .string($0) } ?? .null, "summary": .string(runbook?.summary ?? ""),
-      "covers": .array((runbook?.covers ?? []).map { .string($0) }),
-      "diagnosis": .bool(runbook?.isDiagnosis ?? false), "valid": .bool(runbook != nil),
-      "acts": paths { _ in true },
+    jsonLine([
+      "format": 1, "name": entry.name, "path": entry.path, "system": entry.name.system, "verb": runbook?.verb,
+      "summary": runbook?.summary ?? "", "covers": runbook?.covers ?? [String](),
+      "diagnosis": runbook?.isDiagnosis == true, "valid": runbook != nil, "acts": paths { _ in true },
       "irreversible": paths { if case .none? = $0.rollback { true } else { false } },
-    ]
-    return value.json()
+    ])
   }
 
   /// The paths of the matching acts, including those inside loops and called runbooks.

@@ -1,6 +1,6 @@
 /// A name with its own type, so that the compiler notices mix-ups.
 package protocol Identifier: RawRepresentable, Hashable, Comparable, Codable, Sendable,
-  CustomStringConvertible
+  CustomStringConvertible, JSONField
 where RawValue == String {
   init(rawValue: String)
 }

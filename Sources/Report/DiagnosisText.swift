@@ -66,26 +66,19 @@ package struct DiagnosisText {
     return text
   }
 
-  /// One JSON object on one line.
   package static func json(_ report: Diagnosis.Report) -> String {
-    let steps = report.steps.map { step -> Value in
-      [
-        "step": .string(step.step.id.rawValue), "title": .string(step.step.title), "result": step.value,
-      ]
+    let steps = report.steps.map {
+      Value(fields: ["step": $0.step.id, "title": $0.step.title, "result": $0.value])
     }
-    let findings = report.findings.map { finding -> Value in
-      [
-        "name": .string(finding.name), "severity": .string(finding.severity.rawValue),
-        "means": .string(finding.means), "evidence": .array(finding.evidence.map { .string($0) }),
-        "mend": finding.mend.map { .string($0) } ?? .null,
-      ]
+    let findings = report.findings.map {
+      Value(fields: [
+        "name": $0.name, "severity": $0.severity.rawValue, "means": $0.means, "evidence": $0.evidence,
+        "mend": $0.mend,
+      ])
     }
-    let value: Value = [
-      "format": 1, "runbook": .string(report.runbook.rawValue),
-      "cluster": report.cluster.map { .string($0.rawValue) } ?? .null,
-      "observed": report.observation.map(clusterValue) ?? .null, "steps": .array(steps),
-      "findings": .array(findings),
-    ]
-    return value.json()
+    return jsonLine([
+      "format": 1, "runbook": report.runbook, "cluster": report.cluster,
+      "observed": report.observation.map(clusterValue), "steps": steps, "findings": findings,
+    ])
   }
 }

@@ -92,30 +92,21 @@ package struct RollbackText {
       + (member.health == .healthy ? "" : " \(member.health.rawValue)")
   }
 
-  /// One JSON object on one line.
   package var json: String {
-    let value: Value = [
-      "format": 1, "run": .string(rollback.run.rawValue), "state": .string(state),
-      "undos": .array(rollback.undos.map(json)),
+    jsonLine([
+      "format": 1, "run": rollback.run, "state": state, "undos": rollback.undos.map(json),
       "nothing_to_undo": remarks(rollback.needless), "covered": remarks(rollback.covered),
-      "irreversible": remarks(rollback.irreversible),
-      "changed_since": .array(rollback.changes.map { .string($0) }),
-    ]
-    return value.json()
+      "irreversible": remarks(rollback.irreversible), "changed_since": rollback.changes,
+    ])
   }
 
   private func json(_ undo: RollbackPlan.Undo) -> Value {
-    [
-      "step": .string(undo.task.step.rawValue), "task": .number(Double(undo.task.index)),
-      "node": undo.node.map { .string($0.rawValue) } ?? .null, "command": .string(undo.command),
-      "effect": undo.effect.map { .string("\($0.kind.rawValue) \($0.node)") } ?? .null,
-      "guard": undo.verdict.map {
-        ["verdict": .string($0.decision.rawValue), "reason": .string($0.reason)]
-      } ?? .null,
-      "voters_after": undo.membership.map { .array($0.voters.map { .string($0.label) }) } ?? .null,
-      "obstacle": undo.obstacle.map { .string($0) } ?? .null,
-      "note": undo.note.map { .string($0) } ?? .null,
-    ]
+    Value(fields: [
+      "step": undo.task.step, "task": undo.task.index, "node": undo.node, "command": undo.command,
+      "effect": undo.effect.map { "\($0.kind.rawValue) \($0.node)" },
+      "guard": undo.verdict.map { Value(fields: ["verdict": $0.decision.rawValue, "reason": $0.reason]) },
+      "voters_after": undo.membership?.voters.map(\.label), "obstacle": undo.obstacle, "note": undo.note,
+    ])
   }
 
   private func remarks(_ remarks: [RollbackPlan.Remark]) -> Value {

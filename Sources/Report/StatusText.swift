@@ -18,13 +18,10 @@ package struct StatusText {
 
   /// One JSON object on one line: `$cluster`, and whether its lock is free.
   package func json(lock: String) -> String {
-    var value: Value.Object = [
-      "format": 1, "cluster": .string(cluster.name.rawValue),
-      "system": .string(cluster.system.value.rawValue),
-      "lock": .string(lock),
-    ]
-    value["observed"] = clusterValue(observation)
-    return Value.object(value).json()
+    jsonLine([
+      "format": 1, "cluster": cluster.name, "system": cluster.system.value, "lock": lock,
+      "observed": clusterValue(observation),
+    ])
   }
 
   /// `notes`: lines such as `lock: free`, with their labels.

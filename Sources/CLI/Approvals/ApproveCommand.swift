@@ -101,21 +101,14 @@ extension Command {
 }
 
 extension ApprovalState {
-  /// One JSON object on one line.
   func json(_ file: PlanFile) -> String {
-    let value: Value = [
-      "format": 1, "digest": .string(file.digest), "statement": .string(file.statement(.approve)),
-      "required": .number(Double(tally.required)), "missing": .number(Double(tally.missing)),
-      "author": file.plan.approval?.author.map { .string($0) } ?? .null,
-      "approvals": .array(
-        tally.approvals.map {
-          ["principal": .string($0.person), "fingerprint": .string($0.fingerprint)]
-        }),
-      "not_counted": .array(
-        (tally.discounted.map(\.why) + unusable.map { "\($0.file): \($0.why)" }).map {
-          .string($0)
-        }),
-    ]
-    return value.json()
+    let notCounted = tally.discounted.map(\.why) + unusable.map { "\($0.file): \($0.why)" }
+    return jsonLine([
+      "format": 1, "digest": file.digest, "statement": file.statement(.approve), "required": tally.required,
+      "missing": tally.missing, "author": file.plan.approval?.author,
+      "approvals": tally.approvals.map {
+        Value(fields: ["principal": $0.person, "fingerprint": $0.fingerprint])
+      }, "not_counted": notCounted,
+    ])
   }
 }

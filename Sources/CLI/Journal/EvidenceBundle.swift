@@ -51,12 +51,11 @@ struct EvidenceBundle {
       hasApprovals: replay.start.plan.approval != nil || files.contains { $0.name.hasPrefix("approvals/") },
       hasSigners: hasSigners,
       hasSeals: !seals.isEmpty, leftOut: leftOut)
-    let manifest: Value = [
-      "format": 1, "run": .string(run.rawValue), "head": .string(head.description),
-      "plan_digest": .string(replay.start.planDigest), "packed_by": .string("belay \(Version.text)"),
-      "sources": .array(sources), "left_out": .array(leftOut.map { .string($0) }),
-    ]
-    files.append(("manifest.json", Array((manifest.json() + "\n").utf8)))
+    let manifest = jsonLine([
+      "format": 1, "run": run, "head": head.description, "plan_digest": replay.start.planDigest,
+      "packed_by": Version.line, "sources": sources, "left_out": leftOut,
+    ])
+    files.append(("manifest.json", Array((manifest + "\n").utf8)))
     files.append(("VERIFY.md", Array(page.text.utf8)))
     files.sort { $0.name < $1.name }
     let sums = files.map { "\(sha256($0.content).hex)  \($0.name)\n" }.joined()
@@ -100,10 +99,7 @@ struct EvidenceBundle {
         why = error.description
       }
       if let why { leftOut.append("\(path): \(why)") }
-      return [
-        "path": .string(path), "sha256": .string(digest), "file": why == nil ? .string(name) : .null,
-        "left_out": why.map { .string($0) } ?? .null,
-      ]
+      return Value(fields: ["path": path, "sha256": digest, "file": why == nil ? name : nil, "left_out": why])
     }
   }
 

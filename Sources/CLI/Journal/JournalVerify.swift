@@ -128,14 +128,10 @@ struct JournalCheck {
   }
 
   func json(_ path: String) -> String {
-    func list(_ texts: [String]) -> Value { .array(texts.map { .string($0) }) }
-    let value: Value = [
-      "format": 1, "journal": .string(path), "sound": .bool(isSound),
-      "records": .number(Double(report.recordCount)),
-      "head": report.head.map { .string($0.description) } ?? .null, "findings": list(found),
-      "checked": list(checked), "not_checked": list(notChecked),
-      "sealed": sealedBy.map { .string($0) } ?? .null,
-    ]
-    return value.json()
+    jsonLine([
+      "format": 1, "journal": path, "sound": isSound, "records": report.recordCount,
+      "head": report.head?.description, "findings": found, "checked": checked, "not_checked": notChecked,
+      "sealed": sealedBy,
+    ])
   }
 }

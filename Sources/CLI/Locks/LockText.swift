@@ -60,27 +60,20 @@ extension LockView {
     return lines.map(visible).joined(separator: "\n")
   }
 
-  /// One JSON object on one line.
   func json(_ cluster: ClusterName) -> String {
-    func number(_ value: Int?) -> Value { value.map { .number(Double($0)) } ?? .null }
-    func text(_ value: String?) -> Value { value.map { .string($0) } ?? .null }
     let holding = state == "held" ? holding : nil
-    var nodes = Value.Object()
-    for (node, record) in records.sorted(by: { $0.key < $1.key }) {
-      nodes[node.rawValue] = [
-        "token": number(record.token), "run": text(record.run?.rawValue),
-        "lease_seconds": record.run == nil ? .null : number(record.leaseSeconds),
-      ]
+    let nodes = records.sorted { $0.key < $1.key }.map { node, record in
+      let lease = record.run == nil ? nil : record.leaseSeconds
+      return (
+        node.rawValue, Value(fields: ["token": record.token, "run": record.run, "lease_seconds": lease])
+      )
     }
-    let value: Value = [
-      "format": 1, "cluster": .string(cluster.rawValue),
-      "state": .string(state), "token": number(token),
-      "run": text(holding?.run.rawValue), "by": text(holding?.note.by), "host": text(holding?.note.host),
-      "pid": number(holding?.note.processID), "since": text(holding?.note.since),
-      "lease_seconds": number(holding?.leaseSeconds), "nodes": .object(nodes),
-      "silent": .array(silence.map { .string($0) }),
-    ]
-    return value.json()
+    return jsonLine([
+      "format": 1, "cluster": cluster, "state": state, "token": token, "run": holding?.run,
+      "by": holding?.note.by, "host": holding?.note.host, "pid": holding?.note.processID,
+      "since": holding?.note.since, "lease_seconds": holding?.leaseSeconds,
+      "nodes": Value.object(.init(nodes)), "silent": silence,
+    ])
   }
 }
 

@@ -21,11 +21,11 @@ extension Command {
       do throws(BrokenView) {
         let verdict = try view.judged()
         if verdict.decision == .allow { allowed += 1 }
-        session.print(verdict.json)
+        session.print(json(verdict, reason: verdict.reason))
       } catch {
         broken += 1
         // Print a verdict for bad input too, so that verdicts and views stay in the same order.
-        session.print(GuardVerdict.jsonOfNone(because: error.message))
+        session.print(json(nil, reason: error.message))
         if broken <= 10 { session.fail(error.message) }
       }
     }
@@ -102,22 +102,11 @@ extension ViewReader.View {
   }
 }
 
-extension GuardVerdict {
-  fileprivate var json: String {
-    let value: Value = [
-      "verdict": .string(decision.rawValue), "reason": .string(reason), "voters": .number(Double(voters)),
-      "healthy": .number(Double(healthy)), "quorum_before": .number(Double(quorumBefore)),
-      "quorum_after": .number(Double(quorumAfter)), "margin": .number(Double(margin)),
-    ]
-    return value.json()
-  }
-
-  /// A refusal without numbers, because there was no valid view.
-  fileprivate static func jsonOfNone(because reason: String) -> String {
-    let value: Value = [
-      "verdict": .string(Decision.refuse.rawValue), "reason": .string(reason), "voters": .null,
-      "healthy": .null, "quorum_before": .null, "quorum_after": .null, "margin": .null,
-    ]
-    return value.json()
-  }
+/// Without a verdict, this is a refusal without numbers.
+private func json(_ verdict: GuardVerdict?, reason: String) -> String {
+  jsonLine([
+    "verdict": (verdict?.decision ?? .refuse).rawValue, "reason": reason, "voters": verdict?.voters,
+    "healthy": verdict?.healthy, "quorum_before": verdict?.quorumBefore, "quorum_after": verdict?.quorumAfter,
+    "margin": verdict?.margin,
+  ])
 }

@@ -42,24 +42,17 @@ struct PendingListing {
     machine.isOnlyWaiting || machine.halt != nil ? "belay resume \(run)" : "belay rollback \(run)"
   }
 
-  /// One JSON object on one line.
   var json: String {
-    let value: Value = [
-      "format": 1, "run": .string(run.rawValue), "runbook": .string(machine.plan.runbook.rawValue),
-      "cluster": machine.plan.cluster.map { .string($0.rawValue) } ?? .null,
-      "state": .string(RunText.state(of: machine)), "next": .string(next),
-      "owed": .array(
-        machine.pendingWork.map { pending in
-          [
-            "kind": .string(pending.kind.rawValue),
-            "step": pending.task.map { .string($0.step.rawValue) } ?? .null,
-            "task": pending.task.map { .number(Double($0.index)) } ?? .null,
-            "node": pending.node.map { .string($0.rawValue) } ?? .null,
-            "command": pending.command.map { .string($0) } ?? .null, "why": .string(pending.why),
-          ]
-        }),
-    ]
-    return value.json()
+    let work = machine.pendingWork.map {
+      Value(fields: [
+        "kind": $0.kind.rawValue, "step": $0.task?.step, "task": $0.task?.index, "node": $0.node,
+        "command": $0.command, "why": $0.why,
+      ])
+    }
+    return jsonLine([
+      "format": 1, "run": run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
+      "state": RunText.state(of: machine), "next": next, "owed": work,
+    ])
   }
 }
 

@@ -75,14 +75,11 @@ extension QueuedRun {
   }
 
   var json: String {
-    let value: Value = [
-      "format": 1, "run": .string(run.rawValue), "plan": .string(plan), "cluster": .string(cluster.rawValue),
-      "runbook": .string(runbook.rawValue), "by": .string(operatorName),
-      "priority": .number(Double(priority)),
-      "starts": .string(period.lowerBound.description), "expires": .string(period.upperBound.description),
-      "state": .string(state.rawValue), "text": .string(standing),
-    ]
-    return value.json()
+    jsonLine([
+      "format": 1, "run": run, "plan": plan, "cluster": cluster, "runbook": runbook, "by": operatorName,
+      "priority": priority, "starts": period.lowerBound.description, "expires": period.upperBound.description,
+      "state": state.rawValue, "text": standing,
+    ])
   }
 }
 

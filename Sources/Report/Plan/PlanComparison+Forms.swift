@@ -37,21 +37,18 @@ extension PlanComparison {
   }
 
   package var json: String {
-    let value: Value = [
-      "format": 1, "equal": .bool(areEqual), "old": old.json, "new": new.json,
-      "differences": .array(entries.map(\.json)),
-    ]
-    return value.json()
+    jsonLine([
+      "format": 1, "equal": areEqual, "old": old.json, "new": new.json, "differences": entries.map(\.json),
+    ])
   }
 }
 
 extension PlanComparison.Side {
   fileprivate var json: Value {
-    [
-      "file": .string(file), "runbook": .string(plan.runbook.rawValue),
-      "cluster": plan.cluster.map { .string($0.rawValue) } ?? .null, "digest": .string(digest),
-      "applicable": .bool(plan.isApplyable),
-    ]
+    Value(fields: [
+      "file": file, "runbook": plan.runbook, "cluster": plan.cluster, "digest": digest,
+      "applicable": plan.isApplyable,
+    ])
   }
 }
 

@@ -53,14 +53,11 @@ package struct RunRow: Hashable, Sendable {
   private static let version = 2
 
   package var json: String {
-    let value: Value = [
-      "row": .number(Double(Self.version)), "state": .string(state),
-      "cluster": cluster.map { .string($0.rawValue) } ?? .null, "runbook": .string(runbook.rawValue),
-      "started": started.map { .string($0.description) } ?? .null,
-      "milliseconds": seconds.map { .number(($0 * 1000).rounded()) } ?? .null, "by": .string(operatorName),
-      "ended": .bool(hasEnded), "owing": .bool(hasPendingWork), "undos": .number(Double(undoCount)),
-    ]
-    return value.json()
+    jsonLine([
+      "row": Self.version, "state": state, "cluster": cluster, "runbook": runbook,
+      "started": started?.description, "milliseconds": seconds.map { ($0 * 1000).rounded() },
+      "by": operatorName, "ended": hasEnded, "owing": hasPendingWork, "undos": undoCount,
+    ])
   }
 }
 

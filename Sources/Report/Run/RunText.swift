@@ -96,31 +96,22 @@ package struct RunText {
     return text
   }
 
-  /// One JSON object on one line.
   package static func json(_ replay: RunLog.Replay, exit: ExitCode?) -> String {
     let machine = replay.machine
     var code = exit
     if case .ended(let ended) = machine.phase { code = code ?? ExitCode(rawValue: ended) }
     let summary = machine.summary(exit: code ?? .interrupted, run: replay.start.run)
-    let value: Value = [
-      "format": 1, "run": .string(replay.start.run.rawValue),
-      "runbook": .string(machine.plan.runbook.rawValue),
-      "cluster": machine.plan.cluster.map { .string($0.rawValue) } ?? .null,
-      "plan_digest": .string(replay.start.planDigest), "state": .string(state(of: machine)),
-      "started": replay.events.first.map { .string($0.time.description) } ?? .null,
-      "seconds": replay.seconds.map { .number($0) } ?? .null, "by": .string(replay.start.operatorName),
-      "exit": exit.map { .number(Double($0.rawValue)) } ?? .null, "happened": .string(summary.happened),
-      "approvals": .array(
-        machine.signatures.map {
-          [
-            "purpose": .string($0.purpose.rawValue), "principal": .string($0.person),
-            "fingerprint": .string($0.fingerprint),
-          ]
-        }), "undone": .array(summary.undone.map { .string($0) }),
-      "owed": .array(summary.owed.map { .string($0) }),
-      "todo": .array((summary.todo ?? []).map { .string($0) }),
-    ]
-    return value.json()
+    let approvals = machine.signatures.map {
+      Value(fields: ["purpose": $0.purpose.rawValue, "principal": $0.person, "fingerprint": $0.fingerprint])
+    }
+    return jsonLine([
+      "format": 1, "run": replay.start.run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
+      "plan_digest": replay.start.planDigest, "state": state(of: machine),
+      "started": replay.events.first?.time.description, "seconds": replay.seconds,
+      "by": replay.start.operatorName, "exit": exit?.rawValue, "happened": summary.happened,
+      "approvals": approvals, "undone": summary.undone, "owed": summary.owed,
+      "todo": summary.todo ?? [String](),
+    ])
   }
 }
 
