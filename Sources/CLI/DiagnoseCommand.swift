@@ -33,11 +33,7 @@ extension Command {
     var isSerious = false
     for runbook in runbooks {
       let report = try await diagnosis(runbook, arguments, session)
-      if arguments.has(.json) {
-        session.print(DiagnosisText.json(report))
-      } else {
-        session.print(DiagnosisText(report, paint: session.outputPaint).text)
-      }
+      session.print(arguments.has(.json) ? report.json : report.text(paint: session.outputPaint))
       isSerious = isSerious || report.findings.contains { $0.severity != .info }
     }
     return isSerious ? .refused : .done

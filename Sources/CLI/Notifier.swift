@@ -53,8 +53,7 @@ struct Notifier: Sendable {
 
   /// A run that has not ended can be resumed, also if another run has taken its lock.
   func end(_ machine: RunMachine, _ summary: RunSummary, _ exit: ExitCode) {
-    let isOver = if case .ended = machine.phase { true } else { false }
-    tell(isOver ? .ended : .stopped, summary.happened, next: summary.next, exit: exit)
+    tell(machine.exitCode == nil ? .stopped : .ended, summary.happened, next: summary.next, exit: exit)
   }
 }
 

@@ -16,6 +16,7 @@ extension Command {
     flags: [.step] + PlanForm.flags
   ) { arguments, session in
     let form = try PlanForm(arguments)
+    let paint = session.outputPaint
     if arguments.has(.step), form != .text { throw UsageError("--step prints text only") }
     guard arguments.positionals.count == 1 else {
       throw UsageError("belay show needs one run or plan file; `belay runs` lists the runs")
@@ -24,11 +25,10 @@ extension Command {
       let file = try saved.read()
       if let name = arguments.value(.step) {
         let page = file.plan.page(digest: file.digest)
-        session.print(
-          PlanText(page, paint: session.outputPaint).details(of: try file.plan.steps(called: name)))
+        session.print(PlanText(page, paint: paint).details(of: try file.plan.steps(called: name)))
         return .done
       }
-      session.print(try file.plan.shown(form, digest: file.digest, paint: session.outputPaint))
+      session.print(try file.plan.shown(form, digest: file.digest, paint: paint))
       return .done
     }
     let store = RunStore()
@@ -36,10 +36,9 @@ extension Command {
     let replay = try store.replay(path)
     switch form {
     case .text:
-      let text = RunText(replay, paint: session.outputPaint)
       let steps = try arguments.value(.step).map { try replay.machine.plan.steps(called: $0) }
-      session.print(steps.map { text.log(of: $0) } ?? text.text)
-    case .json: session.print(RunText.json(replay, exit: nil))
+      session.print(steps.map { replay.log(of: $0, paint: paint) } ?? replay.text(paint: paint))
+    case .json: session.print(replay.json())
     case .markdown, .html:
       let page = try await RunPage(replay, verifying: path)
       session.print(form == .html ? RunHTML(page).text : RunMarkdown(page).text)
@@ -67,7 +66,7 @@ extension Command {
     let seen = try store.replay(path)
     if case .ended = seen.machine.phase {
       throw Stop(
-        .usage, "run \(seen.start.run) has ended: \(RunText.state(of: seen.machine))",
+        .usage, "run \(seen.start.run) has ended: \(seen.machine.stateText)",
         help: RollbackPlan.needlessness(of: seen.machine) == nil
           ? "belay rollback \(seen.start.run) undoes it" : "belay show \(seen.start.run)")
     }

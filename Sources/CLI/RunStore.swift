@@ -125,9 +125,7 @@ struct RunStore: Sendable {
     if let entry = TeamStore.current?.queued(holding.run), !entry.hasBegun {
       return entry.state != .running || entry.run == own
     }
-    guard let machine = try? replay(holding.run).machine, case .ended = machine.phase else {
-      return false
-    }
+    guard let machine = try? replay(holding.run).machine, machine.exitCode != nil else { return false }
     return machine.fences[cluster]?.token == holding.token
   }
 

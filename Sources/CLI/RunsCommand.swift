@@ -40,7 +40,7 @@ extension Command {
         session.print(arguments.has(.json) ? pending.json : pending.text)
       }
     } else if arguments.has(.json) {
-      for replay in replays { session.print(RunText.json(replay, exit: nil)) }
+      for replay in replays { session.print(replay.json()) }
     } else if !found.isEmpty {
       session.print(RunsTable(found.map(\.row), at: .now, width: session.tableWidth).text)
     } else if store.journals.list(RunSearch(limit: 1)).isEmpty {

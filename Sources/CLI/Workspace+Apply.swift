@@ -205,11 +205,10 @@ extension Workspace {
       session.say("--settle \(task) was not used: belay found out the outcome itself")
     }
     TraceExport()?.send(replayed, after: earlier)
-    let text = RunText(replayed, paint: session.paint)
-    notifier?.end(replayed.machine, text.summary(exit: code), code)
-    session.say(text.closing(exit: code))
+    notifier?.end(replayed.machine, replayed.summary(exit: code), code)
+    session.say(replayed.closing(exit: code, paint: session.paint))
     PatientOutput.drain()
-    session.closeRecords(with: RunText.json(replayed, exit: code))
+    session.closeRecords(with: replayed.json(exit: code))
     return code
   }
 

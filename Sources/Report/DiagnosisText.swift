@@ -3,29 +3,21 @@ import Model
 import Planning
 
 /// The findings of a diagnosis, as text or JSON.
-package struct DiagnosisText {
-  private let report: Diagnosis.Report
-  private let paint: Paint
-
-  package init(_ report: Diagnosis.Report, paint: Paint) {
-    self.report = report
-    self.paint = paint
-  }
-
-  package var text: String {
-    var text = paint("Diagnosis: \(report.runbook)", .strong)
-    if let cluster = report.cluster { text += "  on cluster \(cluster)" }
-    text += "\n" + observed + report.steps.map(line).joined()
-    if report.findings.isEmpty { return text + "Nothing found.\n" }
+extension Diagnosis.Report {
+  package func text(paint: Paint) -> String {
+    var text = paint("Diagnosis: \(runbook)", .strong)
+    if let cluster { text += "  on cluster \(cluster)" }
+    text += "\n" + observed + steps.map { line(for: $0, paint) }.joined()
+    if findings.isEmpty { return text + "Nothing found.\n" }
     text += paint("Findings", .strong) + "\n"
     for severity in Finding.Severity.allCases.reversed() {
-      for finding in report.findings where finding.severity == severity { text += lines(of: finding) }
+      for finding in findings where finding.severity == severity { text += lines(of: finding, paint) }
     }
     return text
   }
 
   private var observed: String {
-    guard let observation = report.observation else { return "" }
+    guard let observation else { return "" }
     guard let membership = observation.membership else {
       return "  not agreed on: \(visible(observation.disagreements.joined(separator: "; ")))\n"
     }
@@ -38,7 +30,7 @@ package struct DiagnosisText {
       + observation.disagreements.map { "  problem: \(visible($0))\n" }.joined()
   }
 
-  private func line(for step: Diagnosis.StepReport) -> String {
+  private func line(for step: Diagnosis.StepReport, _ paint: Paint) -> String {
     let head = "\(step.step.id): \(visible(step.step.title))\n"
     guard step.problem != nil else { return "  " + paint("ok      ", .good) + head }
     let problems = step.answers.compactMap { answer in
@@ -51,7 +43,7 @@ package struct DiagnosisText {
     return "  " + paint("no      ", .warning) + head + problems.joined()
   }
 
-  private func lines(of finding: FoundProblem) -> String {
+  private func lines(of finding: FoundProblem, _ paint: Paint) -> String {
     let tone: Paint.Tone =
       switch finding.severity {
       case .critical: .error
@@ -66,19 +58,19 @@ package struct DiagnosisText {
     return text
   }
 
-  package static func json(_ report: Diagnosis.Report) -> String {
-    let steps = report.steps.map {
+  package var json: String {
+    let steps = steps.map {
       Value(fields: ["step": $0.step.id, "title": $0.step.title, "result": $0.value])
     }
-    let findings = report.findings.map {
+    let findings = findings.map {
       Value(fields: [
         "name": $0.name, "severity": $0.severity.rawValue, "means": $0.means, "evidence": $0.evidence,
         "mend": $0.mend,
       ])
     }
     return jsonLine([
-      "format": 1, "runbook": report.runbook, "cluster": report.cluster,
-      "observed": report.observation.map(clusterValue), "steps": steps, "findings": findings,
+      "format": 1, "runbook": runbook, "cluster": cluster,
+      "observed": observation.map(clusterValue), "steps": steps, "findings": findings,
     ])
   }
 }

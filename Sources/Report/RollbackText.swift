@@ -3,43 +3,32 @@ import Model
 import Planning
 
 /// A rollback as shown to the operator for confirmation.
-package struct RollbackText {
-  private let rollback: RollbackPlan
-  private let state: String
-  private let paint: Paint
-
+extension RollbackPlan {
   /// `state`: the state of the run, as in `belay runs`.
-  package init(_ rollback: RollbackPlan, state: String, paint: Paint) {
-    self.rollback = rollback
-    self.state = state
-    self.paint = paint
-  }
-
-  package var text: String {
+  package func text(state: String, paint: Paint) -> String {
     var lines = TerminalLines(paint)
-    lines.prose([
-      Span("Rollback of run \(rollback.run)", .strong),
-      Span(
-        "  \(rollback.plan.runbook)" + (rollback.plan.cluster.map { " on cluster \($0)" } ?? "")
-          + ", which is: \(state)"),
-    ])
-    if let observation = rollback.observation { lines.prose([Span(seen(observation))], indent: 2) }
-    for change in rollback.changes {
+    let subject = "\(plan.runbook)" + (plan.cluster.map { " on cluster \($0)" } ?? "")
+    lines.prose([Span("Rollback of run \(run)", .strong), Span("  \(subject), which is: \(state)")])
+    if let observation {
+      let members = observation.membership.map { "seen now: " + numbers($0) }
+      lines.prose([Span(members ?? observation.reasonForNoMembership)], indent: 2)
+    }
+    for change in changes {
       lines.prose([Span("changed since the run: ", .warning), Span(change)], indent: 2, hang: 4)
     }
     lines.blank()
-    lines.prose([Span(rollback.undos.isEmpty ? "Nothing is left to undo" : "To undo, in this order", .strong)]
+    lines.prose([Span(undos.isEmpty ? "Nothing is left to undo" : "To undo, in this order", .strong)]
     )
-    for (index, undo) in rollback.undos.enumerated() { add(undo, number: index + 1, to: &lines) }
-    list("Nothing to undo", rollback.needless, &lines)
-    list("Undone with another", rollback.covered, &lines)
-    list("Cannot be undone", rollback.irreversible, &lines)
+    for (index, undo) in undos.enumerated() { add(undo, number: index + 1, to: &lines) }
+    list("Nothing to undo", needless, &lines)
+    list("Undone with another", covered, &lines)
+    list("Cannot be undone", irreversible, &lines)
     lines.blank()
     lines.prose([Span(closing)])
     return lines.text
   }
 
-  private func add(_ undo: RollbackPlan.Undo, number: Int, to lines: inout TerminalLines) {
+  private func add(_ undo: Undo, number: Int, to lines: inout TerminalLines) {
     lines.prose(
       [Span("\(number). undo "), Span("\(undo.task.step)", .strong), Span(": \(undo.title)")], indent: 2,
       hang: 5)
@@ -58,26 +47,19 @@ package struct RollbackText {
     if let after = undo.membership { lines.prose([Span("after it: " + numbers(after))], indent: 5, hang: 7) }
   }
 
-  private func list(_ title: String, _ remarks: [RollbackPlan.Remark], _ lines: inout TerminalLines) {
+  private func list(_ title: String, _ remarks: [Remark], _ lines: inout TerminalLines) {
     guard !remarks.isEmpty else { return }
     lines.prose([Span(title, .strong)])
     for remark in remarks { lines.prose([Span("\(remark.task.step): \(remark.why)")], indent: 2, hang: 4) }
   }
 
   private var closing: String {
-    let blocked = rollback.undos.count { $0.obstacle != nil }
-    var text = counted(rollback.undos.count, "undo")
+    let blocked = undos.count { $0.obstacle != nil }
+    var text = counted(undos.count, "undo")
     if blocked > 0 { text += "; \(blocked) cannot be undone now" }
-    if !rollback.undone.isEmpty { text += "; \(rollback.undone.count) done before" }
+    if !undone.isEmpty { text += "; \(undone.count) done before" }
     return text + ". belay checks the guards again before each one, and then compares the cluster with "
       + "its state before the run."
-  }
-
-  private func seen(_ observation: Observation) -> String {
-    guard let membership = observation.membership else {
-      return observation.reasonForNoMembership
-    }
-    return "seen now: " + numbers(membership)
   }
 
   private func numbers(_ membership: Membership) -> String {
@@ -92,15 +74,15 @@ package struct RollbackText {
       + (member.health == .healthy ? "" : " \(member.health.rawValue)")
   }
 
-  package var json: String {
+  package func json(state: String) -> String {
     jsonLine([
-      "format": 1, "run": rollback.run, "state": state, "undos": rollback.undos.map(json),
-      "nothing_to_undo": remarks(rollback.needless), "covered": remarks(rollback.covered),
-      "irreversible": remarks(rollback.irreversible), "changed_since": rollback.changes,
+      "format": 1, "run": run, "state": state, "undos": undos.map(json(_:)),
+      "nothing_to_undo": remarks(needless), "covered": remarks(covered),
+      "irreversible": remarks(irreversible), "changed_since": changes,
     ])
   }
 
-  private func json(_ undo: RollbackPlan.Undo) -> Value {
+  private func json(_ undo: Undo) -> Value {
     Value(fields: [
       "step": undo.task.step, "task": undo.task.index, "node": undo.node, "command": undo.command,
       "effect": undo.effect.map { "\($0.kind.rawValue) \($0.node)" },
@@ -109,7 +91,7 @@ package struct RollbackText {
     ])
   }
 
-  private func remarks(_ remarks: [RollbackPlan.Remark]) -> Value {
+  private func remarks(_ remarks: [Remark]) -> Value {
     .array(remarks.map { ["step": .string($0.task.step.rawValue), "why": .string($0.why)] })
   }
 }

@@ -45,10 +45,11 @@ import Testing
     let exit = try await bench.start(transport, plan: plan)
     #expect(exit == .needsPerson)
     let paint = Paint(isOn: false)
-    let run = RunText(try bench.replay(), paint: paint)
+    let run = try bench.replay()
     let texts = [
-      PlanText(PlanPage(plan, PlanReview(plan, digest: "0123456789abcdef")), paint: paint).text, run.text,
-      run.closing(exit: exit),
+      PlanText(PlanPage(plan, PlanReview(plan, digest: "0123456789abcdef")), paint: paint).text,
+      run.text(paint: paint),
+      run.closing(exit: exit, paint: paint),
     ]
     for text in texts {
       #expect(harmless(text) == text, "nothing was left to the last guard")
@@ -56,8 +57,10 @@ import Testing
         #expect(!line.drop { $0 == " " }.hasPrefix("ok     forged"), "\(text)")
       }
     }
-    #expect(run.text.contains("a       b\n") && run.text.contains("|   ok     forged  act"), "\(run.text)")
-    #expect(run.text.contains("$cluster.learners | map(.name) is [\"x\\n"), "\(run.text)")
+    #expect(
+      run.text(paint: paint).contains("a       b\n")
+        && run.text(paint: paint).contains("|   ok     forged  act"), "\(run.text)")
+    #expect(run.text(paint: paint).contains("$cluster.learners | map(.name) is [\"x\\n"), "\(run.text)")
   }
 
   /// An act's own limit may be a second. An undo that was stopped by it would leave the node half changed.

@@ -34,8 +34,7 @@ struct EvidenceBundle {
     if let tail = contents.tornTail {
       leftOut.append("\(byteSize(tail.byteCount)) of an incomplete record at the end of the journal")
     }
-    if case .ended = replay.machine.phase {
-    } else {
+    if replay.machine.exitCode == nil {
       leftOut.append("the end of the run: it had not ended when this was packed")
     }
     let begun = try RunLog.beginning(contents.records)

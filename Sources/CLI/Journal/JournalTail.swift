@@ -87,7 +87,10 @@ private struct JournalTail: ~Copyable {
         continue
       }
       // Check this only if there is no new record: `rollback` may have reopened an ended run.
-      if let code = closing() { return code }
+      if let replay, let code = replay.machine.exitCode {
+        tell(replay.closing(exit: code, paint: session.outputPaint))
+        return code
+      }
       // The records of another machine come through the store.
       if let run = replay?.start.run, JournalCopy.isOne(follower.path) { _ = RunStore().path(of: run) }
       idle += 1
@@ -127,14 +130,6 @@ private struct JournalTail: ~Copyable {
   private func tell(_ text: String) {
     // The live view is on standard error, and nothing may come between its lines.
     if live != nil { session.say(text) } else if !isJSON { session.print(text) }
-  }
-
-  /// The run's exit code, if it has ended.
-  private func closing() -> ExitCode? {
-    guard let replay, case .ended(let exit) = replay.machine.phase else { return nil }
-    let code = ExitCode(rawValue: exit) ?? .internalError
-    tell(RunText(replay, paint: session.outputPaint).closing(exit: code))
-    return code
   }
 
   /// The lock is visible only on the run's own machine, even if the journal is on a shared disk.

@@ -22,7 +22,7 @@ struct PendingListing {
 
   var text: String {
     var lines = [
-      "\(run)  \(machine.plan.runbook)  \(machine.plan.cluster?.rawValue ?? "-")  \(RunText.state(of: machine))"
+      "\(run)  \(machine.plan.runbook)  \(machine.plan.cluster?.rawValue ?? "-")  \(machine.stateText)"
     ]
     for pending in machine.pendingWork {
       let place = pending.node.map { " @\($0)" } ?? ""
@@ -51,7 +51,7 @@ struct PendingListing {
     }
     return jsonLine([
       "format": 1, "run": run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
-      "state": RunText.state(of: machine), "next": next, "owed": work,
+      "state": machine.stateText, "next": next, "owed": work,
     ])
   }
 }

@@ -27,7 +27,7 @@ extension Command {
     let seen = try store.replay(path)
     if let why = RollbackPlan.needlessness(of: seen.machine) {
       session.say("nothing to do: run \(seen.start.run) \(why)")
-      if arguments.has(.json) { session.print(RunText.json(seen, exit: nil)) }
+      if arguments.has(.json) { session.print(seen.json()) }
       return .done
     }
     let rulings = try Rulings(arguments, seen, isRollback: true)
@@ -40,7 +40,10 @@ extension Command {
       if arguments.has(.showOnly) {
         let plan = try await workspace.rollback(of: seen, rulings)
         try plan.refuseWithoutUndos(of: seen.machine)
-        session.print(plan.shown(seen, arguments, paint: session.outputPaint))
+        let state = seen.machine.stateText
+        session.print(
+          arguments.has(.json) ? plan.json(state: state) : plan.text(state: state, paint: session.outputPaint)
+        )
         try plan.refuseWhileLeading(session)
         return .done
       }
@@ -95,7 +98,7 @@ extension Workspace {
     if let reviewed {
       try plan.refuseUnless(reviewed)
     } else {
-      session.say(plan.shown(replay, nil, paint: session.paint))
+      session.say(plan.text(state: replay.machine.stateText, paint: session.paint))
     }
     try plan.refuseWhileLeading(session)
     return try await rollBack(replay, rulings, as: hold, journal: journal, arguments, session)
@@ -109,7 +112,7 @@ extension Workspace {
     withExtendedLifetime(try store.lockClusters(of: replay.start)) {}
     let plan = try await rollback(of: replay, rulings)
     try plan.refuseWithoutUndos(of: replay.machine)
-    session.say(plan.shown(replay, nil, paint: session.paint))
+    session.say(plan.text(state: replay.machine.stateText, paint: session.paint))
     try plan.refuseWhileLeading(session)
     guard session.canAsk else {
       throw Stop(
@@ -162,11 +165,6 @@ extension Workspace {
 }
 
 extension RollbackPlan {
-  fileprivate func shown(_ replay: RunLog.Replay, _ arguments: Arguments?, paint: Paint) -> String {
-    let text = RollbackText(self, state: RunText.state(of: replay.machine), paint: paint)
-    return arguments?.has(.json) == true ? text.json : text.text
-  }
-
   /// A run that ended well and can only be repaired by another run. Reopening it would leave it unfinished for good.
   fileprivate func refuseWithoutUndos(of machine: RunMachine) throws {
     guard case .ended(exit: 0) = machine.phase, undos.isEmpty, !irreversible.isEmpty else { return }

@@ -102,9 +102,7 @@ actor TeamSite {
       store.replay(entry).map { replay in
         TeamHTML.Task(
           Self.title(replay.start.plan), entry.row.state,
-          command: PendingListing(replay)?.next ?? RunText(replay, paint: Paint(isOn: false)).summary(
-            exit: .interrupted
-          ).next ?? "",
+          command: PendingListing(replay)?.next ?? replay.summary().next ?? "",
           link: "?run=\(entry.row.run)")
       }
     }

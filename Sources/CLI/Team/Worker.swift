@@ -69,10 +69,10 @@ struct Worker: Sendable {
     do {
       try await beginOrResume(entry, on: cluster, session)
       let machine = try RunStore().replay(entry.run).machine
-      if case .ended = machine.phase { return .ran(RunText.state(of: machine)) }
+      if case .ended = machine.phase { return .ran(machine.stateText) }
       // The run has lost its lock or its network.
       if let why = machine.takenOver ?? machine.pause { return .retry(why) }
-      return .ran((machine.hasActed ? nil : machine.interruption) ?? RunText.state(of: machine))
+      return .ran((machine.hasActed ? nil : machine.interruption) ?? machine.stateText)
     } catch {
       let code = session.report(error)
       let why = String(session.masked(Self.summary(of: error)).prefix(1000))
@@ -102,7 +102,7 @@ struct Worker: Sendable {
     let path = RunStore().path(of: entry.run)
     let replay = try RunStore().replay(path)
     if case .ended = replay.machine.phase { return }
-    if replay.machine.needsOperator { throw Stop(.needsPerson, RunText.state(of: replay.machine)) }
+    if replay.machine.needsOperator { throw Stop(.needsPerson, replay.machine.stateText) }
     guard replay.start.run == entry.run else {
       throw Stop(.needsPerson, "\(path) is the journal of another run")
     }

@@ -49,13 +49,17 @@ package struct RunPage: Sendable {
     let plan = machine.plan
     title = "Run: \(plan.runbook)" + (plan.cluster.map { " on \($0)" } ?? "")
     summary = plan.summary
-    state = RunText.state(of: machine)
-    tone = machine.tone
-    let closing = replay.closing(exit: nil)
+    state = machine.stateText
+    tone =
+      switch machine.exitCode {
+      case .done: .good
+      case .rolledBack, nil: .warning
+      default: .error
+      }
+    let closing = replay.summary()
     happened = closing.happened
     (undone, todo) = (closing.undone, closing.todo ?? [])
-    if case .ended(let exit) = machine.phase {
-      let code = ExitCode(rawValue: exit) ?? .internalError
+    if let code = machine.exitCode {
       next = machine.hasPendingWork ? machine.summary(exit: code, run: start.run).next : nil
     } else {
       next = replay.continuation
@@ -100,31 +104,6 @@ extension RunPage {
     happened = "Its last event was \(roughly(seconds(from: last.time, to: now))) ago."
     next = "belay watch \(replay.start.run)"
     (left, todo) = ([], [])
-  }
-}
-
-extension RunMachine {
-  fileprivate var tone: Paint.Tone {
-    guard case .ended(let exit) = phase else { return .warning }
-    return switch ExitCode(rawValue: exit) {
-    case .done: .good
-    case .rolledBack: .warning
-    default: .error
-    }
-  }
-}
-
-extension RunLog.Replay {
-  /// The command that goes on with a run that has not ended.
-  var continuation: String {
-    if machine.reopening != nil { return "belay rollback \(start.run)" }
-    return "belay resume \(start.run)" + (machine.waitingFor.map { " --approve \($0)" } ?? "")
-  }
-
-  /// The summary that the run recorded at its end. A run that has not ended gets one now.
-  func closing(exit: ExitCode?) -> RunSummary {
-    if case .ended = machine.phase, case .ended(_, let written)? = events.last?.event { return written }
-    return machine.summary(exit: exit ?? .interrupted, run: start.run)
   }
 }
 

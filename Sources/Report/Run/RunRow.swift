@@ -21,13 +21,13 @@ package struct RunRow: Hashable, Sendable {
   package init(_ replay: RunLog.Replay) {
     let machine = replay.machine
     run = replay.start.run
-    state = RunText.state(of: machine)
+    state = machine.stateText
     cluster = machine.plan.cluster
     runbook = machine.plan.runbook
     started = replay.events.first?.time
     seconds = replay.seconds
     operatorName = replay.start.operatorName
-    hasEnded = if case .ended = machine.phase { true } else { false }
+    hasEnded = machine.exitCode != nil
     hasPendingWork = machine.hasPendingWork
     undoCount = hasPendingWork ? machine.pendingWork.count { $0.kind == .undo || $0.kind == .unknown } : 0
   }

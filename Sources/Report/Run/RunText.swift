@@ -3,32 +3,25 @@ package import Model
 import Planning
 import Platform
 
-/// A run as told from its journal: what was planned, what happened, how it ended.
-package struct RunText {
-  private let replay: RunLog.Replay
-  private let paint: Paint
-
-  package init(_ replay: RunLog.Replay, paint: Paint) {
-    self.replay = replay
-    self.paint = paint
+extension RunMachine {
+  /// Nil if the run has not ended.
+  package var exitCode: ExitCode? {
+    if case .ended(let exit) = phase { ExitCode(rawValue: exit) ?? .internalError } else { nil }
   }
 
-  private var machine: RunMachine { replay.machine }
-  private var start: RunLog.Start { replay.start }
-
-  /// The state of a run, for example `done`, `rolled back` or `taken over`.
-  package static func state(of machine: RunMachine) -> String {
-    guard case .ended(let exit) = machine.phase else {
-      if machine.reopening != nil { return "rollback not finished" }
-      if machine.takenOver != nil { return "taken over" }
-      if machine.isOnlyWaiting {
-        let nodes = Set(machine.lateDebts.compactMap(\.node?.rawValue)).sorted()
+  /// For example `done`, `rolled back` or `taken over`.
+  package var stateText: String {
+    guard case .ended(let exit) = phase else {
+      if reopening != nil { return "rollback not finished" }
+      if takenOver != nil { return "taken over" }
+      if isOnlyWaiting {
+        let nodes = Set(lateDebts.compactMap(\.node?.rawValue)).sorted()
         return "waits for \(nodes.commaList)"
       }
-      if machine.halt != nil {
-        return "paused" + (machine.openTurns.first.map { " before \($0.node)" } ?? "")
+      if halt != nil {
+        return "paused" + (openTurns.first.map { " before \($0.node)" } ?? "")
       }
-      return machine.waitingFor.map { "waits for an approval at \($0)" } ?? "not ended"
+      return waitingFor.map { "waits for an approval at \($0)" } ?? "not ended"
     }
     switch ExitCode(rawValue: exit) {
     case .done: return "done"
@@ -39,12 +32,31 @@ package struct RunText {
     }
   }
 
+}
+
+/// A run as told from its journal: what was planned, what happened, how it ended.
+extension RunLog.Replay {
   /// The summary that the run recorded at its end, or a new one if it has not ended.
-  package func summary(exit: ExitCode) -> RunSummary { replay.closing(exit: exit) }
+  package func summary(exit: ExitCode = .interrupted) -> RunSummary {
+    if machine.exitCode != nil, case .ended(_, let written)? = events.last?.event { return written }
+    return machine.summary(exit: exit, run: start.run)
+  }
+
+  /// The command that goes on with a run that has not ended.
+  var continuation: String {
+    if machine.reopening != nil { return "belay rollback \(start.run)" }
+    return "belay resume \(start.run)" + (machine.waitingFor.map { " --approve \($0)" } ?? "")
+  }
+
+  /// From the first event to the last one; nil if there is none.
+  var seconds: Double? {
+    guard let first = events.first, let last = events.last else { return nil }
+    return Report.seconds(from: first.time, to: last.time)
+  }
 
   /// The summary at the end of a run: four lines after a failure, fewer after success.
   /// `isShown`: `belay show` prints it, and need not name itself.
-  package func closing(exit: ExitCode, isShown: Bool = false) -> String {
+  package func closing(exit: ExitCode, paint: Paint, isShown: Bool = false) -> String {
     let summary = summary(exit: exit)
     let isGood = exit == .done
     var text =
@@ -67,28 +79,28 @@ package struct RunText {
     return text + (isShown && next == show ? "" : "next           \(next)\n")
   }
 
-  package var text: String {
+  package func text(paint: Paint) -> String {
     let plan = machine.plan
     var text = paint("Run \(start.run)", .strong) + "  \(plan.runbook)"
     if let cluster = plan.cluster { text += " on cluster \(cluster)" }
-    text += ": \(RunText.state(of: machine))\n"
+    text += ": \(machine.stateText)\n"
     text +=
       "  by \(visible(start.operatorName)) on \(visible(start.host)), belay \(start.belay), plan \(start.planDigest.prefix(16))\n"
     for (name, value) in plan.inputs.sorted(by: { $0.key < $1.key }) {
       text += "  \(name) = \(visibleLines(value.text, indent: 4))\n"
     }
-    text += log()
-    guard case .ended(let exit) = machine.phase else {
-      return text + "This run has not ended. Continue with: \(replay.continuation)\n"
+    text += log(paint: paint)
+    guard let exit = machine.exitCode else {
+      return text + "This run has not ended. Continue with: \(continuation)\n"
     }
-    return text + closing(exit: ExitCode(rawValue: exit) ?? .internalError, isShown: true)
+    return text + closing(exit: exit, paint: paint, isShown: true)
   }
 
   /// What happened, with all output. `steps`: only at these.
-  package func log(of steps: [StepID]? = nil) -> String {
+  package func log(of steps: [StepID]? = nil, paint: Paint) -> String {
     let progress = ProgressText(plan: machine.plan, paint: paint, isVerbose: true)
     var text = paint("What happened", .strong) + "\n"
-    for (time, event) in replay.events where steps.map({ event.step.map($0.contains) ?? false }) ?? true {
+    for (time, event) in events where steps.map({ event.step.map($0.contains) ?? false }) ?? true {
       guard let line = progress.line(for: event) else { continue }
       text += "  \(paint(clock(time), .dim)) "
       text += line.split(separator: "\n").joined(separator: "\n           ") + "\n"
@@ -96,19 +108,16 @@ package struct RunText {
     return text
   }
 
-  package static func json(_ replay: RunLog.Replay, exit: ExitCode?) -> String {
-    let machine = replay.machine
-    var code = exit
-    if case .ended(let ended) = machine.phase { code = code ?? ExitCode(rawValue: ended) }
-    let summary = machine.summary(exit: code ?? .interrupted, run: replay.start.run)
+  package func json(exit: ExitCode? = nil) -> String {
+    let summary = machine.summary(exit: exit ?? machine.exitCode ?? .interrupted, run: start.run)
     let approvals = machine.signatures.map {
       Value(fields: ["purpose": $0.purpose.rawValue, "principal": $0.person, "fingerprint": $0.fingerprint])
     }
     return jsonLine([
-      "format": 1, "run": replay.start.run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
-      "plan_digest": replay.start.planDigest, "state": state(of: machine),
-      "started": replay.events.first?.time.description, "seconds": replay.seconds,
-      "by": replay.start.operatorName, "exit": exit?.rawValue, "happened": summary.happened,
+      "format": 1, "run": start.run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
+      "plan_digest": start.planDigest, "state": machine.stateText,
+      "started": events.first?.time.description, "seconds": seconds,
+      "by": start.operatorName, "exit": exit?.rawValue, "happened": summary.happened,
       "approvals": approvals, "undone": summary.undone, "owed": summary.owed,
       "todo": summary.todo ?? [String](),
     ])

@@ -44,10 +44,10 @@ package struct RunTrace {
     let machine = replay.machine
     var span = attributes([
       "belay.run": replay.start.run.rawValue, "belay.cluster": machine.plan.cluster?.rawValue,
-      "belay.operator": replay.start.operatorName, "belay.state": RunText.state(of: machine),
+      "belay.operator": replay.start.operatorName, "belay.state": machine.stateText,
     ])
     if case .ended(let exit) = machine.phase {
-      span["status"] = status(isGood: exit == 0, replay.closing(exit: nil).happened)
+      span["status"] = status(isGood: exit == 0, replay.summary().happened)
     }
     // The later processes of a run are parts of the first one.
     if earlier > 0 { span["parentSpanId"] = .string(id("process 0")) }

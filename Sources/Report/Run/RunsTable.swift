@@ -51,11 +51,3 @@ package struct RunsTable {
 package func seconds(from start: Timestamp, to end: Timestamp) -> Double {
   Double(end.millisecondsSince1970 - start.millisecondsSince1970) / 1000
 }
-
-extension RunLog.Replay {
-  /// From the first event to the last one; nil if there is none.
-  var seconds: Double? {
-    guard let first = events.first, let last = events.last else { return nil }
-    return Report.seconds(from: first.time, to: last.time)
-  }
-}
