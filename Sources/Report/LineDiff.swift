@@ -1,7 +1,26 @@
-enum DiffLine: Hashable, Sendable {
-  case kept(String)
-  case removed(String)
-  case added(String)
+import Model
+
+struct DiffLine: Hashable, Sendable {
+  /// A gap stands for unchanged lines that are left out.
+  enum Kind: String { case kept, removed, added, gap }
+
+  var kind: Kind
+  var text: String
+
+  static func kept(_ text: String) -> Self { Self(kind: .kept, text: text) }
+  static func removed(_ text: String) -> Self { Self(kind: .removed, text: text) }
+  static func added(_ text: String) -> Self { Self(kind: .added, text: text) }
+
+  var style: (sign: String, tone: Paint.Tone?) {
+    switch kind {
+    case .kept: (" ", nil)
+    case .removed: ("-", .error)
+    case .added: ("+", .good)
+    case .gap: ("…", .dim)
+    }
+  }
+
+  var signed: String { "\(style.sign) \(text)" }
 }
 
 /// The difference by lines. Long texts are shown as fully replaced, because the diff needs quadratic memory.
@@ -11,34 +30,20 @@ func lineDiff(from old: String, to new: String) -> [DiffLine] {
 
 func lineDiff(from a: [String], to b: [String]) -> [DiffLine] {
   guard a.count * b.count <= 4_000_000 else { return a.map { .removed($0) } + b.map { .added($0) } }
-  let difference = b.difference(from: a)
-  var removed: Set<Int> = []
-  var added: Set<Int> = []
-  for change in difference {
+  var old = a.map(DiffLine.kept)[...]
+  var new = b.map(DiffLine.kept)
+  for change in b.difference(from: a) {
     switch change {
-    case .remove(let offset, _, _): removed.insert(offset)
-    case .insert(let offset, _, _): added.insert(offset)
+    case .remove(let offset, _, _): old[offset].kind = .removed
+    case .insert(let offset, _, _): new[offset].kind = .added
     }
   }
   var result: [DiffLine] = []
-  var i = 0
-  var j = 0
-  while i < a.count || j < b.count {
-    if i < a.count, removed.contains(i) {
-      result.append(.removed(a[i]))
-      i += 1
-    } else if j < b.count, added.contains(j) {
-      result.append(.added(b[j]))
-      j += 1
-    } else if i < a.count, j < b.count {
-      result.append(.kept(a[i]))
-      i += 1
-      j += 1
-    } else {
-      break
-    }
+  for line in new {
+    while old.first?.kind == .removed { result.append(old.removeFirst()) }
+    result.append(line.kind == .kept ? old.removeFirst() : line)
   }
-  return result
+  return result + old
 }
 
 private func lines(_ text: String) -> [String] {
@@ -49,11 +54,21 @@ private func lines(_ text: String) -> [String] {
 
 /// Only the lines that differ, with `- ` or `+ ` before them.
 package func changedLines(from old: String, to new: String) -> [String] {
-  lineDiff(from: old, to: new).compactMap { line in
-    switch line {
-    case .kept: nil
-    case .removed(let text): "- \(text)"
-    case .added(let text): "+ \(text)"
-    }
+  lineDiff(from: old, to: new).filter { $0.kind != .kept }.map(\.signed)
+}
+
+/// The changed lines with some context, and gaps for the rest. Keeps all lines if only a few would be left out.
+func withGaps(_ lines: [DiffLine]) -> [DiffLine] {
+  let context = 4
+  let changed = lines.indices.filter { lines[$0].kind != .kept }
+  let near = changed.flatMap { ($0 - context..<$0 + context + 1).clamped(to: lines.indices) }
+    .withoutRepetitions
+  guard lines.count - near.count > 8 else { return lines }
+  var shown: [DiffLine] = []
+  for (previous, index) in zip([-1] + near, near + [lines.count]) {
+    let hidden = index - previous - 1
+    if hidden > 0 { shown.append(DiffLine(kind: .gap, text: "\(hidden) lines stay as they are")) }
+    if index < lines.count { shown.append(lines[index]) }
   }
+  return shown
 }

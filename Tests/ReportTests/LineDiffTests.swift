@@ -20,18 +20,8 @@ import Testing
       let old = text(&generator)
       let new = text(&generator)
       let diff = lineDiff(from: old.joined(separator: "\n"), to: new.joined(separator: "\n"))
-      let before = diff.compactMap { line -> String? in
-        switch line {
-        case .kept(let text), .removed(let text): text
-        case .added: nil
-        }
-      }
-      let after = diff.compactMap { line -> String? in
-        switch line {
-        case .kept(let text), .added(let text): text
-        case .removed: nil
-        }
-      }
+      let before = diff.filter { $0.kind != .added }.map(\.text)
+      let after = diff.filter { $0.kind != .removed }.map(\.text)
       #expect(before == old && after == new, "\(old) → \(new)")
     }
   }

@@ -25,13 +25,7 @@ extension PlanComparison {
         lines.prose([Span(entry.heading, .strong)])
       }
       lines.prose([Span(entry.mark), Span(entry.difference.text)], indent: 2, hang: 4)
-      for line in entry.lines {
-        switch line {
-        case .kept: break
-        case .removed(let text): lines.exact([], Span("- \(text)", .error), indent: 6)
-        case .added(let text): lines.exact([], Span("+ \(text)", .good), indent: 6)
-        }
-      }
+      for line in entry.lines { lines.exact([], Span(line.signed, line.style.tone), indent: 6) }
     }
     return lines.text
   }
@@ -77,16 +71,9 @@ extension PlanComparison.Entry {
   }
 
   fileprivate var json: Value {
-    let lines = lines.compactMap { line -> Value? in
-      switch line {
-      case .kept: nil
-      case .removed(let text): ["change": "removed", "text": .string(text)]
-      case .added(let text): ["change": "added", "text": .string(text)]
-      }
-    }
-    return [
-      "about": .string(group), "name": .string(difference.name),
-      "change": .string(difference.change.rawValue), "text": .string(difference.text), "lines": .array(lines),
-    ]
+    Value(fields: [
+      "about": group, "name": difference.name, "change": difference.change.rawValue, "text": difference.text,
+      "lines": lines.map { Value(fields: ["change": $0.kind.rawValue, "text": $0.text]) },
+    ])
   }
 }

@@ -90,7 +90,7 @@ private struct Pages {
     var fields: Value = .null
 
     func changes(to new: Lines) -> [DiffLine] {
-      let lines = lineDiff(from: shown, to: new.shown).filter { if case .kept = $0 { false } else { true } }
+      let lines = lineDiff(from: shown, to: new.shown).filter { $0.kind != .kept }
       return lines.isEmpty ? fieldChanges(fields, new.fields, at: "") : lines
     }
   }
@@ -141,29 +141,15 @@ extension PlanPage.StepPart {
     for detail in details {
       switch detail {
       case .fact(let fact): lines.append("\(fact.label): \(fact.text)")
-      case .undo(let actions):
-        lines += actions.flatMap { action in action.lines.map { "undo @\(action.place) \($0)" } }
       case .action(let action):
-        switch action.work {
-        case .script(let script, let input):
-          lines += script.map { "@\(action.place) \($0)" } + input.map { "reads \($0)" }
-        case .act(let act, let seen):
-          lines += ["@\(action.place) \(act)"] + (seen.map { ["\($0.label): \($0.text)"] } ?? [])
-        case .file(let file):
-          lines += ["@\(action.place) \(file.title)", "now: \(file.now)"] + file.lines.compactMap(\.content)
+        lines += action.lines.map { "\(action.isUndo ? "undo " : "")@\(action.place) \($0)" }
+        lines += action.input.map { "reads \($0)" }
+        if let fact = action.before { lines.append("\(fact.label): \(fact.text)") }
+        lines += (action.diff ?? []).filter { [.kept, .added].contains($0.kind) }.map {
+          "content: \($0.text)"
         }
       }
     }
     return lines
-  }
-}
-
-extension PlanPage.FileChange.Line {
-  /// The line in the new version of the file.
-  fileprivate var content: String? {
-    switch self {
-    case .kept(let text), .added(let text): "content: \(text)"
-    case .removed, .gap: nil
-    }
   }
 }

@@ -50,60 +50,33 @@ package struct PlanHTML {
     // Group consecutive facts into one list.
     var open: [PlanPage.Fact] = []
     for detail in step.details {
-      if case .fact(let fact) = detail {
-        open.append(fact)
-        continue
-      }
-      text += HTML.facts(open)
-      open = []
       switch detail {
-      case .fact: break
-      case .action(let action): text += self.text(action)
-      case .undo(let actions): text += actions.map { self.text($0, label: "undo ") }.joined()
+      case .fact(let fact): open.append(fact)
+      case .action(let action):
+        text += HTML.facts(open) + self.text(action)
+        open = []
       }
     }
     return text + HTML.facts(open) + "</section>\n"
   }
 
   private func text(_ action: PlanPage.Action) -> String {
-    switch action.work {
-    case .script(let lines, let input):
-      return script(lines, at: action.place)
-        + (input.isEmpty ? "" : "<p class=\"soft\">which reads</p>\n\(HTML.block(input))")
-    case .act(let title, let seen):
-      return sentence(title, at: action.place) + HTML.facts([seen].compactMap(\.self))
-    case .file(let file):
-      return sentence(file.title, at: action.place)
-        + HTML.facts([PlanPage.Fact(label: "now", text: file.now)])
-        + "<pre class=\"diff\">" + file.lines.map(line).joined() + "</pre>\n"
+    let (on, place) = (
+      "<span class=\"soft\">\(action.isUndo ? "undo " : "")on</span>", HTML.text(action.place)
+    )
+    if action.isScript {
+      return "<p class=\"at\">\(on) \(place)</p>\n\(HTML.block(action.lines))"
+        + (action.input.isEmpty ? "" : "<p class=\"soft\">which reads</p>\n\(HTML.block(action.input))")
     }
-  }
-
-  private func line(_ line: PlanPage.FileChange.Line) -> String {
-    func marked(_ sign: String, _ style: String, _ text: String) -> String {
-      "<span class=\"line \(style)\"><b class=\"sign\">\(sign) </b>\(HTML.text(text))</span>"
+    let diff = action.diff?.map { line in
+      HTML.element(
+        "span", "line \(line.kind.rawValue)",
+        "<b class=\"sign\">\(line.style.sign) </b>\(HTML.text(line.text))")
     }
-    return switch line {
-    case .kept(let text): marked(" ", "kept", text)
-    case .removed(let text): marked("-", "removed", text)
-    case .added(let text): marked("+", "added", text)
-    case .gap(let count): marked("…", "gap", "\(count) lines stay as they are")
-    }
-  }
-
-  private func text(_ action: PlanReview.Action, label: String = "") -> String {
-    action.isScript
-      ? script(action.lines, at: action.place, label: label)
-      : sentence(action.lines.joined(separator: " "), at: action.place, label: label)
-  }
-
-  private func script(_ lines: [String], at place: String, label: String = "") -> String {
-    "<p class=\"at\"><span class=\"soft\">\(label)on</span> \(HTML.text(place))</p>\n\(HTML.block(lines))"
-  }
-
-  private func sentence(_ text: String, at place: String, label: String = "") -> String {
-    "<p><span class=\"soft\">\(label)on</span> <span class=\"quiet\">\(HTML.text(place))</span>: "
-      + "\(HTML.text(text))</p>\n"
+    return
+      "<p>\(on) <span class=\"quiet\">\(place)</span>: \(HTML.text(action.lines.joined(separator: " ")))</p>\n"
+      + HTML.facts([action.before].compactMap(\.self))
+      + (diff.map { "<pre class=\"diff\">\($0.joined())</pre>\n" } ?? "")
   }
 
   private var membership: String {
@@ -125,7 +98,7 @@ package struct PlanHTML {
       let undos = rollback.undos.map { undo in
         let after = undo.membership.map { "<p>then \(HTML.text($0.names)): \(HTML.text($0.numbers))</p>\n" }
         return "<li><code>\(HTML.text(undo.step.rawValue))</code>\n"
-          + undo.actions.map { text($0) }.joined() + (after ?? "") + "</li>\n"
+          + undo.actions.map { text(PlanPage.Action($0)) }.joined() + (after ?? "") + "</li>\n"
       }
       let summary = "at \(failing.commaList)<span class=\"soft\">\(HTML.text(rollback.opening))</span>"
       let more = rollback.more > 0 ? "<p>\(HTML.text(rollback.moreText))</p>\n" : ""

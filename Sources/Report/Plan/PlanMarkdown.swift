@@ -45,36 +45,19 @@ package struct PlanMarkdown {
       "- **\(Markdown.words(fact.label)):** "
         + (fact.isCode ? Markdown.code(fact.text) : Markdown.words(fact.text)) + "\n"
     case .action(let action): text(action)
-    case .undo(let actions): actions.map { text($0, label: "undo, ") }.joined()
     }
   }
 
   private func text(_ action: PlanPage.Action) -> String {
-    let place = "- on \(Markdown.code(action.place)):"
-    switch action.work {
-    case .script(let lines, let input):
-      let reads = input.isEmpty ? "" : "- which reads:\n\n\(Markdown.block(input, ""))\n"
-      return "\(place)\n\n\(Markdown.block(lines, "sh"))\n\(reads)"
-    case .act(let title, let seen):
-      return "\(place) \(Markdown.words(title))\n" + (seen.map { self.text(.fact($0)) } ?? "")
-    case .file(let file):
-      let lines = file.lines.map { line in
-        switch line {
-        case .kept(let text): "  \(text)"
-        case .removed(let text): "- \(text)"
-        case .added(let text): "+ \(text)"
-        case .gap(let count): "@@ \(count) lines stay as they are @@"
-        }
-      }
-      return "\(place) \(Markdown.words(file.title))\n- **now:** \(Markdown.words(file.now))\n\n"
-        + Markdown.block(lines, "diff") + "\n"
+    let place = "- \(action.isUndo ? "undo, " : "")on \(Markdown.code(action.place)):"
+    if action.isScript {
+      let reads = action.input.isEmpty ? "" : "- which reads:\n\n\(Markdown.block(action.input, ""))\n"
+      return "\(place)\n\n\(Markdown.block(action.lines, "sh"))\n\(reads)"
     }
-  }
-
-  private func text(_ action: PlanReview.Action, label: String) -> String {
-    let start = "- \(label)on \(Markdown.code(action.place)):"
-    guard action.isScript else { return "\(start) \(Markdown.words(action.lines.joined(separator: " ")))\n" }
-    return "\(start)\n\n\(Markdown.block(action.lines, "sh"))\n"
+    let diff = action.diff?.map { $0.kind == .gap ? "@@ \($0.text) @@" : $0.signed }
+    return "\(place) \(Markdown.words(action.lines.joined(separator: " ")))\n"
+      + (action.before.map { text(.fact($0)) } ?? "")
+      + (diff.map { "\n\(Markdown.block($0, "diff"))\n" } ?? "")
   }
 
   private var membership: String {
@@ -101,7 +84,7 @@ package struct PlanMarkdown {
         body += "\(index + 1)) \(Markdown.code(undo.step.rawValue))"
         body +=
           undo.membership.map { ": then \(Markdown.code($0.names)): \(Markdown.words($0.numbers))" } ?? ""
-        body += "\n\n" + undo.actions.map { text($0, label: "") }.joined()
+        body += "\n\n" + undo.actions.map { text(PlanPage.Action($0)) }.joined()
       }
       if rollback.more > 0 { body += "- \(rollback.moreText)\n" }
       if !rollback.stays.isEmpty { body += "- **stays:** \(Markdown.words(rollback.staysText))\n" }

@@ -1,13 +1,13 @@
 import Model
 
 extension PlanPage {
-  package struct List: Hashable, Sendable {
-    package var title: String
-    package var rows: [Fact]
+  struct List: Hashable, Sendable {
+    var title: String
+    var rows: [Fact]
   }
 
   /// Facts about the plan as a whole, shown after the steps and rollbacks.
-  package var lists: [List] {
+  var lists: [List] {
     func rows(_ entries: [PlanReview.Restoring], _ tone: Paint.Tone?) -> [Fact] {
       entries.map { Fact(label: $0.step.rawValue, text: $0.what, tone: tone) }
     }

@@ -72,24 +72,20 @@ struct StepParts {
 
   private func actions(of step: PlannedStep) -> [PlanPage.Detail] {
     let hasBatches = step.tasks.contains { $0.batch > 0 }
-    var actions: [(batch: Int, action: PlanPage.Action)] = []
-    for task in step.tasks {
-      guard let work = PlanPage.Action.Work(task.work) else { continue }
-      let place = task.placeText
-      if let last = actions.last, last.batch == task.batch, last.action.work == work {
-        if last.action.place != place { actions[actions.count - 1].action.place += ", \(place)" }
-      } else {
-        actions.append((task.batch, PlanPage.Action(place: place, work: work)))
-      }
-    }
     var details: [PlanPage.Detail] = []
-    var batch = -1
-    for (number, action) in actions {
-      if hasBatches, number != batch {
-        details.append(.fact(PlanPage.Fact(label: "batch", text: "\(number + 1)")))
-        batch = number
+    var batch: Int?
+    for task in step.tasks {
+      guard var action = PlanPage.Action(task.work) else { continue }
+      if hasBatches, task.batch != batch {
+        details.append(.fact(PlanPage.Fact(label: "batch", text: "\(task.batch + 1)")))
       }
-      details.append(.action(action))
+      batch = task.batch
+      action.place = task.placeText
+      if case .action(let last)? = details.last, let both = last.merged(with: action) {
+        details[details.count - 1] = .action(both)
+      } else {
+        details.append(.action(action))
+      }
     }
     return details
   }
@@ -163,7 +159,7 @@ struct StepParts {
       let check = step.undoCheck.map {
         "expects within \(Int($0.withinSeconds.rounded(.up))) s: \($0.expect)"
       }
-      return [.undo(step.undoActions)]
+      return step.undoActions.map { .action(PlanPage.Action($0, isUndo: true)) }
         + [limit, check].compactMap(\.self).map { .fact(PlanPage.Fact(label: "undo", text: $0)) }
     }
   }

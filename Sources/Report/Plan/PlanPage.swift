@@ -5,88 +5,73 @@ package import Planning
 /// this, so they show the same facts. Texts are raw: each format has one function that escapes control characters and
 /// markup.
 package struct PlanPage: Hashable, Sendable {
-  package var runbook: String
-  package var cluster: String?
-  package var summary: String
-  package var isApplyable: Bool
-  package var inputs: [Fact]
-  package var facts: [Fact]
-  package var notes: [Note]
-  package var steps: [StepPart]
+  var runbook: String
+  var cluster: String?
+  var summary: String
+  var isApplyable: Bool
+  var inputs: [Fact]
+  var facts: [Fact]
+  var notes: [Note]
+  var steps: [StepPart]
   /// The membership before the run, and after each act that changes it.
-  package var membership: [TimelineEntry]
+  var membership: [TimelineEntry]
   package var review: PlanReview
   /// Shell code at the beginning of every command on a node.
-  package var beforeRun: [String]
+  var beforeRun: [String]
   /// For example `4 acts, 5 checks`.
-  package var counts: String
+  var counts: String
 
-  package struct Fact: Hashable, Sendable {
-    package var label: String
-    package var text: String
-    package var tone: Paint.Tone?
+  struct Fact: Hashable, Sendable {
+    var label: String
+    var text: String
+    var tone: Paint.Tone?
     /// Whether the text is code.
-    package var isCode = false
+    var isCode = false
   }
 
   /// Something that a reviewer must not miss.
-  package struct Note: Hashable, Sendable {
-    package enum Kind: String, Hashable, Sendable { case refused, danger, warning }
-    package var kind: Kind
-    package var text: String
+  struct Note: Hashable, Sendable {
+    enum Kind: String, Hashable, Sendable { case refused, danger, warning }
+    var kind: Kind
+    var text: String
   }
 
-  package struct StepPart: Hashable, Sendable {
-    package var number: Int
-    package var id: StepID
-    package var role: Step.Role
-    package var title: String
+  struct StepPart: Hashable, Sendable {
+    var number: Int
+    var id: StepID
+    var role: Step.Role
+    var title: String
     /// Why the step is skipped; nil if it runs or may run.
-    package var skipped: String?
-    package var details: [Detail]
-    package var isPointOfNoReturn: Bool
-    package var isRefused: Bool
-    package var needs: [StepID]
+    var skipped: String?
+    var details: [Detail]
+    var isPointOfNoReturn: Bool
+    var isRefused: Bool
+    var needs: [StepID]
     /// The nodes on which it runs; empty for a check without a command.
-    package var places: [String]
+    var places: [String]
     /// The node for which a loop at the top of the runbook repeats this step.
-    package var loopNode: String?
+    var loopNode: String?
   }
 
-  package enum Detail: Hashable, Sendable {
+  enum Detail: Hashable, Sendable {
     case action(Action)
     case fact(Fact)
-    case undo([PlanReview.Action])
   }
 
-  /// One command, file or act, on one node or the same on several nodes.
-  package struct Action: Hashable, Sendable {
-    package var place: String
-    package var work: Work
-
-    package enum Work: Hashable, Sendable {
-      /// The lines of a shell command, and its standard input.
-      case script([String], input: [String])
-      /// A built-in act, and the state that it finds.
-      case act(String, seen: Fact?)
-      case file(FileChange)
-    }
-  }
-
-  package struct FileChange: Hashable, Sendable {
-    /// For example `write /etc/x (mode 0644)`.
-    package var title: String
-    /// The current state of the file, in words.
-    package var now: String
-    package var lines: [Line]
-
-    package enum Line: Hashable, Sendable {
-      case kept(String)
-      case removed(String)
-      case added(String)
-      /// The number of unchanged lines that are left out.
-      case gap(Int)
-    }
+  /// One command, built-in act or undo, on one node or the same on several nodes.
+  struct Action: Hashable, Sendable {
+    var place = ""
+    /// The lines of a shell command, or the description of a built-in act.
+    var lines: [String]
+    var isScript = false
+    /// Whether it is marked as the undo of its step.
+    var isUndo = false
+    /// The standard input of a command.
+    var input: [String] = []
+    /// The state that a built-in act finds.
+    var before: Fact?
+    /// Nil unless the act writes a file.
+    var diff: [DiffLine]?
   }
 }
 

@@ -71,47 +71,26 @@ package struct PlanText {
       case .fact(let fact):
         lines.prose([Span("\(fact.label): ", fact.tone ?? .dim), Span(fact.text)], indent: 5, hang: 7)
       case .action(let action): write(action, &lines)
-      case .undo(let actions):
-        for action in actions {
-          write(action.lines, at: action.place, label: Span("undo: ", .dim), indent: 5, &lines)
-        }
       }
     }
   }
 
   private static func write(_ action: PlanPage.Action, _ lines: inout TerminalLines) {
-    switch action.work {
-    case .script(let script, let input):
-      write(script, at: action.place, label: nil, indent: 5, &lines)
-      if !input.isEmpty { lines.prose([Span("reads:", .dim)], indent: 7) }
-      for line in input { lines.exact([], Span(line), indent: 9) }
-    case .act(let title, let seen):
-      write([title], at: action.place, label: nil, indent: 5, &lines)
-      if let seen { lines.prose([Span("\(seen.label): ", .dim), Span(seen.text)], indent: 7, hang: 9) }
-    case .file(let file):
-      write([file.title], at: action.place, label: nil, indent: 5, &lines)
-      lines.prose([Span("now: ", .dim), Span(file.now)], indent: 7, hang: 9)
-      for line in file.lines {
-        switch line {
-        case .kept(let text): lines.exact([], Span("  \(text)"), indent: 7, hang: 9)
-        case .removed(let text): lines.exact([], Span("- \(text)", .error), indent: 7, hang: 9)
-        case .added(let text): lines.exact([], Span("+ \(text)", .good), indent: 7, hang: 9)
-        case .gap(let count): lines.prose([Span("  … \(count) lines stay as they are", .dim)], indent: 7)
-        }
-      }
-    }
-  }
-
-  /// A script of one line stands on the same line as its node.
-  private static func write(
-    _ script: [String], at place: String, label: Span?, indent: Int, _ lines: inout TerminalLines
-  ) {
-    let head = [label, Span("@\(place)", .quiet)].compactMap(\.self)
-    if script.count == 1, place.count <= 24 {
-      lines.exact(head + [Span(" ")], Span(script[0]), indent: indent)
+    let head = (action.isUndo ? [Span("undo: ", .dim)] : []) + [Span("@\(action.place)", .quiet)]
+    // A script of one line stands on the same line as its node.
+    if action.lines.count == 1, action.place.count <= 24 {
+      lines.exact(head + [Span(" ")], Span(action.lines[0]), indent: 5)
     } else {
-      lines.prose(head, indent: indent, hang: indent + 2)
-      for line in script { lines.exact([], Span(line), indent: indent + 2) }
+      lines.prose(head, indent: 5, hang: 7)
+      for line in action.lines { lines.exact([], Span(line), indent: 7) }
+    }
+    if !action.input.isEmpty { lines.prose([Span("reads:", .dim)], indent: 7) }
+    for line in action.input { lines.exact([], Span(line), indent: 9) }
+    if let fact = action.before {
+      lines.prose([Span("\(fact.label): ", .dim), Span(fact.text)], indent: 7, hang: 9)
+    }
+    for line in action.diff ?? [] {
+      lines.exact([], Span((line.kind == .gap ? "  " : "") + line.signed, line.style.tone), indent: 7)
     }
   }
 

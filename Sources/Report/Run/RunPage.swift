@@ -6,7 +6,7 @@ package import Platform
 /// Everything that a review of a run shows, in reading order. HTML and Markdown are made from this. Texts are raw: each
 /// format escapes them.
 package struct RunPage: Sendable {
-  package typealias Fact = PlanPage.Fact
+  typealias Fact = PlanPage.Fact
 
   var title: String
   var summary: String
