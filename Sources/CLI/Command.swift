@@ -40,14 +40,7 @@ package enum CommandLineTool {
     let words = commandFirst(words)
     let session = Session(noColor: words.prefix { $0 != "--" }.contains("--no-color"))
     do {
-      let code: ExitCode
-      do {
-        code = try await dispatch(words, session)
-        await session.finishRecords()
-      } catch {
-        await session.finishRecords()
-        throw error
-      }
+      let code = try await withCleanup(session.finishRecords) { try await dispatch(words, session) }
       guard let lost = session.lostOutput else { return code }
       session.fail("not everything could be shown: \(lost.description)")
       // The exit code of a run tells what became of the cluster.

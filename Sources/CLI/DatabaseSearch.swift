@@ -1,3 +1,4 @@
+import Report
 import Execution
 import Model
 import Platform
@@ -42,7 +43,7 @@ enum DatabaseSearch {
   static func system(
     on nodes: [Node], known: [String], _ arguments: Arguments, _ session: Session
   ) async throws -> String {
-    let transport = try SSHTransport(try await SSHEndpoint.all(nodes, arguments), arguments, session)
+    let transport = try await session.transport(to: SSHEndpoint.all(nodes, arguments), arguments)
     let answers = await inParallel(nodes) { node -> (found: Set<String>, problem: String?) in
       do throws(TransportFailure) {
         let result = try await transport.run(

@@ -56,7 +56,7 @@ extension Workspace {
   /// Diagnoses the cluster. If no node is reachable, belay reports only that.
   func diagnose() async throws -> Diagnosis.Report {
     let observation = await observer?.observeSettled(patience: .seconds(3))
-    try refuseSilence(observation)
+    try observation?.refuseIfUnreachable()
     return try await Diagnosis(
       planner: planner, transport: transport, observer: observer, secrets: secrets.values
     ).report(

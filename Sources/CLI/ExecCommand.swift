@@ -22,7 +22,7 @@ extension Command {
     }
     let command = commandLine(words)
     let nodes = try await session.nodes(chosen, arguments)
-    let transport = try SSHTransport(try await SSHEndpoint.all(nodes, arguments), arguments, session)
+    let transport = try await session.transport(to: SSHEndpoint.all(nodes, arguments), arguments)
     let answers = try await inParallel(nodes, atMost: arguments.forks()) { await ask($0, command, transport) }
     await transport.close()
     let groups = ExecGroup.folded(answers)

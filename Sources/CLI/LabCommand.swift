@@ -1,3 +1,4 @@
+import Report
 import Lab
 import Model
 import Platform

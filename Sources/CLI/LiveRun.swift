@@ -59,14 +59,7 @@ final class LiveRun: Sendable {
       await drawing.value
       live.session.showBelow(nil)
     }
-    do {
-      let result = try await body()
-      await end()
-      return result
-    } catch {
-      await end()
-      throw error
-    }
+    return try await withCleanup(end, after: body)
   }
 
   private func draw() async {

@@ -1,3 +1,4 @@
+import Report
 import Expressions
 import Loading
 import Model

@@ -1,3 +1,4 @@
+import Report
 import Journal
 import Model
 import Planning

@@ -19,7 +19,14 @@ extension Command {
     }
     var (isHealthy, isReached) = (true, false)
     for cluster in try await session.clusters(arguments) {
-      let (seen, lock) = try await cluster.standing(arguments, session)
+      let (seen, lock) = try await cluster.withAccess(arguments, session) {
+        ($0.observation, await $0.lock.read())
+      }
+      guard let seen else {
+        throw Stop(
+          .invalid, "there is no system \(cluster.system.value), so belay cannot ask \(cluster.name)",
+          help: "`belay check` says what is missing")
+      }
       let status = StatusText(cluster, seen, paint: session.outputPaint)
       isHealthy = isHealthy && status.isHealthy
       isReached = isReached || seen.unreachableNodes.count < seen.reports.count
@@ -27,31 +34,10 @@ extension Command {
         session.print(status.json(lock: lock.state))
       } else {
         session.print(status.text([("lock", lock.summary)] + unfinishedRuns(on: cluster.name)))
-        session.sayHelps(
-          seen.reports.map { report in
-            if case .unreachable(_, let help) = report.answer {
-              (report.node, help)
-            } else {
-              (report.node, nil)
-            }
-          })
+        session.sayHelps(seen.connectionFailures.map { ($0.node, $0.help) })
       }
     }
     return isHealthy ? .done : isReached ? .refused : .unreachable
-  }
-}
-
-extension Cluster {
-  fileprivate func standing(_ arguments: Arguments, _ session: Session) async throws -> (
-    Observation, LockView
-  ) {
-    let (seen, lock) = try await withAccess(arguments, session) { access in
-      (access.observation, await access.lock.read())
-    }
-    if let seen { return (seen, lock) }
-    throw Stop(
-      .invalid, "there is no system \(system.value), so belay cannot ask \(name)",
-      help: "`belay check` says what is missing")
   }
 }
 

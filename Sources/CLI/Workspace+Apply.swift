@@ -12,14 +12,7 @@ import Transport
 extension Workspace {
   /// Closes the connections after `body`, even if it throws.
   func closingAfter<T: Sendable>(_ body: () async throws -> T) async throws -> T {
-    do {
-      let result = try await body()
-      await transport.close()
-      return result
-    } catch {
-      await transport.close()
-      throw error
-    }
+    try await withCleanup(transport.close, after: body)
   }
 
   /// Plans again, and refuses if the plan differs from the reviewed one.

@@ -1,3 +1,4 @@
+import Report
 import Model
 import Planning
 

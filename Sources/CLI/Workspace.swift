@@ -1,3 +1,4 @@
+import Report
 import Execution
 import Hashing
 import Loading
@@ -91,17 +92,12 @@ struct Workspace: Sendable {
     self.sources = sources
     self.cluster = cluster
     let endpoints = try await SSHEndpoint.all(cluster?.nodes ?? [], arguments)
-    let wire = ControllerTransport(nodes: try SSHTransport(endpoints, arguments, session))
+    let wire = ControllerTransport(nodes: try session.transport(to: endpoints, arguments))
     self.secrets = secrets
     forks = try arguments.forks()
     transport = secrets.values.isEmpty ? wire : MaskingTransport(wire, mask: secrets.mask)
     hostKeys = recordedHostKeys(for: endpoints)
-    if let system = loaded.system, let cluster {
-      observer = try Observer(
-        system: system, cluster: cluster, nodes: planner.nodeValues, transport: transport)
-    } else {
-      observer = nil
-    }
+    observer = try loaded.system.flatMap { [transport] in try cluster?.observer(of: $0, through: transport) }
   }
 
   /// Observes the cluster and plans. Refuses if no node is reachable.
@@ -114,7 +110,7 @@ struct Workspace: Sendable {
     )
     .plan(with: planner, hostKeys: hostKeys)
     for index in plan.nodes.indices { plan.nodes[index].ssh.dropDirectories() }
-    try refuseSilence(plan.before)
+    try plan.before?.refuseIfUnreachable()
     try secrets.refuseCollisions(with: plan)
     if planner.runbook.acts {
       WaitingRuns(RunStore(), on: cluster?.name).note(in: &plan)
@@ -127,21 +123,6 @@ struct Workspace: Sendable {
           + "\(mixed.address)): correct it in the inventory")
     }
     return plan
-  }
-
-  func refuseSilence(_ observation: Observation?) throws {
-    let reports = observation?.reports ?? []
-    var silences: [String] = []
-    var helps: [String] = []
-    for report in reports {
-      guard case .unreachable(let why, let help) = report.answer else { continue }
-      silences.append("\(report.node): \(why)")
-      if let help { helps.append(help) }
-    }
-    if !reports.isEmpty, silences.count == reports.count {
-      throw Stop(
-        .unreachable, "no node could be reached; nothing was changed", details: silences, help: helps.first)
-    }
   }
 
   private static func runbook(_ request: Request, cluster: Cluster?, _ session: Session) throws
@@ -230,18 +211,6 @@ extension Step {
     case .run, .builtIn, .query:
       effect != nil || each != nil || (at != nil && at?.value != .controller)
     }
-  }
-}
-
-/// belay asks for one password at a time, because nodes may need different ones.
-private let terminal = Mutex(())
-
-extension SSHTransport {
-  convenience init(_ endpoints: [SSHEndpoint], _ arguments: Arguments, _ session: Session) throws {
-    self.init(
-      endpoints: endpoints, handshakeLimit: try arguments.forks(),
-      password: { question in terminal.withLock { _ in session.askSudoPassword(question) } },
-      passphrase: { file in terminal.withLock { _ in session.askHidden("passphrase of \(file):") } })
   }
 }
 

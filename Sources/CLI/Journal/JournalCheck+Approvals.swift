@@ -1,3 +1,4 @@
+import Report
 import Execution
 import Hashing
 import Journal

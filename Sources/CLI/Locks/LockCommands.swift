@@ -83,42 +83,6 @@ extension ClusterLock {
   }
 }
 
-/// What commands use that look at a cluster without a runbook.
-struct ClusterAccess {
-  var lock: ClusterLock
-  /// Nil if there is no system with the cluster's name.
-  var observation: Observation?
-  var observer: Observer?
-  var transport: SSHTransport
-}
-
-extension Cluster {
-  /// Connects to the nodes and observes the cluster.
-  func withAccess<T: Sendable>(
-    _ arguments: Arguments, _ session: Session, _ body: (ClusterAccess) async throws -> T
-  ) async throws -> T {
-    let transport = try SSHTransport(try await SSHEndpoint.all(nodes, arguments), arguments, session)
-    do {
-      // Without the system, the members are those of the inventory.
-      let system = session.library.loadSystem(system.value).value.map { $0.speaking(dialect?.value) ?? $0 }
-      let values = nodes.map { ($0.name, nodeValues($0, system: system)) }
-      let observer = try system.map {
-        try Observer(
-          system: $0, cluster: self, nodes: Dictionary(uniqueKeysWithValues: values), transport: transport)
-      }
-      let seen = await observer?.observe()
-      let lock = ClusterLock(self, seen: seen?.membership, through: transport)
-      let result = try await body(
-        ClusterAccess(lock: lock, observation: seen, observer: observer, transport: transport))
-      await transport.close()
-      return result
-    } catch {
-      await transport.close()
-      throw error
-    }
-  }
-}
-
 extension Session {
   /// The named clusters, or all clusters of the inventory.
   func clusters(_ arguments: Arguments) async throws -> [Cluster] {

@@ -39,14 +39,7 @@ struct Hold: Sendable {
     func prepareEnd() async {
       await lock?.prepareEnd(keeping: await runner.mustKeepTheLock, touched: await runner.touchedNodes)
     }
-    do {
-      let code = try await body()
-      await prepareEnd()
-      return code
-    } catch {
-      await prepareEnd()
-      throw error
-    }
+    return try await withCleanup(prepareEnd, after: body)
   }
 }
 
@@ -165,14 +158,8 @@ private struct LockTaking {
     await held.prepareEnd(keeping: keeping, touched: [])
     await interruption.took(held)
     await held.keepAlive { _ in }
-    do {
-      let code = try await body(held, taken.before)
-      await held.end(saying: session)
-      return code
-    } catch {
-      await held.end(saying: session)
-      throw error
-    }
+    return try await withCleanup(
+      { await held.end(saying: session) }, after: { try await body(held, taken.before) })
   }
 }
 

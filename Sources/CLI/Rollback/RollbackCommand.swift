@@ -69,7 +69,7 @@ extension Workspace {
   /// Plans the rollback from the cluster's state and the files that the run wrote.
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
     let observation = await observer?.expecting(replay.machine.changes).observeSettled()
-    try refuseSilence(observation)
+    try observation?.refuseIfUnreachable()
     var files: [TaskKey: ProbeResult] = [:]
     for step in replay.machine.plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {

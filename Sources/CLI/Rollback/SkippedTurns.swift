@@ -1,3 +1,4 @@
+import Report
 import Execution
 import Model
 import Planning

@@ -1,3 +1,4 @@
+import Report
 import Execution
 import Loading
 import Model
@@ -55,41 +56,34 @@ extension Sample {
     }
     guard cluster.system.value == written.name, let system = written.speaking(cluster.dialect?.value) else {
       let dialect = cluster.dialect.map { " in the dialect \"\($0.value)\"" } ?? ""
-      let foreign = [
-        Diagnostic(
-          .error, "bad-sample",
-          "the sample is of \(cluster.system.value)\(dialect), which \(written.name) is not",
-          at: cluster.system.location, help: "correct it, or record the sample again")
-      ]
-      return (foreign, loaded.sources)
+      let foreign = Diagnostic(
+        .error, "bad-sample",
+        "the sample is of \(cluster.system.value)\(dialect), which \(written.name) is not",
+        at: cluster.system.location, help: "correct it, or record the sample again")
+      return ([foreign], loaded.sources)
     }
-    let values = Dictionary(
-      uniqueKeysWithValues: cluster.nodes.map { ($0.name, nodeValues($0, system: system)) })
     do {
-      let answers = try answers(cluster, system, values)
-      let observer = try Observer(
-        system: system, cluster: cluster, nodes: values, transport: answers.saved)
-      let seen = await observer.observe()
-      let verdict = SampleVerdict(self, system, seen, complete: answers.complete)
-      return (answers.problems + verdict.diagnostics, loaded.sources)
+      let answers = try answers(cluster, system)
+      let seen = try await cluster.observer(of: system, through: answers.saved).observe()
+      return (answers.problems + problems(in: seen, system, complete: answers.complete), loaded.sources)
     } catch {
       return ([Diagnostic(.error, "bad-sample", "\(directory): \(error)")], loaded.sources)
     }
   }
 
   private func answers(
-    _ cluster: Cluster, _ system: ClusterSystem, _ values: [NodeName: Value.Object]
+    _ cluster: Cluster, _ system: ClusterSystem
   ) throws -> (saved: SavedAnswers, complete: Set<NodeName>, problems: [Diagnostic]) {
-    let asker = try Observer(system: system, cluster: cluster, nodes: values, transport: SavedAnswers())
+    let asker = try cluster.observer(of: system, through: SavedAnswers())
     var saved = SavedAnswers()
     var complete: Set<NodeName> = []
     let names = cluster.nodes.map(\.name.rawValue)
-    var problems = try strangers(in: directory, among: names + ["inventory.yaml"], "node")
+    var problems = try unknownFiles(in: directory, among: names + ["inventory.yaml"], "node")
     for node in cluster.nodes.map(\.name) {
       let folder = Path.join(directory, node.rawValue)
       guard fileKind(folder) == .directory else { continue }
       let commands = try asker.commands(for: node)
-      problems += try strangers(in: folder, among: commands.keys.sorted(), "question")
+      problems += try unknownFiles(in: folder, among: commands.keys.sorted(), "question")
       saved.printed[node] = [:]
       for (question, command) in commands {
         let path = answer(of: node, to: question)
@@ -100,8 +94,7 @@ extension Sample {
     return (saved, complete, problems)
   }
 
-  /// Reports files with an unknown name.
-  private func strangers(in folder: String, among known: [String], _ kind: String) throws -> [Diagnostic] {
+  private func unknownFiles(in folder: String, among known: [String], _ kind: String) throws -> [Diagnostic] {
     try listDirectory(folder).filter { !$0.hasPrefix(".") && !known.contains($0) }.sorted().map { name in
       Diagnostic(
         .error, "bad-sample", "\(Path.join(folder, name)) belongs to no \(kind)",
@@ -109,43 +102,26 @@ extension Sample {
           ?? "remove it; there are: \(known.commaList)")
     }
   }
-}
 
-/// Checks the observation that a system made from saved answers.
-private struct SampleVerdict {
-  private let sample: Sample
-  private let system: ClusterSystem
-  private let seen: Observation
-  /// The nodes with an answer to every question.
-  private let complete: Set<NodeName>
-
-  init(_ sample: Sample, _ system: ClusterSystem, _ seen: Observation, complete: Set<NodeName>) {
-    self.complete = complete
-    self.sample = sample
-    self.system = system
-    self.seen = seen
-  }
-
-  var diagnostics: [Diagnostic] {
+  /// Checks the observation that a system made from the answers. `complete`: the nodes that answered every question.
+  private func problems(in seen: Observation, _ system: ClusterSystem, complete: Set<NodeName>)
+    -> [Diagnostic]
+  {
     let view = system.observe.view.location
-    let source = "with the answers in \(sample.directory)"
+    let source = "with the answers in \(directory)"
+    let failures = seen.reports.compactMap { report in
+      if case .silent(let why) = report.answer { (node: report.node, why: why) } else { nil }
+    }
     guard let membership = seen.membership else {
-      let silent = seen.reports.compactMap { report -> Diagnostic.Note? in
-        guard case .silent(let why) = report.answer else { return nil }
-        return Diagnostic.Note("\(report.node): \(why)")
-      }
       return [
         Diagnostic(
           .error, "no-membership",
           "\(source), the views give no membership: \(seen.disagreements.joined(separator: "; "))", at: view,
-          help: "correct \"ask\" or \"view\"; `belay help check` says how answers are recorded", notes: silent
-        )
+          help: "correct \"ask\" or \"view\"; `belay help check` says how answers are recorded",
+          notes: failures.map { Diagnostic.Note("\($0.node): \($0.why)") })
       ]
     }
-    let unread = seen.reports.compactMap { report -> String? in
-      guard case .silent(let why) = report.answer, complete.contains(report.node) else { return nil }
-      return "\(why) (on \(report.node))"
-    }
+    let unread = failures.filter { complete.contains($0.node) }.map { "\($0.why) (on \($0.node))" }
     var found = (seen.disagreements + unread).map {
       Diagnostic(.error, "wrong-view", "\(source): \($0)", at: view)
     }
@@ -155,15 +131,13 @@ private struct SampleVerdict {
           .error, "no-leader", "\(source), no member leads", at: view,
           help: "\"leader\" must be the \"id\" of a member, and most voters must name the same one"))
     }
-    return found + membership.members.filter { $0.node == nil }.map(unknown)
-  }
-
-  private func unknown(_ member: Member) -> Diagnostic {
-    Diagnostic(
-      .error, "unknown-member",
-      "with the answers in \(sample.directory), the member \(member.label) is not a node of its inventory",
-      at: system.observe.identify.location,
-      help: "correct \"identify\", or add the node to \(sample.inventory)",
-      notes: [.init("$member is \(Value.object(member.record).json())")])
+    for member in membership.members where member.node == nil {
+      found.append(
+        Diagnostic(
+          .error, "unknown-member", "\(source), the member \(member.label) is not a node of its inventory",
+          at: system.observe.identify.location, help: "correct \"identify\", or add the node to \(inventory)",
+          notes: [.init("$member is \(Value.object(member.record).json())")]))
+    }
+    return found
   }
 }

@@ -23,10 +23,8 @@ extension Session {
     guard let system = written.speaking(cluster.dialect?.value), let file = loaded.sources.first?.path else {
       throw LoadProblem(diagnostics: library.checkSystems(of: [cluster]), sources: [])
     }
-    let values = Dictionary(
-      uniqueKeysWithValues: cluster.nodes.map { ($0.name, nodeValues($0, system: system)) })
-    let transport = try SSHTransport(try await SSHEndpoint.all(cluster.nodes, arguments), arguments, self)
-    let observer = try Observer(system: system, cluster: cluster, nodes: values, transport: transport)
+    let transport = try await self.transport(to: SSHEndpoint.all(cluster.nodes, arguments), arguments)
+    let observer = try cluster.observer(of: system, through: transport)
     // This also finds spares that have become members.
     let reports = await observer.observe().reports
     let sample = Sample(

@@ -1,4 +1,4 @@
-package import Model
+import Model
 package import Planning
 
 /// Everything that a review of a plan shows, in reading order. Terminal, Markdown and HTML output are all made from
