@@ -48,19 +48,14 @@ extension Command {
         .usage, "\(workspace.planner.runbook.name) has no findings, so there is nothing to diagnose with it",
         help: "`belay run` runs it")
     }
-    return try await workspace.closingAfter { try await workspace.diagnose() }
-  }
-}
-
-extension Workspace {
-  /// Diagnoses the cluster. If no node is reachable, belay reports only that.
-  func diagnose() async throws -> Diagnosis.Report {
-    let observation = await observer?.observeSettled(patience: .seconds(3))
-    try observation?.refuseIfUnreachable()
-    return try await Diagnosis(
-      planner: planner, transport: transport, observer: observer, secrets: secrets.values
-    ).report(
-      on: observation)
+    return try await workspace.closingAfter {
+      let observation = await workspace.observer?.observeSettled(patience: .seconds(3))
+      try observation?.refuseIfUnreachable()
+      let diagnosis = Diagnosis(
+        planner: workspace.planner, transport: workspace.transport, observer: workspace.observer,
+        secrets: workspace.secrets.values)
+      return try await diagnosis.report(on: observation)
+    }
   }
 }
 
@@ -71,10 +66,9 @@ extension Session {
   }
 }
 
-extension Plan {
+extension Runbook {
   /// Refuses to run a diagnosis as a normal runbook: it would stop at the first problem instead of listing all.
-  static func refuseDiagnosis(_ runbook: Runbook) throws {
-    guard runbook.isDiagnosis else { return }
-    throw UsageError("\(runbook.name) looks for findings: type belay diagnose \(runbook.name)")
+  func refuseDiagnosis() throws {
+    if isDiagnosis { throw UsageError("\(name) looks for findings: type belay diagnose \(name)") }
   }
 }

@@ -22,7 +22,7 @@ extension Command {
     guard !arguments.positionals.isEmpty else { throw UsageError("belay plan needs a runbook or a verb") }
     let name = arguments.positionals.removeFirst()
     let workspace = try await Workspace(session.request(name), arguments, session)
-    try Plan.refuseDiagnosis(workspace.planner.runbook)
+    try workspace.planner.runbook.refuseDiagnosis()
     var plan = try await workspace.closingAfter { try await workspace.plan() }
     let isSaved = arguments.has(.out) || arguments.has(.save)
     let key = isSaved ? try await plan.nameAuthor(arguments) : nil
@@ -62,46 +62,40 @@ extension Command {
   }
 
   static func runRunbook(_ request: Workspace.Request, _ arguments: Arguments, _ session: Session)
-    async throws
-    -> ExitCode
+    async throws -> ExitCode
   {
     let queueing = try QueueRequest(arguments, session)
     let workspace = try await Workspace(request, arguments, session)
-    try Plan.refuseDiagnosis(workspace.planner.runbook)
+    try workspace.planner.runbook.refuseDiagnosis()
+    func show(_ plan: Plan) throws {
+      session.say(
+        try plan.shown(
+          .text, digest: plan.digest().hex, paint: session.paint, isVerbose: arguments.has(.verbose)))
+      if plan.isApplyable { try plan.refuseWithoutApproval() }
+    }
+    // A refused plan needs no confirmation phrase, and a given phrase is not an error.
+    func confirmDanger(of plan: Plan) throws -> [String] {
+      plan.isApplyable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
+    }
     return try await workspace.closingAfter {
       if arguments.has(.yes), queueing == nil {
         let runbook = workspace.planner.runbook
-        return try await workspace.holdingCluster(
-          acts: runbook.acts && runbook.needsCluster, arguments, session
-        ) {
-          hold in
+        return try await workspace.holdingCluster(acts: runbook.acts && runbook.needsCluster) { hold in
           let plan = try await workspace.plan()
-          session.say(
-            try plan.shown(
-              .text, digest: plan.digest().hex, paint: session.paint, isVerbose: arguments.has(.verbose)))
-          if plan.isApplyable { try plan.refuseWithoutApproval() }
-          // A refused plan needs no confirmation phrase, and a given phrase is not an error.
-          let confirmed = plan.isApplyable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
-          return try await workspace.apply(plan, as: hold, confirmed: confirmed, arguments, session)
+          try show(plan)
+          return try await workspace.apply(plan, as: hold, confirmed: confirmDanger(of: plan))
         }
       }
       let plan = try await workspace.plan()
-      let digest = try plan.digest().hex
-      session.say(
-        try plan.shown(.text, digest: digest, paint: session.paint, isVerbose: arguments.has(.verbose)))
-      if plan.isApplyable { try plan.refuseWithoutApproval() }
+      try show(plan)
       let booking = try queueing?.book(plan, on: workspace.cluster)
       // Lock the cluster only after the operator has answered, because that may take long.
-      if plan.isApplyable, plan.changesSomething, !arguments.has(.yes) {
-        try session.confirm {
-          try plan.shown(.text, digest: digest, paint: session.paint)
-        }
-      }
-      let confirmed = plan.isApplyable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
+      if plan.isApplyable, plan.changesSomething, !arguments.has(.yes) { try session.confirm(plan) }
+      let confirmed = try confirmDanger(of: plan)
       if let booking { return try booking.add(workspace.file(of: plan), confirmed: confirmed) }
-      return try await workspace.holdingCluster(acts: plan.changesNodes, arguments, session) { hold in
+      return try await workspace.holdingCluster(acts: plan.changesNodes) { hold in
         let fresh = plan.changesSomething ? try await workspace.planAgain(as: PlanFile(plan)) : plan
-        return try await workspace.apply(fresh, as: hold, confirmed: confirmed, arguments, session)
+        return try await workspace.apply(fresh, as: hold, confirmed: confirmed)
       }
     }
   }
@@ -128,13 +122,12 @@ extension Command {
     let workspace = try await Workspace(again: file.plan, arguments, session)
     try workspace.refuseOlderRule(than: file.plan)
     let signatures = try await file.requiredSignatures(of: saved)
-    workspace.warnOfStore(session)
+    workspace.warnOfStore()
     let confirmed = try session.confirmDanger(file.plan.dangerPhrases, arguments)
     return try await workspace.closingAfter {
-      try await workspace.holdingCluster(acts: file.plan.changesNodes, arguments, session) { hold in
+      try await workspace.holdingCluster(acts: file.plan.changesNodes) { hold in
         let fresh = try await workspace.planAgain(as: file)
-        return try await workspace.apply(
-          fresh, as: hold, signatures: signatures, confirmed: confirmed, arguments, session)
+        return try await workspace.apply(fresh, as: hold, signatures: signatures, confirmed: confirmed)
       }
     }
   }
@@ -156,15 +149,15 @@ extension Session {
     library.knows(verb: name) ? .verb(name) : .runbook(name)
   }
 
-  /// Returns after the operator has confirmed the plan. `details` gives the whole plan.
-  fileprivate func confirm(_ details: () throws -> String) throws {
+  /// Returns after the operator has confirmed the plan.
+  fileprivate func confirm(_ plan: Plan) throws {
     guard canAsk else {
       throw Stop(
         .usage, "there is no terminal to ask on", help: "review it with `belay plan`, then add --yes")
     }
     var answer = askLine("Apply this plan? Type yes, or details to see every command:")
     while let word = answer, ["details", "d", "y"].contains(word) {
-      if word != "y" { say(try details()) }
+      if word != "y" { say(try plan.shown(.text, digest: plan.digest().hex, paint: paint)) }
       answer = askLine("Apply this plan? Type \(word == "y" ? "the whole word " : "")yes:")
     }
     guard answer == "yes" else { throw Stop(.refused, "not applied, nothing was changed") }

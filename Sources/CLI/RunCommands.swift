@@ -59,8 +59,7 @@ extension Command {
     let store = RunStore()
     let path = try store.find(arguments.positionals[0])
     // Lock the cluster before changing the journal: the run may still be writing it.
-    let start = try store.replay(path).start
-    let lock = try store.lockClusters(of: start)
+    let lock = try store.lockClusters(of: store.replay(path).start)
     defer { withExtendedLifetime(lock) {} }
     try session.repairJournal(path)
     let seen = try store.replay(path)
@@ -71,21 +70,19 @@ extension Command {
           ? "belay rollback \(seen.start.run) undoes it" : "belay show \(seen.start.run)")
     }
     let rulings = try Rulings(arguments, seen)
-    let skipped = try SkippedTurns(arguments, seen.machine)
+    let skipped = try arguments.skippedTurns(of: seen.machine)
     let plan = seen.machine.plan
     let workspace = try await Workspace(again: plan, arguments, session)
     try workspace.secrets.refuseCollisions(with: plan)
-    let (journal, contents) = try JournalWriter.open(path, mask: workspace.secrets.mask)
-    let replay = try RunLog.replay(contents.records)
-    try await workspace.refuseForgery(in: replay, at: path)
+    let (journal, replay) = try await workspace.reopenJournal(path)
     // The run may have waited for days, and the inventory may have changed since.
     let isLate = replay.machine.isOnlyWaiting || replay.machine.isBetweenTurns
     if isLate {
       let settled = Set(rulings.words.filter { $0.value.ruling == .done }.map(\.key))
       let left = replay.machine.pendingWork.filter { $0.task.map { !settled.contains($0) } ?? false }
       try workspace.refuseOtherNodes(
-        than: plan, Set(left.compactMap(\.node)).subtracting(skipped.turns.map(\.node)))
-      workspace.warnOfOtherFiles(than: plan, session)
+        than: plan, Set(left.compactMap(\.node)).subtracting(skipped.map(\.node)))
+      workspace.warnOfOtherFiles(than: plan)
     }
     guard isLate || workspace.planner.sources == plan.sources else {
       throw Stop(
@@ -93,15 +90,21 @@ extension Command {
         help: "restore the reviewed versions: \(plan.sources.keys.sorted().commaList)")
     }
     try workspace.refuseOlderRule(than: plan)
-    workspace.warnOfStore(session)
+    workspace.warnOfStore()
     return try await workspace.closingAfter {
-      try await workspace.holdingNodes(
-        .takeUp(start.run, host: Host.name), acts: plan.changesNodes,
-        keeping: replay.machine.mayBeHalfDone, arguments, session
-      ) { hold in
+      try await workspace.holdingNodes(again: replay) { hold in
         try await workspace.refuseReplacedNodes(of: replay.machine, besides: skipped)
-        return try await workspace.resume(
-          replay, rulings, skipped, as: hold, journal: journal, arguments, session)
+        if replay.machine.reopening == nil { try store.refuseOutage() }
+        let approvals = try Approvals(arguments, plan, session)
+        let confirmed = try session.confirmDanger(replay.machine.unconfirmed, arguments)
+        try await hold.prepare(for: plan, workspace.cluster)
+        session.say("resuming run \(hold.run)")
+        return try await workspace.carryOut(
+          plan, continuing: replay, as: hold, journal, approvals, confirmed: confirmed, rulings: rulings
+        ) { runner in
+          for turn in skipped { await runner.skip(turn.id, by: Host.userName, because: arguments.because) }
+          await runner.resumed(by: session.assignment == nil ? Host.userName : "the worker on \(Host.name)")
+        }
       }
     }
   }

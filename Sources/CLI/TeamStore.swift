@@ -75,7 +75,7 @@ enum TeamStore {
 
 extension Workspace {
   /// For commands that do not show the plan again.
-  func warnOfStore(_ session: Session) {
+  func warnOfStore() {
     if let danger = TeamStore.danger(on: cluster) {
       session.say(session.paint("warning", .warning) + ": \(visible(danger))")
     }

@@ -44,10 +44,9 @@ extension Workspace {
   }
 
   /// Applies a plan and writes a new journal. The caller has the cluster's lock.
-  func apply(
-    _ plan: Plan, as hold: Hold, signatures: [PlanSignature] = [], confirmed: [String],
-    _ arguments: Arguments, _ session: Session
-  ) async throws -> ExitCode {
+  func apply(_ plan: Plan, as hold: Hold, signatures: [PlanSignature] = [], confirmed: [String]) async throws
+    -> ExitCode
+  {
     let run = hold.run
     try plan.stopIfRefused()
     if let approval = plan.approval, !ApprovalTally(approval, signatures).isEnough {
@@ -67,62 +66,30 @@ extension Workspace {
     let journal = try RunLog.create(path, start, mask: secrets.mask)
     session.say("run \(run), journal \(path)")
     return try await carryOut(
-      hold, machine: RunMachine(plan: plan), journal: journal, arguments, session,
-      signatures: signatures, confirmed: confirmed, approvals: approvals, rehearsal: rehearsal)
+      plan, as: hold, journal, approvals, signatures: signatures, confirmed: confirmed, rehearsal: rehearsal)
   }
 
-  /// Continues a run that stopped before its end.
-  func resume(
-    _ replay: RunLog.Replay, _ rulings: Rulings, _ skipped: SkippedTurns, as hold: Hold,
-    journal: JournalWriter, _ arguments: Arguments, _ session: Session
-  ) async throws -> ExitCode {
-    if replay.machine.reopening == nil { try RunStore().refuseOutage() }
-    let approvals = try Approvals(arguments, replay.machine.plan, session)
-    let confirmed = try session.confirmDanger(replay.machine.unconfirmed, arguments)
-    try await hold.prepare(for: replay.machine.plan, cluster)
-    let old = replay.otherHost
-    session.say("resuming run \(replay.start.run)")
-    return try await carryOut(
-      hold, machine: replay.machine, journal: journal, arguments,
-      session, signatures: [], confirmed: confirmed, approvals: approvals,
-      rulings: rulings
-    ) {
-      await skipped.apply(to: $0, by: Host.userName)
-      await $0.resumed(by: session.assignment == nil ? Host.userName : "the worker on \(Host.name)")
-      if let old { await $0.moved(from: old, to: Host.name) }
-    }
+  /// Opens the journal of an earlier run to write more. The caller has the locks of this machine.
+  func reopenJournal(_ path: String) async throws -> (JournalWriter, RunLog.Replay) {
+    let (journal, contents) = try JournalWriter.open(path, mask: secrets.mask)
+    let replay = try RunLog.replay(contents.records)
+    try await refuseForgery(in: replay, at: path)
+    return (journal, replay)
   }
 
-  /// Reopens a run to roll it back.
-  func rollBack(
-    _ replay: RunLog.Replay, _ rulings: Rulings, as hold: Hold, journal: JournalWriter,
-    _ arguments: Arguments, _ session: Session
-  ) async throws -> ExitCode {
-    let approvals = try Approvals(arguments, replay.machine.plan, session)
-    try await hold.prepare(for: replay.machine.plan, cluster)
-    let old = replay.otherHost
-    return try await carryOut(
-      hold, machine: replay.machine, journal: journal, arguments,
-      session, signatures: [], confirmed: [], approvals: approvals,
-      rulings: rulings
-    ) {
-      await $0.reopen(by: Host.userName, why: arguments.value(.because) ?? "\(Host.userName) asked for it")
-      if let old { await $0.moved(from: old, to: Host.name) }
-    }
-  }
-
-  private func carryOut(
-    _ hold: Hold, machine: RunMachine, journal: JournalWriter,
-    _ arguments: Arguments, _ session: Session, signatures: [PlanSignature], confirmed: [String],
-    approvals: Approvals, rehearsal: Rehearsal? = nil,
-    rulings: Rulings? = nil, takeUp: (Runner) async -> Void = { _ in }
+  /// Runs a plan, or continues `replay`, and shows the progress and the result. `takeUp` records why the run goes on.
+  func carryOut(
+    _ plan: Plan, continuing replay: RunLog.Replay? = nil, as hold: Hold, _ journal: JournalWriter,
+    _ approvals: Approvals, signatures: [PlanSignature] = [], confirmed: [String] = [],
+    rehearsal: Rehearsal? = nil, rulings: Rulings? = nil, takeUp: (Runner) async -> Void = { _ in }
   ) async throws -> ExitCode {
     let run = hold.run
+    let machine = replay?.machine ?? RunMachine(plan: plan)
+    let otherHost = replay?.otherHost
     let earlier = journal.head?.sequence ?? 0
     let choice = try InterruptChoice(arguments)
-    let progress = ProgressText(plan: machine.plan, paint: session.paint, isVerbose: arguments.has(.verbose))
-    let notifier = cluster?.notifier(
-      of: run, machine.plan.runbook, by: session.operatorName, mask: secrets.mask)
+    let progress = ProgressText(plan: plan, paint: session.paint, isVerbose: arguments.has(.verbose))
+    let notifier = cluster?.notifier(of: run, plan.runbook, by: session.operatorName, mask: secrets.mask)
     let isLog = !StandardStream.error.isTerminal
     let nodes = LiveRun.Nodes(
       run: run, transport: transport, mayShowOutput: secrets.values.isEmpty)
@@ -144,7 +111,9 @@ extension Workspace {
     world.approve = { question, isStopping in
       await approvals.answer(question, isStopping: isStopping) { notifier?.ask(question) }
     }
-    let runner = Runner(world: world, machine: machine, journal: journal)
+    let runner = Runner(
+      world: world, machine: machine, outputs: replay?.outputs ?? StepOutputs(),
+      printed: replay?.printed ?? [:], journal: journal)
     session.printRecords(of: journal, arguments)
     // The store gets the plan together with its signatures. Without them, no other machine would continue the run.
     await runner.sign(signatures)
@@ -169,11 +138,12 @@ extension Workspace {
       Task { await choice.apply(to: runner, "stopped by \(signal)") }
     }
     defer { SignalWatch.stopHandling() }
-    notifier?.tell(.started, "\(machine.plan.summary) (\(machine.hasActed ? "goes on" : "begins"))")
+    notifier?.tell(.started, "\(plan.summary) (\(machine.hasActed ? "goes on" : "begins"))")
     let code: ExitCode
     do {
       code = try await LiveRun.during(live) {
         await takeUp(runner)
+        if let otherHost { await runner.moved(from: otherHost, to: Host.name) }
         // Only now does the journal itself say that this machine has the run. Before that, a crash must not hide it.
         JournalMark.copy.remove(from: journal.path)
         return try await hold.during(runner) {

@@ -27,7 +27,8 @@ struct Workspace: Sendable {
   /// The clusters that `cluster` depends on.
   private(set) var dependencies: [Cluster] = []
   let secrets: Secrets
-  private let forks: Int
+  let arguments: Arguments
+  let session: Session
 
   init(_ request: Request, _ arguments: Arguments, _ session: Session) async throws {
     let inventoryPaths = session.inventoryPaths(arguments)
@@ -53,7 +54,7 @@ struct Workspace: Sendable {
       runbook, cluster: cluster, inputs: inputs, secrets: secrets,
       sources: loaded.sources + (inventory?.sources ?? []),
       inventories: inventoryPaths, arguments: arguments, session: session)
-    dependencies = try inventory?.value.clusters(cluster?.depends.map(\.value) ?? []) ?? []
+    dependencies = try (cluster?.depends ?? []).map { try Self.cluster($0.value, stillIn: inventory?.value) }
     planner.approval = try PlanApproval.asked(arguments, by: cluster?.approvals)
     planner.overrides = try Workspace.overrides(of: runbook.system, arguments)
   }
@@ -61,10 +62,7 @@ struct Workspace: Sendable {
   /// Loads the files of a saved plan again.
   init(again plan: Plan, _ arguments: Arguments, _ session: Session) async throws {
     let inventory = try await session.loadInventory(plan.origin.inventories)
-    let cluster = inventory?.value.clusters.first { $0.name == plan.cluster }
-    if let name = plan.cluster, cluster == nil {
-      throw Stop(.changed, "cluster \(name) is no longer in the inventory")
-    }
+    let cluster = try plan.cluster.map { try Self.cluster($0, stillIn: inventory?.value) }
     let loaded = session.library.loadRunbook(plan.origin.runbook, clusters: cluster.map { [$0] })
     let runbook = try loaded.get(session)
     let named = try NamedInputs(arguments, session)
@@ -74,7 +72,7 @@ struct Workspace: Sendable {
       secrets: try named.secrets(of: runbook.runbook, session),
       sources: loaded.sources + (inventory?.sources ?? []), inventories: plan.origin.inventories,
       arguments: arguments, session: session)
-    dependencies = try inventory?.value.clusters(plan.depends ?? []) ?? []
+    dependencies = try (plan.depends ?? []).map { try Self.cluster($0, stillIn: inventory?.value) }
     planner.approval = PlanApproval.again(plan.approval, by: cluster?.approvals)
     planner.overrides = plan.overrides ?? []
   }
@@ -94,7 +92,7 @@ struct Workspace: Sendable {
     let endpoints = try await SSHEndpoint.all(cluster?.nodes ?? [], arguments)
     let wire = ControllerTransport(nodes: try session.transport(to: endpoints, arguments))
     self.secrets = secrets
-    forks = try arguments.forks()
+    (self.arguments, self.session) = (arguments, session)
     transport = secrets.values.isEmpty ? wire : MaskingTransport(wire, mask: secrets.mask)
     hostKeys = recordedHostKeys(for: endpoints)
     observer = try loaded.system.flatMap { [transport] in try cluster?.observer(of: $0, through: transport) }
@@ -106,7 +104,7 @@ struct Workspace: Sendable {
     async let mixedUp =
       planner.runbook.acts ? await MixedUpNode.find(among: cluster?.nodes ?? [], through: transport) : []
     var plan = try await Survey(
-      transport: transport, observer: observer, secrets: secrets.values, atOnce: forks
+      transport: transport, observer: observer, secrets: secrets.values, atOnce: arguments.forks()
     )
     .plan(with: planner, hostKeys: hostKeys)
     for index in plan.nodes.indices { plan.nodes[index].ssh.dropDirectories() }
@@ -164,16 +162,10 @@ struct Workspace: Sendable {
     }
     return candidates.first
   }
-}
 
-extension Inventory {
-  fileprivate func clusters(_ names: [ClusterName]) throws -> [Cluster] {
-    try names.map { name in
-      guard let cluster = clusters.first(where: { $0.name == name }) else {
-        throw Stop(.changed, "cluster \(name) is no longer in the inventory")
-      }
-      return cluster
-    }
+  private static func cluster(_ name: ClusterName, stillIn inventory: Inventory?) throws -> Cluster {
+    if let cluster = inventory?.clusters.first(where: { $0.name == name }) { return cluster }
+    throw Stop(.changed, "cluster \(name) is no longer in the inventory")
   }
 }
 

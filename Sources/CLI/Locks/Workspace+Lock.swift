@@ -45,14 +45,21 @@ struct Hold: Sendable {
 
 extension Workspace {
   /// Locks the clusters for a new run. `body` must plan again, because an earlier plan may be stale.
-  func holdingCluster(
-    acts: Bool, _ arguments: Arguments, _ session: Session, _ body: (Hold) async throws -> ExitCode
-  ) async throws -> ExitCode {
+  func holdingCluster(acts: Bool, _ body: (Hold) async throws -> ExitCode) async throws -> ExitCode {
     let run = session.assignment?.entry.run ?? RunStore.newRunID()
     let names = (acts ? lockedClusters : [cluster].compactMap(\.self)).map(\.name)
     let locks = try names.map { try RunStore().lock($0, for: run) }
     defer { withExtendedLifetime(locks) {} }
-    return try await holdingNodes(.begin(run), acts: acts, arguments, session, body)
+    return try await holdingNodes(.begin(run), acts: acts, keeping: false, body)
+  }
+
+  /// For `resume` and `rollback`, which already have the locks of this machine.
+  func holdingNodes(again replay: RunLog.Replay, _ body: (Hold) async throws -> ExitCode) async throws
+    -> ExitCode
+  {
+    let claim = LockClaim.takeUp(replay.start.run, host: Host.name)
+    return try await holdingNodes(
+      claim, acts: replay.machine.plan.changesNodes, keeping: replay.machine.mayBeHalfDone, body)
   }
 
   /// In the same order in every run: see `Plan.lockedClusters`.
@@ -62,21 +69,20 @@ extension Workspace {
 
   /// Takes the locks on the nodes. The caller already has the locks for this machine.
   /// `keeping`: the cluster's lock stays if `resume` or `rollback` fails before it starts.
-  func holdingNodes(
-    _ claim: LockClaim, acts: Bool, keeping: Bool = false, _ arguments: Arguments, _ session: Session,
-    _ body: (Hold) async throws -> ExitCode
+  private func holdingNodes(
+    _ claim: LockClaim, acts: Bool, keeping: Bool, _ body: (Hold) async throws -> ExitCode
   ) async throws -> ExitCode {
     guard acts, cluster != nil else { return try await body(Hold(run: claim.run)) }
     // Until the run handles signals itself, a signal must release the locks before belay ends.
     let taking = LockTaking(claim: claim, interruption: LockInterruption(session), session: session)
     defer { SignalWatch.stopHandling() }
-    return try await holding(lockedClusters[...], Hold(run: claim.run), taking, keeping, arguments, body)
+    return try await holding(lockedClusters[...], Hold(run: claim.run), taking, keeping, body)
   }
 
   /// Takes the lock of the first of these clusters, and then those of the others.
   private func holding(
     _ clusters: ArraySlice<Cluster>, _ hold: Hold, _ taking: LockTaking, _ keeping: Bool,
-    _ arguments: Arguments, _ body: (Hold) async throws -> ExitCode
+    _ body: (Hold) async throws -> ExitCode
   ) async throws -> ExitCode {
     guard let next = clusters.first else { return try await body(hold) }
     var hold = hold
@@ -92,20 +98,20 @@ extension Workspace {
       let lock = ClusterLock(next, seen: seen, lost: Set(lostMembers), through: transport)
       return try await taking.holding(lock, early: early, keeping: keeping) { held, before in
         // The operator who unlocked the cluster has given this run up, and may have changed the cluster since.
-        if keeping, taking.session.assignment != nil, before.holding?.run != hold.run {
+        if keeping, session.assignment != nil, before.holding?.run != hold.run {
           await held.prepareEnd(keeping: false, touched: [])
           throw Stop(.needsPerson, "\(next.name) was unlocked during the run, so no worker continues it")
         }
         hold.lock = held
         hold.after = before.lastNote?.unlocking
-        return try await holding(clusters.dropFirst(), hold, taking, keeping, arguments, body)
+        return try await holding(clusters.dropFirst(), hold, taking, keeping, body)
       }
     }
-    return try await next.withAccess(arguments, taking.session) { access in
-      if case .begin = taking.claim { try access.observation?.allowChange(above: next.name, taking.session) }
+    return try await next.withAccess(arguments, session) { access in
+      if case .begin = taking.claim { try access.observation?.allowChange(above: next.name, session) }
       return try await taking.holding(access.lock, neededBy: cluster?.name) { held, _ in
         hold.others.append(held)
-        return try await holding(clusters.dropFirst(), hold, taking, keeping, arguments, body)
+        return try await holding(clusters.dropFirst(), hold, taking, keeping, body)
       }
     }
   }

@@ -34,12 +34,11 @@ extension Command {
     let workspace = try await Workspace(again: seen.machine.plan, arguments, session)
     try workspace.secrets.refuseCollisions(with: seen.machine.plan)
     try workspace.refuseOtherNodes(than: seen.machine.plan, Set(seen.machine.sentTo.values))
-    workspace.warnOfOtherFiles(than: seen.machine.plan, session)
-    workspace.warnOfStore(session)
+    workspace.warnOfOtherFiles(than: seen.machine.plan)
+    workspace.warnOfStore()
     return try await workspace.closingAfter {
       if arguments.has(.showOnly) {
         let plan = try await workspace.rollback(of: seen, rulings)
-        try plan.refuseWithoutUndos(of: seen.machine)
         let state = seen.machine.stateText
         session.print(
           arguments.has(.json) ? plan.json(state: state) : plan.text(state: state, paint: session.outputPaint)
@@ -47,17 +46,13 @@ extension Command {
         try plan.refuseWhileLeading(session)
         return .done
       }
-      let reviewed =
-        arguments.has(.yes) ? nil : try await workspace.askToGoBack(seen, rulings, store, session)
+      let reviewed = arguments.has(.yes) ? nil : try await workspace.confirmRollback(of: seen, rulings)
       // Lock the cluster before changing the journal: the run may still be writing it.
       let lock = try store.lockClusters(of: seen.start)
       defer { withExtendedLifetime(lock) {} }
       try session.repairJournal(path)
-      return try await workspace.holdingNodes(
-        .takeUp(seen.start.run, host: Host.name), acts: seen.machine.plan.changesNodes,
-        keeping: seen.machine.mayBeHalfDone, arguments, session
-      ) { hold in
-        let code = try await workspace.rollBack(path, as: reviewed, rulings, hold, arguments, session)
+      return try await workspace.holdingNodes(again: seen) { hold in
+        let code = try await workspace.rollBack(path, as: reviewed, rulings, hold)
         // For this command a rolled-back run is a success.
         return code == .rolledBack ? .done : code
       }
@@ -80,38 +75,39 @@ extension Workspace {
         files[key] = await transport.look(at: NodeProbe(.content(file.path), on: node), for: task.become)
       }
     }
-    return try RollbackPlan(
+    let plan = try RollbackPlan(
       replay, seeing: observation, files: files, nodes: planner.nodeValues, secrets: secrets.values,
       by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.words)
+    try plan.refuseWithoutUndos(of: replay.machine)
+    return plan
   }
 
   /// Plans the rollback again, now with the lock, and applies it only if it is what the operator reviewed.
-  fileprivate func rollBack(
-    _ path: String, as reviewed: RollbackPlan?, _ rulings: Rulings, _ hold: Hold, _ arguments: Arguments,
-    _ session: Session
-  ) async throws -> ExitCode {
-    let (journal, contents) = try JournalWriter.open(path, mask: secrets.mask)
-    let replay = try RunLog.replay(contents.records)
-    try await refuseForgery(in: replay, at: path)
+  fileprivate func rollBack(_ path: String, as reviewed: RollbackPlan?, _ rulings: Rulings, _ hold: Hold)
+    async throws -> ExitCode
+  {
+    let (journal, replay) = try await reopenJournal(path)
     let plan = try await rollback(of: replay, rulings)
-    try plan.refuseWithoutUndos(of: replay.machine)
     if let reviewed {
       try plan.refuseUnless(reviewed)
     } else {
       session.say(plan.text(state: replay.machine.stateText, paint: session.paint))
     }
     try plan.refuseWhileLeading(session)
-    return try await rollBack(replay, rulings, as: hold, journal: journal, arguments, session)
+    let original = replay.machine.plan
+    let approvals = try Approvals(arguments, original, session)
+    try await hold.prepare(for: original, cluster)
+    return try await carryOut(original, continuing: replay, as: hold, journal, approvals, rulings: rulings) {
+      await $0.reopen(by: Host.userName, why: arguments.value(.because) ?? "\(Host.userName) asked for it")
+    }
   }
 
   /// Shows the rollback and waits for confirmation. The cluster is not locked meanwhile, because this may take long.
-  fileprivate func askToGoBack(
-    _ replay: RunLog.Replay, _ rulings: Rulings, _ store: RunStore, _ session: Session
-  ) async throws -> RollbackPlan {
+  fileprivate func confirmRollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan
+  {
     // Fails if another run has the lock, or if this run is still active.
-    withExtendedLifetime(try store.lockClusters(of: replay.start)) {}
+    withExtendedLifetime(try RunStore().lockClusters(of: replay.start)) {}
     let plan = try await rollback(of: replay, rulings)
-    try plan.refuseWithoutUndos(of: replay.machine)
     session.say(plan.text(state: replay.machine.stateText, paint: session.paint))
     try plan.refuseWhileLeading(session)
     guard session.canAsk else {
@@ -153,7 +149,7 @@ extension Workspace {
 
   /// Warns about changed files. The rollback uses the undos of the saved plan,
   /// but the questions to the cluster come from the new files.
-  func warnOfOtherFiles(than plan: Plan, _ session: Session) {
+  func warnOfOtherFiles(than plan: Plan) {
     let now = planner.sources
     let others = Set(plan.sources.keys).union(now.keys).filter { plan.sources[$0] != now[$0] }.sorted()
     guard !others.isEmpty else { return }
