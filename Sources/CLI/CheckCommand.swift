@@ -30,7 +30,7 @@ extension Command {
     } else if diagnostics.isEmpty {
       session.print("\(check.summary) checked, nothing found")
     } else {
-      session.say(renderDiagnostics(diagnostics, sources: check.sources, colour: session.paint.isOn))
+      session.show(diagnostics, check.sources)
       session.say("`belay explain \(diagnostics[0].code)` says more")
     }
     return diagnostics.hasErrors ? .invalid : .done

@@ -135,40 +135,17 @@ struct Session: Sendable {
   }
 
   func report(_ error: any Error) -> ExitCode {
+    let stop = Stop(error)
     switch error {
-    case let stop as Stop:
-      if let message = stop.message { fail(message, details: stop.details, help: stop.help) }
-      return stop.code
-    case let usage as UsageError:
-      fail(usage.message)
-      return .usage
-    case let problem as LoadProblem:
-      say(renderDiagnostics(problem.diagnostics, sources: problem.sources, colour: paint.isOn))
-      return .invalid
-    case let list as DiagnosticList:
-      say(renderDiagnostics(list.diagnostics, sources: [], colour: paint.isOn))
-      return .invalid
-    case let journal as JournalError:
-      fail(journal.description)
-      // A run without a cluster locks only its journal.
-      if case .busy = journal { return .busy }
-      return .journal
-    case let unreadable as RunLog.Unreadable:
-      fail(unreadable.description, help: "`belay journal verify` says what is wrong with it")
-      return .journal
-    case let failure as TransportFailure:
-      fail("\(failure.node): \(failure.message)", help: failure.help)
-      return .unreachable
-    case let lab as LabError:
-      fail(lab.message, help: lab.help)
-      return .internalError
-    case let system as SystemError:
-      fail(system.description)
-      return .internalError
-    default:
-      fail("\(error)")
-      return .internalError
+    case let problem as LoadProblem: show(problem.diagnostics, problem.sources)
+    case let list as DiagnosticList: show(list.diagnostics, [])
+    default: fail(stop.message, details: stop.details, help: stop.help)
     }
+    return stop.code
+  }
+
+  func show(_ diagnostics: [Diagnostic], _ sources: [SourceFile]) {
+    say(renderDiagnostics(diagnostics, sources: sources, colour: paint.isOn))
   }
 }
 
@@ -176,19 +153,40 @@ private final class OutputFailure: Sendable {
   let first = Mutex<SystemError?>(nil)
 }
 
-/// Ends a command with an exit code and an optional message.
+/// Ends a command with an exit code and a message.
 struct Stop: Error {
   var code: ExitCode
-  var message: String?
+  var message: String
   /// Printed below the message, one line each.
   var details: [String]
   var help: String?
 
-  init(_ code: ExitCode, _ message: String? = nil, details: [String] = [], help: String? = nil) {
+  init(_ code: ExitCode, _ message: String, details: [String] = [], help: String? = nil) {
     self.code = code
     self.message = message
     self.details = details
     self.help = help
+  }
+
+  /// What belay says about an error, and its exit code.
+  init(_ error: any Error) {
+    switch error {
+    case let stop as Stop: self = stop
+    case let usage as UsageError: self.init(.usage, usage.message)
+    case let problem as LoadProblem: self.init(DiagnosticList(problem.diagnostics))
+    case let list as DiagnosticList:
+      self.init(.invalid, list.diagnostics.first?.message ?? "a file has errors")
+    // A run without a cluster locks only its journal.
+    case JournalError.busy: self.init(.busy, "\(error)")
+    case is JournalError: self.init(.journal, "\(error)")
+    case is RunLog.Unreadable:
+      self.init(.journal, "\(error)", help: "`belay journal verify` says what is wrong with it")
+    case let failure as TransportFailure:
+      self.init(.unreachable, "\(failure.node): \(failure.message)", help: failure.help)
+    case let problem as SSHKeygen.Problem: self.init(.refused, problem.message, help: problem.help)
+    case let lab as LabError: self.init(.internalError, lab.message, help: lab.help)
+    default: self.init(.internalError, "\(error)")
+    }
   }
 }
 
@@ -202,9 +200,7 @@ extension LoadResult {
   /// Returns the value or throws its errors. Prints warnings in both cases.
   func get(_ session: Session) throws -> Loaded {
     guard let value else { throw LoadProblem(diagnostics: diagnostics, sources: sources) }
-    if !diagnostics.isEmpty {
-      session.say(renderDiagnostics(diagnostics, sources: sources, colour: session.paint.isOn))
-    }
+    if !diagnostics.isEmpty { session.show(diagnostics, sources) }
     return value
   }
 }

@@ -22,15 +22,13 @@ extension Command {
     let (name, path) = (saved.name, saved.path)
     let file = try saved.read()
     if arguments.has(.check) { return try await check(file, saved, arguments, session) }
-    let allowed = try file.allowedSigners()
+    let allowed = try file.policy().allowed
     if !arguments.has(.json) {
       session.print(try file.plan.shown(.text, digest: file.digest, paint: session.outputPaint))
     }
     let state = try await file.approvalState(at: path)
     for line in state.lines { session.say("  \(visible(line))") }
-    let key = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      try await SigningKey.choose(named: arguments.value(.key), allowed: allowed)
-    }
+    let key = try await SigningKey.choose(named: arguments.value(.key), allowed: allowed)
     let names = Set(key.principals)
     if let author = state.signatures.first(where: { $0.purpose == .author }),
       !names.isDisjoint(with: author.principals)

@@ -32,19 +32,19 @@ extension PlanFile {
 
   func message(_ purpose: PlanSignature.Purpose) -> String { statement(purpose) + "\n" }
 
-  func allowedSigners() throws -> AllowedSigners {
-    guard let path = plan.approval?.allowedSigners else {
+  /// The approvals that the plan needs, and who may give them.
+  func policy() throws -> (approval: PlanApproval, allowed: AllowedSigners) {
+    guard let approval = plan.approval else {
       throw Stop(
         .usage, "this plan needs no approval",
         help: "to require approvals, use `belay plan … --require-approval N --out FILE`")
     }
-    return try AllowedSigners.read(path)
+    return (approval, try AllowedSigners.read(approval.allowedSigners))
   }
 
   /// Reads and verifies every signature of the plan, each once, with the same allowed-signers file.
   func approvalState(at path: String) async throws -> ApprovalState {
-    let allowed = try allowedSigners()
-    guard let approval = plan.approval else { throw Stop(.internalError) }
+    let (approval, allowed) = try policy()
     var signatures: [PlanSignature] = []
     var unusable: [(file: String, why: String)] = []
     func take(_ text: String, _ purpose: PlanSignature.Purpose, from file: String) async throws {
@@ -64,7 +64,8 @@ extension PlanFile {
         "the author's signature does not prove that \(approval.author ?? "somebody") made \(path): \(why); "
           + "nothing was changed", help: PlanFile.remake)
     }
-    for file in try Stop.refusing({ () throws(SystemError) in try SignatureFolder(beside: path).files() }) {
+    let files = Result { try SignatureFolder(beside: path).files() }
+    for file in try files.mapError({ Stop(.refused, "\($0); nothing was changed") }).get() {
       switch file.content {
       case .success(let text): try await take(text, .approve, from: file.name)
       case .failure(let error): unusable.append((file.name, error.reason))
@@ -95,10 +96,8 @@ extension PlanFile {
 
   /// Signs the plan, then verifies the signature like any other.
   func sign(_ purpose: PlanSignature.Purpose, with key: SigningKey) async throws -> PlanSignature {
-    let allowed = try allowedSigners()
-    let text = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      try await SSHKeygen().sign(message(purpose), with: key)
-    }
+    let allowed = try policy().allowed
+    let text = try await SSHKeygen().sign(message(purpose), with: key)
     switch try await verify(text, purpose, allowed) {
     case .success(let signature): return signature
     case .failure(let why):
@@ -107,13 +106,9 @@ extension PlanFile {
   }
 
   private func verify(_ text: String, _ purpose: PlanSignature.Purpose, _ allowed: AllowedSigners)
-    async throws
-    -> Result<PlanSignature, SSHKeygen.Problem>
+    async throws -> Result<PlanSignature, SSHKeygen.Problem>
   {
-    let finding = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      try await SSHKeygen().verify(text, of: message(purpose), allowed: allowed)
-    }
-    switch finding {
+    switch try await SSHKeygen().verify(text, of: message(purpose), allowed: allowed) {
     case .bad(let why): return .failure(SSHKeygen.Problem(why))
     case .good(let principals, let fingerprint):
       return .success(
@@ -138,24 +133,12 @@ extension AllowedSigners {
   }
 }
 
-extension Stop {
-  static func refusing<T>(_ body: () async throws(SSHKeygen.Problem) -> T) async throws -> T {
-    do { return try await body() } catch { throw Stop(.refused, error.message, help: error.help) }
-  }
-
-  static func refusing<T>(_ body: () throws(SystemError) -> T) throws -> T {
-    do { return try body() } catch { throw Stop(.refused, "\(error.description); nothing was changed") }
-  }
-}
-
 extension Plan {
   /// Records the author in a plan that needs approvals, and returns the author's key.
   mutating func nameAuthor(_ arguments: Arguments) async throws -> SigningKey? {
     guard let path = approval?.allowedSigners else { return nil }
     let allowed = try AllowedSigners.read(path)
-    let key = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      try await SigningKey.choose(named: arguments.value(.key), allowed: allowed)
-    }
+    let key = try await SigningKey.choose(named: arguments.value(.key), allowed: allowed)
     approval?.author = key.person
     let others = Set(
       allowed.entries.filter { Set(key.principals).isDisjoint(with: $0.principals) }.compactMap(

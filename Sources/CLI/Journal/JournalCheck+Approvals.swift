@@ -12,10 +12,7 @@ extension JournalCheck {
   mutating func approvals(_ signers: String?) async throws {
     guard let start, !signatures.isEmpty else { return }
     try compareEvidence(of: start)
-    let allowed = try await Stop.refusing { () async throws(SSHKeygen.Problem) -> AllowedSigners? in
-      guard let signers else { return nil }
-      return try Self.list(signers)
-    }
+    let allowed = try signers.map(Self.list)
     var good: [PlanSignature] = []
     for signature in signatures {
       if let proven = try await verified(signature, allowed) { good.append(proven) }
@@ -39,11 +36,11 @@ extension JournalCheck {
   }
 
   /// Reads the operator's allowed-signers file.
-  static func list(_ path: String) throws(SSHKeygen.Problem) -> AllowedSigners {
+  static func list(_ path: String) throws -> AllowedSigners {
     do throws(SystemError) { return try AllowedSigners(path: path) } catch {
       let namespaces = "\(SSHKeygen.namespace),\(SSHKeygen.journalNamespace)"
-      throw SSHKeygen.Problem(
-        "belay cannot read the list of signers: \(error.description)",
+      throw Stop(
+        .refused, "belay cannot read the list of signers: \(error.description)",
         help: "write one line for each person: NAME namespaces=\"\(namespaces)\" ssh-ed25519 AAAA…")
     }
   }
@@ -75,13 +72,7 @@ extension JournalCheck {
   {
     let what =
       signature.purpose == .author ? "the author's signature under the plan" : "an approval of the plan"
-    let finding = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      guard let allowed else {
-        return try await SSHKeygen().check(signature.signature, of: signature.message)
-      }
-      return try await SSHKeygen().verify(signature.signature, of: signature.message, allowed: allowed)
-    }
-    switch finding {
+    switch try await SSHKeygen().verify(signature.signature, of: signature.message, ifListed: allowed) {
     case .bad(let why):
       found.append("\(what), by \(signature.person) as the journal says, is not valid: \(why)")
       return nil
@@ -111,6 +102,16 @@ extension JournalCheck {
 
   private func names(_ signatures: [PlanSignature]) -> String {
     signatures.map { $0.purpose == .author ? "\($0.person) (author)" : $0.person }.commaList
+  }
+}
+
+extension SSHKeygen {
+  /// Without a list of signers, this finds only the key.
+  func verify(_ signature: String, of message: String, ifListed allowed: AllowedSigners?) async throws
+    -> SignatureFinding
+  {
+    guard let allowed else { return try await check(signature, of: message) }
+    return try await verify(signature, of: message, allowed: allowed)
   }
 }
 

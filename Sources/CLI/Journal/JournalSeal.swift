@@ -19,13 +19,10 @@ extension JournalTask {
     }
     var seal = Seal(run: start.run, head: head, time: .now)
     let keygen = SSHKeygen(forJournals: ())
-    let fingerprint = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      let key = try await SigningKey.choose(named: arguments.value(.key))
-      seal.signature = try await keygen.sign(seal.message, with: key)
-      guard case .good(_, let fingerprint) = try await keygen.check(seal.signature, of: seal.message) else {
-        throw SSHKeygen.Problem("ssh-keygen does not accept the signature that it made with \(key.label)")
-      }
-      return fingerprint
+    let key = try await SigningKey.choose(named: arguments.value(.key))
+    seal.signature = try await keygen.sign(seal.message, with: key)
+    guard case .good(_, let fingerprint) = try await keygen.check(seal.signature, of: seal.message) else {
+      throw SSHKeygen.Problem("ssh-keygen does not accept the signature that it made with \(key.label)")
     }
     do throws(SystemError) { _ = try seal.keep(besides: path, fingerprint) } catch {
       session.say("no copy of the seal stays beside the journal: \(visible(error.description))")

@@ -87,11 +87,7 @@ struct JournalCheck {
       found.append("the seal is of run \(seal.run), and this journal is of run \(run)")
     }
     let keygen = SSHKeygen(forJournals: ())
-    let finding = try await Stop.refusing { () async throws(SSHKeygen.Problem) in
-      guard let signers else { return try await keygen.check(seal.signature, of: seal.message) }
-      return try await keygen.verify(seal.signature, of: seal.message, allowed: try Self.list(signers))
-    }
-    switch finding {
+    switch try await keygen.verify(seal.signature, of: seal.message, ifListed: signers.map(Self.list)) {
     case .bad(let why): found.append("the signature of the seal is not valid: \(why)")
     case .good(let principals, let fingerprint):
       let who = principals.first.map { "by \($0), key \(fingerprint)" } ?? "with key \(fingerprint)"

@@ -27,7 +27,7 @@ actor TeamSite {
     do {
       if let found = try await find(query) { (status, page) = (200, found) }
     } catch {
-      (status, page.html) = (500, TeamHTML.page(saying: (error as? Stop)?.message ?? "\(error)"))
+      (status, page.html) = (500, TeamHTML.page(saying: Stop(error).message))
     }
     let isLive = page.isLive && query["still"] == nil
     let still =

@@ -75,7 +75,9 @@ struct Worker: Sendable {
       return .ran((machine.hasActed ? nil : machine.interruption) ?? machine.stateText)
     } catch {
       let code = session.report(error)
-      let why = String(session.masked(Self.summary(of: error)).prefix(1000))
+      let stop = Stop(error)
+      let summary = ([stop.message] + stop.details.prefix(2)).joined(separator: "; ")
+      let why = String(session.masked(summary).prefix(1000))
       if error is RunLog.Unreadable, !store.hasFailed(since: start) { return .gaveUp(why, code) }
       if [.busy, .unreachable, .journal].contains(code) || store.hasFailed(since: start) {
         return .retry(why)
@@ -147,15 +149,6 @@ struct Worker: Sendable {
     try plan.refuseRunbook(outside: session.library)
   }
 
-  private static func summary(of error: any Error) -> String {
-    switch error {
-    case let stop as Stop: ([stop.message ?? "refused"] + stop.details.prefix(2)).joined(separator: "; ")
-    case let usage as UsageError: usage.message
-    case let problem as LoadProblem: problem.diagnostics.first?.message ?? "a file has errors"
-    case let list as DiagnosticList: list.diagnostics.first?.message ?? "a file has errors"
-    default: "\(error)"
-    }
-  }
 }
 
 extension RunMachine {
