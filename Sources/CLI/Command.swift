@@ -22,15 +22,17 @@ struct Command: Sendable {
   var helpText: String { helpText(inputs: "") }
 
   func helpText(inputs: String) -> String {
-    let width = flags.map(\.usage.count).max() ?? 0
-    var text = "usage: belay \(name) \(usage)\n\n\(summary)\n\(inputs)"
-    if !flags.isEmpty {
-      text += "\n"
-      for flag in flags {
-        text += "  \(flag.usage.padding(to: width))  \(flag.help)\n"
-      }
+    let table = twoColumns(flags.map { ("  \($0.usage)", $0.help) })
+    return "usage: belay \(name) \(usage)\n\n\(summary)\n\(inputs)" + (flags.isEmpty ? "" : "\n\(table)")
+  }
+
+  static func named(_ name: String) -> Command? { all.first { $0.name == name } }
+
+  /// `belay add-node n4` is short for `belay run etcd/add-node` with the node as its input.
+  fileprivate static func verb(_ verb: String) -> Command {
+    Command(name: verb, usage: run.usage, summary: "", flags: run.flags) {
+      try await runRunbook(.verb(verb), $0, $1)
     }
-    return text
   }
 }
 
@@ -44,7 +46,8 @@ package enum CommandLineTool {
       guard let lost = session.lostOutput else { return code }
       session.fail("not everything could be shown: \(lost.description)")
       // The exit code of a run tells what became of the cluster.
-      return code == .done && !mayAct(words) ? .internalError : code
+      let mayAct = words.first.flatMap(Command.named)?.flags.contains(.onInterrupt) ?? true
+      return code == .done && !mayAct ? .internalError : code
     } catch {
       return session.report(error)
     }
@@ -54,11 +57,6 @@ package enum CommandLineTool {
   private static func commandFirst(_ words: [String]) -> [String] {
     let (flags, rest) = splitLeadingFlags(words, known: Command.all.flatMap(\.flags) + Flag.common)
     return rest.prefix(1) + flags + rest.dropFirst()
-  }
-
-  private static func mayAct(_ words: [String]) -> Bool {
-    let command = Command.all.first { $0.name == words.first }
-    return command.map { $0.flags.contains { $0.name == Flag.onInterrupt.name } } ?? true
   }
 
   /// Answers commands that need no files and no nodes, before belay starts anything for them.
@@ -73,26 +71,23 @@ package enum CommandLineTool {
       session.print(overview)
       return .usage
     }
-    if ["-h", "--help"].contains(name) {
-      return try await Command.help.run(
-        Arguments(Array(words.dropFirst()), flags: Flag.common, command: "help"), session)
+    let rest = Array(words.dropFirst())
+    if Flag.help.matches(name) {
+      return try await Command.help.run(Arguments(rest, flags: Flag.common, command: "help"), session)
     }
     if ["--version", "-V"].contains(name) {
       return try await Command.version.run(Arguments(), session)
     }
-    let rest = Array(words.dropFirst())
-    // What stands after `--` is not for belay: `belay exec orders -- df -h`.
-    let asksForHelp = rest.prefix { $0 != "--" }.contains { ["-h", "--help"].contains($0) }
-    guard let command = Command.all.first(where: { $0.name == name }) else {
-      if let code = try await runVerb(name, rest, asksForHelp, session) { return code }
-      throw noCommand(name, session)
-    }
+    let builtIn = Command.named(name)
+    guard builtIn != nil || session.library.knows(verb: name) else { throw noCommand(name, session) }
+    let command = builtIn ?? .verb(name)
     if name == Command.exec.name { try Command.refuseExecWithoutDashes(rest) }
-    if asksForHelp {
-      session.print(command.helpText)
+    // What stands after `--` is not for belay: `belay exec orders -- df -h`.
+    if rest.prefix(while: { $0 != "--" }).contains(where: Flag.help.matches) {
+      session.print(builtIn?.helpText ?? session.runbookHelp(name) ?? "")
       return .done
     }
-    if let word = rest.first, let answer = Guess.words["\(name) \(word)"] {
+    if let word = rest.first, let answer = Guess.commands["\(name) \(word)"] {
       throw UsageError("there is no command \"\(name) \(word)\": \(answer)")
     }
     let arguments = try Arguments(rest, flags: command.flags + Flag.common, command: name)
@@ -119,30 +114,11 @@ package enum CommandLineTool {
     )
   }
 
-  /// `belay add-node n4` is short for `belay run etcd/add-node` with the node as its input.
-  private static func runVerb(
-    _ verb: String, _ rest: [String], _ asksForHelp: Bool, _ session: Session
-  ) async throws -> ExitCode? {
-    guard session.library.knows(verb: verb) else { return nil }
-    if asksForHelp {
-      session.print(session.runbookHelp(verb) ?? "")
-      return .done
-    }
-    let arguments = try Arguments(rest, flags: Command.run.flags + Flag.common, command: verb)
-    try TeamStore.choose(isOffline: arguments.has(.offline), session)
-    return try await Command.runRunbook(.verb(verb), arguments, session)
-  }
-
   static var overview: String {
-    let width = Command.all.map { $0.name.count + $0.usage.count }.max() ?? 0
     var text = "belay: safe runbooks over SSH for stateful clusters\n\nusage: belay COMMAND …\n\n"
     text += "  add-node NODE, remove-node NODE, replace-node OLD --with NEW, rolling-restart\n"
     text += "      plan it, show the plan, ask, apply; undone if its verification fails\n\n"
-    for command in Command.all {
-      let head = "\(command.name) \(command.usage)"
-      text +=
-        "  \(head.padding(to: width + 1))  \(command.summary)\n"
-    }
+    text += twoColumns(Command.all.map { ("  \($0.name) \($0.usage)", $0.summary) })
     return text + "\n`belay COMMAND --help` tells more, also of add-node and the other verbs.\n"
   }
 }

@@ -6,10 +6,10 @@ extension Command {
     name: "completions", usage: CompletionShell.allCases.map(\.rawValue).joined(separator: "|"),
     summary: "print the completion script of a shell", flags: []
   ) { arguments, session in
-    let names = CompletionShell.allCases.map(\.rawValue)
-    guard let name = arguments.positionals.first, arguments.positionals.count == 1,
-      let shell = CompletionShell(rawValue: name)
-    else { throw UsageError("belay completions needs one shell: \(names.commaList)") }
+    let misuse = "belay completions needs one shell: \(CompletionShell.allCases.commaList)"
+    guard let shell = CompletionShell(rawValue: try arguments.onlyWord(or: misuse)) else {
+      throw UsageError(misuse)
+    }
     session.print(shell.script(for: Command.all))
     return .done
   }

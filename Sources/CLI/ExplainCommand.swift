@@ -7,13 +7,9 @@ extension Command {
     name: "explain", usage: "[CODE]",
     summary: "what a finding of `belay check` means, with an example; without CODE, list all", flags: []
   ) { arguments, session in
-    guard arguments.positionals.count < 2 else { throw UsageError("belay explain takes one code") }
-    guard let code = arguments.positionals.first else {
+    guard let code = try arguments.optionalWord(or: "belay explain takes one code") else {
       let rows = Explanation.all.flatMap { entry in entry.codes.map { ($0, entry.summary) } }
-      let width = rows.map(\.0.count).max() ?? 0
-      for (code, summary) in rows {
-        session.print("\(code.padding(to: width))  \(summary)")
-      }
+      session.print(twoColumns(rows))
       return .done
     }
     let found = Explanation.all.filter { $0.codes.contains(code) }

@@ -1,5 +1,5 @@
 /// One flag, used by the parser, the help and the completions.
-struct Flag: Sendable {
+struct Flag: Equatable, Sendable {
   let name: String
   /// Still accepted, but no longer shown.
   var oldName: String?
@@ -80,6 +80,17 @@ struct Arguments: Sendable {
   mutating func set(_ flag: Flag, to value: String) { values[flag.name] = [value] }
   mutating func set(_ flag: Flag, toAll all: [String]) { values[flag.name] = all }
 
+  /// The only word that is not a flag. `misuse`: the message if there are more or none.
+  func onlyWord(or misuse: String) throws -> String {
+    guard positionals.count == 1 else { throw UsageError(misuse) }
+    return positionals[0]
+  }
+
+  /// Like `onlyWord`, but there may be none.
+  func optionalWord(or misuse: String) throws -> String? {
+    positionals.isEmpty ? nil : try onlyWord(or: misuse)
+  }
+
   func count(_ flag: Flag, or fallback: Int) throws -> Int {
     guard let text = value(flag) else { return fallback }
     guard let number = Int(text), (0...100_000).contains(number) else {
@@ -114,8 +125,7 @@ struct Arguments: Sendable {
       guard let flag = flags.first(where: { $0.matches(name) }) else {
         // As in Ansible. It needs no code, because belay always asks when sudo wants a password.
         if word == "-K" || word == "--ask-become-pass" { continue }
-        if ["-o", "--output", "--format"].contains(name),
-          flags.contains(where: { $0.name == Flag.json.name }),
+        if ["-o", "--output", "--format"].contains(name), flags.contains(.json),
           (parts.count > 1 ? String(parts[1]) : rest.first) == "json"
         {
           if parts.count == 1 { rest.removeFirst() }

@@ -20,9 +20,7 @@ extension Command {
     summary: "draw the steps of a runbook with their order and undos",
     flags: [.format]
   ) { arguments, session in
-    guard let name = arguments.positionals.first, arguments.positionals.count == 1 else {
-      throw UsageError("belay graph needs one runbook; `belay runbooks` lists them")
-    }
+    let name = try arguments.onlyWord(or: "belay graph needs one runbook; `belay runbooks` lists them")
     let format = try graphFormat(arguments.value(.format) ?? GraphFormat.text.rawValue)
     let graph = RunbookGraph(try session.library.loadRunbook(name).get(session).runbook)
     switch format {

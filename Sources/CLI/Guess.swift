@@ -8,10 +8,7 @@ enum Guess {
     "nodes": "type `belay inventory`", "list": "type `belay runs` or `belay runbooks`",
     "restart": "type `belay rolling-restart`", "playbook": "type `belay run RUNBOOK`",
     "continue": "type `belay resume RUN`", "cancel": "type `belay queue cancel RUN`",
-  ]
-
-  static let words = [
-    "inventory import": "type `belay init --ansible hosts.ini GROUP`"
+    "inventory import": "type `belay init --ansible hosts.ini GROUP`",
   ]
 
   /// What to type in place of a flag that `flags` lack: the same of another tool, or a mistyped one.

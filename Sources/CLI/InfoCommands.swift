@@ -65,15 +65,11 @@ extension Command {
       session.print(ManualPage.text(Command.all))
       return .done
     }
-    guard arguments.positionals.count < 2 else {
-      throw UsageError("belay help explains one command at a time")
-    }
-    guard let name = arguments.positionals.first else {
+    guard let name = try arguments.optionalWord(or: "belay help explains one command at a time") else {
       session.print(CommandLineTool.overview)
       return .done
     }
-    let command = Command.all.first { $0.name == name }
-    guard let text = command?.helpText ?? session.runbookHelp(name) else {
+    guard let text = Command.named(name)?.helpText ?? session.runbookHelp(name) else {
       throw CommandLineTool.noCommand(name, session)
     }
     session.print(text)

@@ -108,10 +108,8 @@ extension Command {
       .rehearse,
     ] + QueueRequest.flags
   ) { arguments, session in
-    guard arguments.positionals.count == 1 else {
-      throw UsageError("belay apply needs one plan file, or the name of a saved plan")
-    }
-    let saved = try SavedPlan.named(arguments.positionals[0])
+    let name = try arguments.onlyWord(or: "belay apply needs one plan file, or the name of a saved plan")
+    let saved = try SavedPlan.named(name)
     if let queueing = try QueueRequest(arguments, session) { return try await queueing.add(saved) }
     return try await apply(saved, saved.read(), arguments, session)
   }

@@ -6,7 +6,7 @@ import Platform
 import Report
 
 /// The output format of a plan.
-enum PlanForm {
+enum PlanForm: String {
   case text, markdown, html, json
 
   static let flags: [Flag] = [.json, .markdown, .html]
@@ -16,12 +16,7 @@ enum PlanForm {
     guard given.count < 2 else {
       throw UsageError("give one of \(given.map { "--\($0.name)" }.joined(separator: " and ")), not both")
     }
-    switch given.first?.name {
-    case Flag.json.name: self = .json
-    case Flag.markdown.name: self = .markdown
-    case Flag.html.name: self = .html
-    default: self = .text
-    }
+    self = given.first.flatMap { PlanForm(rawValue: $0.name) } ?? .text
   }
 }
 

@@ -18,10 +18,9 @@ extension Command {
     let form = try PlanForm(arguments)
     let paint = session.outputPaint
     if arguments.has(.step), form != .text { throw UsageError("--step prints text only") }
-    guard arguments.positionals.count == 1 else {
-      throw UsageError("belay show needs one run or plan file; `belay runs` lists the runs")
-    }
-    if let saved = try SavedPlan.find(arguments.positionals[0]) {
+    let name = try arguments.onlyWord(
+      or: "belay show needs one run or plan file; `belay runs` lists the runs")
+    if let saved = try SavedPlan.find(name) {
       let file = try saved.read()
       if let name = arguments.value(.step) {
         let page = file.plan.page(digest: file.digest)
@@ -32,7 +31,7 @@ extension Command {
       return .done
     }
     let store = RunStore()
-    let path = try store.find(arguments.positionals[0])
+    let path = try store.find(name)
     let replay = try store.replay(path)
     switch form {
     case .text:
@@ -53,11 +52,9 @@ extension Command {
       .plain, .json,
     ]
   ) { arguments, session in
-    guard arguments.positionals.count == 1 else {
-      throw UsageError("belay resume needs one run; `belay runs` lists them")
-    }
+    let name = try arguments.onlyWord(or: "belay resume needs one run; `belay runs` lists them")
     let store = RunStore()
-    let path = try store.find(arguments.positionals[0])
+    let path = try store.find(name)
     // Lock the cluster before changing the journal: the run may still be writing it.
     let lock = try store.lockClusters(of: store.replay(path).start)
     defer { withExtendedLifetime(lock) {} }

@@ -7,10 +7,8 @@ extension Command {
     name: "runbooks", usage: "[SYSTEM|PROCEDURE]",
     summary: "list the runbooks, also by system or by written procedure", flags: [.json]
   ) { arguments, session in
-    guard arguments.positionals.count < 2 else {
-      throw UsageError("belay runbooks takes one system or one procedure's id")
-    }
-    let (library, systems, wanted) = (session.library, SystemCache(), arguments.positionals.first)
+    let wanted = try arguments.optionalWord(or: "belay runbooks takes one system or one procedure's id")
+    let (library, systems) = (session.library, SystemCache())
     var entries = library.entries()
     if entries.isEmpty { throw Stop.noRunbooks }
     let ofSystem = entries.filter { $0.name.directory == wanted }

@@ -19,9 +19,7 @@ extension Command {
     name: "schema", usage: formats.joined(separator: "|"),
     summary: "a format as JSON Schema, for editors and other programs", flags: []
   ) { arguments, session in
-    guard let name = arguments.positionals.first, arguments.positionals.count == 1 else {
-      throw UsageError("belay schema needs one format: \(formats.commaList)")
-    }
+    let name = try arguments.onlyWord(or: "belay schema needs one format: \(formats.commaList)")
     guard let schema = try jsonSchema(of: name) else {
       let near = didYouMean(name, among: formats).map { "; \($0)" } ?? ""
       throw UsageError("there is no format \"\(name)\"\(near); there are \(formats.commaList)")

@@ -15,3 +15,9 @@ extension Sequence where Element: RawRepresentable<String> {
 func briefList(ofNodes names: [String]) -> String {
   names.count > 3 ? "\(names.count) nodes" : names.commaList
 }
+
+/// A line for each row, with the second texts below each other.
+package func twoColumns(_ rows: [(String, String)]) -> String {
+  let width = rows.map(\.0.count).max() ?? 0
+  return rows.map { "\($0.padding(to: width))  \($1)\n" }.joined()
+}

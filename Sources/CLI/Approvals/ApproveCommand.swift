@@ -15,18 +15,20 @@ extension Command {
     name: "approve", usage: "PLAN", summary: "approve a saved plan with your SSH key",
     flags: [.key, .digest, .check, .json]
   ) { arguments, session in
-    guard arguments.positionals.count == 1 else {
-      throw UsageError("belay approve needs one plan file, or the name of a saved plan")
-    }
-    let saved = try SavedPlan.named(arguments.positionals[0])
-    let (name, path) = (saved.name, saved.path)
+    let name = try arguments.onlyWord(or: "belay approve needs one plan file, or the name of a saved plan")
+    let saved = try SavedPlan.named(name)
     let file = try saved.read()
-    if arguments.has(.check) { return try await check(file, saved, arguments, session) }
+    if arguments.has(.check) {
+      let state = try await file.approvalState(at: saved.path)
+      let lines = state.lines.map(visible) + [next(state.tally.missing, name)]
+      session.print(arguments.has(.json) ? state.json(file) : lines.joined(separator: "\n"))
+      return state.tally.isEnough ? .done : .refused
+    }
     let allowed = try file.policy().allowed
     if !arguments.has(.json) {
       session.print(try file.plan.shown(.text, digest: file.digest, paint: session.outputPaint))
     }
-    let state = try await file.approvalState(at: path)
+    let state = try await file.approvalState(at: saved.path)
     for line in state.lines { session.say("  \(visible(line))") }
     let key = try await SigningKey.choose(named: arguments.value(.key), allowed: allowed)
     let names = Set(key.principals)
@@ -46,12 +48,12 @@ extension Command {
     }
     try confirm(file, name, as: key.person, arguments, session)
     let signature = try await file.sign(.approve, with: key)
-    let place = try SignatureFolder(beside: path).add(
+    let place = try SignatureFolder(beside: saved.path).add(
       signature.signature, of: signature.person, fingerprint: signature.fingerprint)
     session.say("approved as \(visible(signature.person)), in \(visible(place))")
     try saved.share()
     session.say(next(max(0, state.tally.missing - 1), name))
-    if arguments.has(.json) { session.print(try await file.approvalState(at: path).json(file)) }
+    if arguments.has(.json) { session.print(try await file.approvalState(at: saved.path).json(file)) }
     return .done
   }
 
@@ -84,18 +86,6 @@ extension Command {
     }
   }
 
-  private static func check(_ file: PlanFile, _ saved: SavedPlan, _ arguments: Arguments, _ session: Session)
-    async throws -> ExitCode
-  {
-    let state = try await file.approvalState(at: saved.path)
-    if arguments.has(.json) {
-      session.print(state.json(file))
-    } else {
-      for line in state.lines { session.print(visible(line)) }
-      session.print(next(state.tally.missing, saved.name))
-    }
-    return state.tally.isEnough ? .done : .refused
-  }
 }
 
 extension ApprovalState {

@@ -30,8 +30,7 @@ extension Command {
     guard arguments.positionals.count == 2,
       let task = JournalTask.all.first(where: { $0.name == arguments.positionals[0] })
     else { throw misuse(arguments.positionals) }
-    for flag in journalFlags
-    where arguments.has(flag) && !task.flags.contains(where: { $0.name == flag.name }) {
+    for flag in journalFlags where arguments.has(flag) && !task.flags.contains(flag) {
       throw UsageError("`belay journal \(task.name)` has no flag --\(flag.name); usage: \(task.line)")
     }
     return try await task.run(try RunStore().find(arguments.positionals[1]), arguments, session)

@@ -19,14 +19,14 @@ extension Command {
     summary: "follow a run as its operator sees it, by default the newest of this machine",
     flags: [.verbose, .plain, .json]
   ) { arguments, session in
-    guard arguments.positionals.count < 2 else { throw UsageError("belay watch takes one run") }
-    if let name = arguments.positionals.first { try await session.waitForWorker(of: RunID(name)) }
-    let path = try RunStore().find(arguments.positionals.first ?? "last")
+    let name = try arguments.optionalWord(or: "belay watch takes one run")
+    if let name { try await session.waitForWorker(of: RunID(name)) }
+    let path = try RunStore().find(name ?? "last")
     let records = try JournalReader.read(path).records
-    guard let first = records.first, let begun = try RunLog.Replay.begin(records)?.replay else {
-      return try await JournalTail.follow(path, nil, arguments, session)
+    var live: LiveRun?
+    if let first = records.first, let begun = try RunLog.Replay.begin(records)?.replay {
+      live = LiveRun(begun.machine, .leaves, since: first.time, arguments, session)
     }
-    let live = LiveRun(begun.machine, .leaves, since: first.time, arguments, session)
     return try await JournalTail.follow(path, live, arguments, session)
   }
 }

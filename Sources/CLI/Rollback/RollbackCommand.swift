@@ -19,11 +19,9 @@ extension Command {
       .showOnly, .yes, .settle, .because, .onInterrupt, .set, .forks, .timeout, .verbose, .plain, .json,
     ]
   ) { arguments, session in
-    guard arguments.positionals.count == 1 else {
-      throw UsageError("belay rollback needs one run; `belay runs` lists them")
-    }
+    let name = try arguments.onlyWord(or: "belay rollback needs one run; `belay runs` lists them")
     let store = RunStore()
-    let path = try store.find(arguments.positionals[0])
+    let path = try store.find(name)
     let seen = try store.replay(path)
     if let why = RollbackPlan.needlessness(of: seen.machine) {
       session.say("nothing to do: run \(seen.start.run) \(why)")
