@@ -12,8 +12,6 @@ struct Secrets: Sendable {
   let values: [String: Secret]
   let mask: SecretMask
 
-  static let none = Secrets([:])
-
   init(_ values: [String: Secret]) {
     self.values = values
     mask = values.isEmpty ? .none : SecretMask(values.values.map { $0.reveal() }, replacement: Secret.shown)
@@ -105,12 +103,4 @@ extension NamedInputs {
     }
     return text
   }
-}
-
-/// Masks secrets in all output of a session as soon as they are known.
-final class Veil: Sendable {
-  private let mask = Mutex(SecretMask.none)
-
-  func hide(_ mask: SecretMask) { self.mask.withLock { $0 = mask } }
-  func apply(_ text: String) -> String { mask.withLock { $0 }.apply(text) }
 }

@@ -16,8 +16,8 @@ struct Session: Sendable {
   /// Set while a worker does a queued run.
   var assignment: Assignment?
   private let sudoPassword: String?
-  private let veil = Veil()
-  private let outputFailure = OutputFailure()
+  private let mask = Shared(SecretMask.none)
+  private let outputFailure = Shared<SystemError?>(nil)
   private let area = LiveArea()
   private let records = RecordStream()
 
@@ -32,40 +32,40 @@ struct Session: Sendable {
   /// Prints results to standard output. If the reader has closed the pipe, belay ends like other tools.
   func print(_ text: String) {
     do {
-      try StandardStream.output.write(harmless(veil.apply(text.hasSuffix("\n") ? text : text + "\n")))
+      try StandardStream.output.write(harmless(masked(text.hasSuffix("\n") ? text : text + "\n")))
     } catch {
-      outputFailure.first.withLock { $0 = $0 ?? error }
+      noteLostOutput(error)
     }
   }
+
+  private func noteLostOutput(_ error: SystemError) { outputFailure.value = lostOutput ?? error }
 
   /// Prints the records that this run writes from now on, if `--json` is given.
   func printRecords(of journal: JournalWriter, _ arguments: Arguments) {
     guard arguments.has(.json) else { return }
     // A new journal already has its first record.
     let last = journal.head?.sequence ?? 0
-    records.begin(journal.path, from: last == 0 ? 0 : last + 1) { [outputFailure] error in
-      outputFailure.first.withLock { $0 = $0 ?? error }
-    }
+    records.begin(journal.path, from: last == 0 ? 0 : last + 1, failed: noteLostOutput)
   }
 
   /// The last line after the records.
-  func closeRecords(with summary: String) { records.end(with: harmless(veil.apply(summary))) }
+  func closeRecords(with summary: String) { records.end(with: harmless(masked(summary))) }
 
   /// Returns when all records are printed.
   func finishRecords() async { await records.finish() }
 
   /// Why not all data could be written, as on a full disk.
-  var lostOutput: SystemError? { outputFailure.first.withLock { $0 } }
+  var lostOutput: SystemError? { outputFailure.value }
 
   /// Prints progress and errors to standard error.
   func say(_ text: String) { write(text.hasSuffix("\n") ? text : text + "\n") }
 
   /// Prints a question without a line break, so that the answer follows on the same line.
   func write(_ text: String) {
-    area.above(harmless(veil.apply(text)), through: Self.toTerminal)
+    area.above(harmless(masked(text)), through: Self.toTerminal)
   }
 
-  private static func toTerminal(_ text: String) {
+  static func toTerminal(_ text: String) {
     if !PatientOutput.say(text) { try? StandardStream.error.write(text) }
   }
 
@@ -75,14 +75,14 @@ struct Session: Sendable {
   /// Shows these lines below all other output, in place of the last ones; nil removes them.
   func showBelow(_ lines: [String]?) {
     guard let lines else { return area.remove(through: Self.toTerminal) }
-    area.show(lines.map { harmless(veil.apply($0)) }, through: Self.toTerminal)
+    area.show(lines.map { harmless(masked($0)) }, through: Self.toTerminal)
   }
 
   /// The text without the secrets that this session knows.
-  func masked(_ text: String) -> String { veil.apply(text) }
+  func masked(_ text: String) -> String { mask.value.apply(text) }
 
   /// Masks these secrets in all further output.
-  func hide(_ secrets: SecretMask) { veil.hide(secrets) }
+  func hide(_ secrets: SecretMask) { mask.value = secrets }
 
   func fail(_ message: String, details: [String] = [], help: String? = nil) {
     say(paint("error", .error) + ": \(visibleLines(message, indent: 2))")
@@ -149,8 +149,16 @@ struct Session: Sendable {
   }
 }
 
-private final class OutputFailure: Sendable {
-  let first = Mutex<SystemError?>(nil)
+/// One value for all threads and for all copies of its owner.
+final class Shared<Wrapped: Sendable>: Sendable {
+  private let mutex: Mutex<Wrapped>
+
+  init(_ value: Wrapped) { mutex = Mutex(value) }
+
+  var value: Wrapped {
+    get { mutex.withLock { $0 } }
+    set { mutex.withLock { $0 = newValue } }
+  }
 }
 
 /// Ends a command with an exit code and a message.

@@ -25,8 +25,7 @@ enum TeamStore {
   static func choose(isOffline: Bool, _ session: Session) throws {
     guard let address = try variable ?? addressInFile(session), !address.isEmpty else { return }
     let store = PostgresStore(address, directory: RunStore.directory, isOffline: isOffline) { warning in
-      let text = harmless("note: \(warning)\n")
-      if !PatientOutput.say(text) { try? StandardStream.error.write(text) }
+      Session.toTerminal(harmless("note: \(warning)\n"))
     }
     chosen.withLock { $0 = store }
   }

@@ -31,13 +31,6 @@ extension Command {
   }
 }
 
-/// Whether Ctrl-C was pressed.
-final class StopRequest: Sendable {
-  private let flag = Mutex(false)
-  func make() { flag.withLock { $0 = true } }
-  var isMade: Bool { flag.withLock { $0 } }
-}
-
 /// Follows a growing journal. Prints the same progress as `apply`, or the records themselves.
 private struct JournalTail: ~Copyable {
   private var follower: JournalFollower
@@ -45,8 +38,7 @@ private struct JournalTail: ~Copyable {
   private var beginning: [JournalRecord] = []
   private var replay: RunLog.Replay?
   private var progress: ProgressText?
-  private let isJSON: Bool
-  private let isVerbose: Bool
+  private let arguments: Arguments
   private let live: LiveRun?
   private let session: Session
 
@@ -58,28 +50,27 @@ private struct JournalTail: ~Copyable {
   static func follow(
     _ path: String, _ live: LiveRun?, _ arguments: Arguments, _ session: Session
   ) async throws -> ExitCode {
-    let stop = StopRequest()
-    SignalWatch.handle { _, _ in stop.make() }
+    let isStopping = Shared(false)
+    SignalWatch.handle { _, _ in isStopping.value = true }
     defer { SignalWatch.stopHandling() }
     return try await LiveRun.during(live) {
       var tail = try JournalTail(path, live, arguments, session)
-      return try await tail.follow(until: stop)
+      return try await tail.follow(until: isStopping)
     }
   }
 
   private init(_ path: String, _ live: LiveRun?, _ arguments: Arguments, _ session: Session) throws {
     follower = try JournalFollower(path)
-    isJSON = arguments.has(.json)
-    isVerbose = arguments.has(.verbose)
+    self.arguments = arguments
     self.live = live
     self.session = session
   }
 
   /// Returns when the run ends or the operator stops it. Throws if the writer is dead.
-  mutating func follow(until stop: StopRequest) async throws -> ExitCode {
+  mutating func follow(until isStopping: Shared<Bool>) async throws -> ExitCode {
     var idle = 0
     var isAlone = false
-    while !stop.isMade {
+    while !isStopping.value {
       let lines = try follower.next()
       for line in lines { try tell(line) }
       if !lines.isEmpty {
@@ -107,12 +98,13 @@ private struct JournalTail: ~Copyable {
   }
 
   private mutating func tell(_ line: JournalFollower.Line) throws {
-    if isJSON { session.print(String(decoding: line.bytes, as: UTF8.self)) }
+    if arguments.has(.json) { session.print(String(decoding: line.bytes, as: UTF8.self)) }
     guard let event = try replay?.take(line.record) else {
       beginning.append(line.record)
       guard let begun = try RunLog.Replay.begin(beginning)?.replay else { return }
       beginning = []
-      progress = ProgressText(plan: begun.start.plan, paint: session.outputPaint, isVerbose: isVerbose)
+      progress = ProgressText(
+        plan: begun.start.plan, paint: session.outputPaint, isVerbose: arguments.has(.verbose))
       replay = begun
       tell("run \(begun.start.run), journal \(follower.path)")
       if begun.start.host != Host.name {
@@ -129,7 +121,7 @@ private struct JournalTail: ~Copyable {
 
   private func tell(_ text: String) {
     // The live view is on standard error, and nothing may come between its lines.
-    if live != nil { session.say(text) } else if !isJSON { session.print(text) }
+    if live != nil { session.say(text) } else if !arguments.has(.json) { session.print(text) }
   }
 
   /// The lock is visible only on the run's own machine, even if the journal is on a shared disk.

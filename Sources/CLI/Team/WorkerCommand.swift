@@ -22,16 +22,16 @@ extension Command {
       session: session)
     let lock = try lockWorkerDirectory()
     defer { withExtendedLifetime(lock) {} }
-    let stop = StopRequest()
+    let isStopping = Shared(false)
     PatientOutput.begin()
     SignalWatch.handleForGood { signal, count in
       if count > 1 { exitNow(ExitCode.interrupted.rawValue) }
-      stop.make()
+      isStopping.value = true
       worker.log("\(signal): the worker stops after its current run. A second signal stops it at once")
     }
     worker.log("waiting for runs on \(counted(clusters.count, "cluster"))")
     var trouble: String?
-    while !stop.isMade {
+    while !isStopping.value {
       if ContinuousClock.now - loaded > .seconds(60) {
         do { clusters = try await session.clusters(ofWorker: arguments) } catch { _ = session.report(error) }
         loaded = .now
