@@ -120,7 +120,9 @@ extension Plan {
 
 extension RunPage {
   init(_ replay: RunLog.Replay, verifying path: String) async throws {
-    let check = try await JournalCheck.plain(path)
+    var check = try JournalCheck(path)
+    check.link()
+    try await check.approvals(nil)
     self.init(replay, journal: [("journal", check.verdict)] + check.rows)
   }
 }

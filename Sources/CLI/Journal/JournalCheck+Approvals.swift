@@ -123,8 +123,7 @@ extension Workspace {
     try refuseOlderRule(than: plan)
     try plan.refuseUnsigned(on: cluster)
     guard let approval = plan.approval else { return }
-    var check = JournalCheck(try JournalVerification.verify(path))
-    check.replay(path)
+    var check = try JournalCheck(path)
     try await check.approvals(approval.allowedSigners)
     guard !check.signatures.isEmpty, check.isSound else {
       throw Stop(

@@ -13,7 +13,8 @@ extension JournalTask {
     let contents = try JournalReader.read(path)
     let start = try RunLog.replay(contents.records).start
     guard let head = contents.head else { throw JournalError.empty(path: path) }
-    guard Seal.canName(start.run) else {
+    // The run id must be a single word, because it is part of the signed line.
+    guard !start.run.rawValue.isEmpty, start.run.rawValue.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
       throw Stop(
         .journal, "\(path) calls its run \"\(start.run)\", which is not a valid run id; nothing was signed")
     }
@@ -24,7 +25,7 @@ extension JournalTask {
     guard case .good(_, let fingerprint) = try await keygen.check(seal.signature, of: seal.message) else {
       throw SSHKeygen.Problem("ssh-keygen does not accept the signature that it made with \(key.label)")
     }
-    do throws(SystemError) { _ = try seal.keep(besides: path, fingerprint) } catch {
+    do throws(SystemError) { try seal.keep(besides: path, fingerprint) } catch {
       session.say("no copy of the seal stays beside the journal: \(visible(error.description))")
     }
     if let out = arguments.value(.evidenceOut) {
@@ -37,12 +38,5 @@ extension JournalTask {
         + "change the journal, and check with: belay journal verify \(start.run) --head "
         + visible(arguments.value(.evidenceOut) ?? "FILE"))
     return .done
-  }
-}
-
-extension Seal {
-  /// The run id must be a single word, because it is part of the signed line.
-  static func canName(_ run: RunID) -> Bool {
-    !run.rawValue.isEmpty && run.rawValue.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
   }
 }

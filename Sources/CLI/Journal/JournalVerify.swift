@@ -12,9 +12,8 @@ extension JournalTask {
     flags: [.head, .sealers, .json]
   ) { path, arguments, session in
     let saved = try arguments.value(.head).map { try SavedHead($0) }
-    var check = JournalCheck(try JournalVerification.verify(path, expecting: saved?.head))
-    check.replay(path)
-    if let start = check.start { check.link(of: start, at: path) }
+    var check = try JournalCheck(path, expecting: saved?.head)
+    check.link()
     if arguments.has(.sealers), saved?.seal == nil, check.isSound, check.signatures.isEmpty {
       throw UsageError(
         "--allowed-signers says who may sign plans and seal journals, and the plan of this run is not signed; add "
@@ -22,13 +21,14 @@ extension JournalTask {
     }
     try await check.approvals(arguments.value(.sealers))
     if let seal = saved?.seal { try await check.seal(seal, arguments.value(.sealers)) }
-    session.print(arguments.has(.json) ? check.json(path) : check.text(path))
+    session.print(arguments.has(.json) ? check.json : check.text)
     return check.isSound ? .done : .journal
   }
 }
 
 /// The results of a verification, including what it could not check.
 struct JournalCheck {
+  let path: String
   private let report: VerificationReport
   private(set) var start: RunLog.Start?
   /// The signatures of the plan's author and approvers.
@@ -40,18 +40,21 @@ struct JournalCheck {
 
   var isSound: Bool { found.isEmpty }
 
-  init(_ report: VerificationReport) {
-    self.report = report
+  /// Checks the hash chain and the events.
+  init(_ path: String, expecting head: JournalHead? = nil) throws {
+    self.path = path
+    report = try JournalVerification.verify(path, expecting: head)
     found = report.findings.map(\.description)
     if report.findingCount > found.count {
       found.append("\(report.findingCount - found.count) more of the kind")
     }
     checked = report.checked
     notChecked = report.notChecked
+    replay()
   }
 
   /// Replays the events: even with a valid hash chain, their order may be impossible or the plan a different one.
-  mutating func replay(_ path: String) {
+  private mutating func replay() {
     guard report.isSound else {
       notChecked.append("what the records say: they cannot be relied on")
       return
@@ -73,14 +76,6 @@ struct JournalCheck {
     }
   }
 
-  mutating func link(of start: RunLog.Start, at path: String) {
-    switch JournalLink(of: start, at: path) {
-    case .holds(let what): checked.append("the link to the journal before: \(what)")
-    case .broken(let why): found.append(why)
-    case .notChecked(let why): notChecked.append("the link to the journal before: \(why)")
-    }
-  }
-
   /// Checks the signature of a seal.
   mutating func seal(_ seal: Seal, _ signers: String?) async throws {
     if let run = start?.run, run != seal.run {
@@ -99,15 +94,6 @@ struct JournalCheck {
     }
   }
 
-  /// Checks everything that needs no more than the journal's directory.
-  static func plain(_ path: String) async throws -> JournalCheck {
-    var check = JournalCheck(try JournalVerification.verify(path))
-    check.replay(path)
-    if let start = check.start { check.link(of: start, at: path) }
-    try await check.approvals(nil)
-    return check
-  }
-
   /// The results, each with its kind.
   var rows: [(label: String, text: String)] {
     (report.head.map { [("head", $0.description)] } ?? []) + found.map { ("found", $0) }
@@ -116,14 +102,14 @@ struct JournalCheck {
 
   var verdict: String { isSound ? "sound, \(report.recordCount) records" : "DAMAGED" }
 
-  func text(_ path: String) -> String {
+  var text: String {
     let lines = rows.map { label, text in
       "  \(label.padding(to: 13))\(text)"
     }
     return (["\(path): \(verdict)"] + lines).map(visible).joined(separator: "\n")
   }
 
-  func json(_ path: String) -> String {
+  var json: String {
     jsonLine([
       "format": 1, "journal": path, "sound": isSound, "records": report.recordCount,
       "head": report.head?.description, "findings": found, "checked": checked, "not_checked": notChecked,

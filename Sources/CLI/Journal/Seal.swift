@@ -13,10 +13,9 @@ struct Seal: Sendable {
   var head: JournalHead
   var time: Timestamp
   var signature = ""
+}
 
-  init(run: RunID, head: JournalHead, time: Timestamp) {
-    (self.run, self.head, self.time) = (run, head, time)
-  }
+extension Seal {
 
   /// Nil if the text is not a seal.
   init?(_ text: String) {
@@ -25,13 +24,11 @@ struct Seal: Sendable {
     guard parts.count == 2, words.count == 4, words[0] == Seal.form, !words[1].isEmpty,
       let head = JournalHead(words[2]), let time = Timestamp(words[3])
     else { return nil }
-    self.init(run: RunID(words[1]), head: head, time: time)
-    signature = String(parts[1])
+    self.init(run: RunID(words[1]), head: head, time: time, signature: String(parts[1]))
   }
 
-  var statement: String { "\(Seal.form) \(run) \(head) \(time)" }
   /// The signed text: the first line with its line feed.
-  var message: String { statement + "\n" }
+  var message: String { "\(Seal.form) \(run) \(head) \(time)\n" }
   var text: String { message + signature }
 
   /// Copies of seals next to the journal, for the evidence bundle. Only a copy kept elsewhere proves anything.
@@ -46,12 +43,11 @@ struct Seal: Sendable {
     }
   }
 
-  func keep(besides journal: String, _ fingerprint: String) throws(SystemError) -> String {
+  func keep(besides journal: String, _ fingerprint: String) throws(SystemError) {
     let mark = fingerprint.dropFirst("SHA256:".count).filter { $0.isASCII && ($0.isLetter || $0.isNumber) }
     try makeDirectory(Seal.folder(of: journal))
     let file = Path.join(Seal.folder(of: journal), "\(head.sequence)-\(mark.prefix(8)).seal")
     try replaceFile(file, with: Array(text.utf8), mode: 0o644)
-    return file
   }
 }
 
