@@ -1,3 +1,4 @@
+import Loading
 import Execution
 import Model
 import Planning

@@ -57,12 +57,6 @@ func installation(against complaint: String) -> String? {
     "install \(program) on the node; for Debian and Ubuntu: apt-get install \(packages[program] ?? program)"
 }
 
-extension Observation {
-  fileprivate func answer(of node: NodeName) -> NodeReport.Answer? {
-    reports.first { $0.node == node }?.answer
-  }
-}
-
 extension Session {
   fileprivate func show(_ checkup: NodeCheckup) {
     let isWell = checkup.problems.isEmpty
@@ -77,7 +71,7 @@ extension Session {
 
   /// Journals need room here.
   fileprivate func examineThisMachine() -> Bool {
-    let directory = RunStore().directory
+    let directory = RunStore.directory
     let place = fileKind(directory) == nil ? "." : directory
     guard let free = try? freeSpace(at: place), free < 100 << 20 else { return true }
     print("this machine  " + outputPaint("problem", .error))

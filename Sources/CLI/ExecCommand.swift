@@ -20,25 +20,30 @@ extension Command {
     guard !chosen.isEmpty, !words.isEmpty else {
       throw UsageError("belay exec needs nodes and a command: belay exec orders -- uptime")
     }
-    let command = commandLine(words)
+    // One word is a command line as typed; several words are a program and its arguments.
+    let command = words.count == 1 ? words[0] : words.map(shellWord).joined(separator: " ")
     let nodes = try await session.nodes(chosen, arguments)
     let transport = try await session.transport(to: SSHEndpoint.all(nodes, arguments), arguments)
-    let answers = try await inParallel(nodes, atMost: arguments.forks()) { await ask($0, command, transport) }
-    await transport.close()
-    let groups = ExecGroup.folded(answers)
-    for (index, group) in groups.enumerated() {
-      let usual = arguments.has(.diff) && index > 0 ? groups[0] : nil
-      session.print(group.text(beside: usual, paint: session.outputPaint))
+    let replies = try await inParallel(nodes, atMost: arguments.forks()) {
+      await ExecAnswer.of($0.name, to: command, transport)
     }
-    session.sayHelps(answers.map { ($0.node, $0.help) })
-    // After the answers: a full disk must not hide them.
-    try ExecLog.note(command, answers)
-    if groups.allSatisfy(\.isSuccess) { return .done }
-    return answers.allSatisfy { $0.exit == nil } ? .unreachable : .refused
+    await transport.close()
+    let groups = Dictionary(grouping: replies, by: \.answer).mapValues { $0.map(\.node) }
+    let answers = replies.map(\.answer).withoutRepetitions.map { (answer: $0, nodes: groups[$0] ?? []) }
+      .sorted { $0.nodes.count > $1.nodes.count }
+    for (index, (answer, nodes)) in answers.enumerated() {
+      let usual = arguments.has(.diff) && index > 0 ? answers[0].answer : nil
+      session.print(answer.text(of: nodes, beside: usual, paint: session.outputPaint))
+    }
+    session.sayHelps(replies.map { ($0.node, $0.help) })
+    // Log the command after the answers: a full disk must not hide them.
+    let exits = Value.object(.init(replies.map { ($0.node.rawValue, $0.answer.exit?.asJSON ?? .null) }))
+    let line = jsonLine(["time": "\(Timestamp.now)", "by": Host.userName, "command": command, "exits": exits])
+    try append([line], to: Path.join(RunStore.directory, "exec.jsonl"))
+    if groups.keys.allSatisfy({ $0.exit == 0 }) { return .done }
+    return groups.keys.allSatisfy { $0.exit == nil } ? .unreachable : .refused
   }
-}
 
-extension Command {
   /// Refuses `belay exec orders df -h`: without `--`, the flags of `df` would be belay's, and `df` might be a node.
   static func refuseExecWithoutDashes(_ words: [String]) throws(UsageError) {
     let (flags, rest) = splitLeadingFlags(words, known: exec.flags)
@@ -50,58 +55,28 @@ extension Command {
   }
 }
 
-/// One word is a command line as typed; several words are a program and its arguments.
-private func commandLine(_ words: [String]) -> String {
-  words.count == 1 ? words[0] : words.map(shellWord).joined(separator: " ")
-}
-
 /// One node's answer. `exit` is nil if there is none, and `output` says why.
-private struct ExecAnswer: Sendable {
-  var node: NodeName
-  var exit: Int?
-  var output: String
-  var help: String?
-}
-
-private func ask(_ node: Node, _ command: String, _ transport: SSHTransport) async -> ExecAnswer {
-  do throws(TransportFailure) {
-    let result = try await transport.run(
-      CommandRequest(node: node.name, command: command, timeout: .seconds(300)))
-    guard case .status(let status) = result.exit else {
-      return ExecAnswer(node: node.name, exit: nil, output: result.failureText)
-    }
-    let cut = result.stdout.truncation.map { "\n\($0)" } ?? ""
-    return ExecAnswer(
-      node: node.name, exit: status, output: result.stdout.text + cut + result.stderr.text)
-  } catch {
-    return ExecAnswer(node: node.name, exit: nil, output: error.message, help: error.help)
-  }
-}
-
-/// Nodes that gave the same answer.
-private struct ExecGroup {
-  var nodes: [NodeName]
+private struct ExecAnswer: Hashable {
   var exit: Int?
   var output: String
 
-  var isSuccess: Bool { exit == 0 }
-
-  /// The largest group first.
-  static func folded(_ answers: [ExecAnswer]) -> [ExecGroup] {
-    var groups: [ExecGroup] = []
-    for answer in answers {
-      if let index = groups.firstIndex(where: { $0.exit == answer.exit && $0.output == answer.output }) {
-        groups[index].nodes.append(answer.node)
-      } else {
-        groups.append(ExecGroup(nodes: [answer.node], exit: answer.exit, output: answer.output))
+  static func of(_ node: NodeName, to command: String, _ transport: SSHTransport) async -> (
+    node: NodeName, answer: ExecAnswer, help: String?
+  ) {
+    do throws(TransportFailure) {
+      let result = try await transport.run(
+        CommandRequest(node: node, command: command, timeout: .seconds(300)))
+      guard case .status(let status) = result.exit else {
+        return (node, ExecAnswer(output: result.failureText), nil)
       }
+      let cut = result.stdout.truncation.map { "\n\($0)" } ?? ""
+      return (node, ExecAnswer(exit: status, output: result.stdout.text + cut + result.stderr.text), nil)
+    } catch {
+      return (node, ExecAnswer(output: error.message), error.help)
     }
-    return groups.enumerated().sorted {
-      ($1.element.nodes.count, $0.offset) < ($0.element.nodes.count, $1.offset)
-    }.map(\.element)
   }
 
-  func text(beside usual: ExecGroup?, paint: Paint) -> String {
+  func text(of nodes: [NodeName], beside usual: ExecAnswer?, paint: Paint) -> String {
     let names = foldedNames(nodes) + (nodes.count > 1 ? " (\(nodes.count))" : "")
     let end = exit.map { $0 == 0 ? "" : "exit status \($0)" } ?? "no answer"
     var text = paint(names, .strong) + ":" + (end.isEmpty ? "" : " " + paint(end, .error)) + "\n"
@@ -109,14 +84,5 @@ private struct ExecGroup {
     let shown = usual.map { changedLines(from: $0.output, to: output) } ?? lines
     for line in shown where !(line.isEmpty && line == shown.last) { text += "  \(visible(line))\n" }
     return text
-  }
-}
-
-/// Who looked at what: a line for each command, in `.belay/exec.jsonl`.
-private enum ExecLog {
-  static func note(_ command: String, _ answers: [ExecAnswer]) throws {
-    let exits = Value.object(.init(answers.map { ($0.node.rawValue, $0.exit?.asJSON ?? .null) }))
-    let line = jsonLine(["time": "\(Timestamp.now)", "by": Host.userName, "command": command, "exits": exits])
-    try append([line], to: Path.join(RunStore().directory, "exec.jsonl"))
   }
 }

@@ -11,7 +11,7 @@ extension Command {
   ) { arguments, session in
     let words = arguments.positionals
     let system = arguments.value(.system) ?? "etcd"
-    let directory = arguments.value(.directory) ?? Path.join(RunStore().directory, "lab/\(system)")
+    let directory = arguments.value(.directory) ?? Path.join(RunStore.directory, "lab/\(system)")
     switch words.first {
     case "up" where words.count == 1:
       let standIns = standIns

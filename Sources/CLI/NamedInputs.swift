@@ -8,42 +8,30 @@ import Platform
 /// The inputs on the command line, before belay knows their types.
 struct NamedInputs {
   private let positionals: [String]
-  private let with: String?
   private let set: [(name: String, value: GivenText)]
 
-  enum GivenText {
-    /// Taken from the command line as it is.
-    case literal(String)
-    case file(String)
-
-    var text: String {
-      switch self {
-      case .literal(let text), .file(let text): text
-      }
-    }
+  struct GivenText {
+    var text: String
+    var isFromFile = false
   }
 
-  /// `skipping`: the number of leading arguments that are not inputs, such as the runbook's name.
-  init(_ arguments: Arguments, _ session: Session) throws {
-    positionals = arguments.positionals
-    with = arguments.value(.with)
+  init(_ arguments: Arguments) throws {
+    positionals = arguments.positionals + arguments.values(.with)
     set = try arguments.values(.set).map { pair in
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2, !parts[0].isEmpty else {
         throw UsageError("--set takes NAME=VALUE, not \"\(pair)\"")
       }
-      guard parts[1].hasPrefix("@") else { return (parts[0], .literal(parts[1])) }
+      guard parts[1].hasPrefix("@") else { return (parts[0], GivenText(text: parts[1])) }
       let bytes = try readFile(String(parts[1].dropFirst()), limit: 1 << 20)
-      return (parts[0], .file(String(decoding: bytes, as: UTF8.self)))
+      return (parts[0], GivenText(text: String(decoding: bytes, as: UTF8.self), isFromFile: true))
     }
   }
 
   /// The words that may name nodes or the cluster.
   var words: [String] {
-    (positionals + set.compactMap { if case .literal(let text) = $0.value { text } else { nil } }
-      + [with].compactMap(\.self)).flatMap {
-        $0.split(separator: ",").map { String($0.drop { $0 == " " }) }
-      }
+    (positionals + set.filter { !$0.value.isFromFile }.map(\.value.text))
+      .flatMap { $0.split(separator: ",").map { String($0.drop { $0 == " " }) } }
   }
 
   var setNames: [String] { self.set.map(\.name) }
@@ -84,7 +72,7 @@ struct NamedInputs {
 
   /// Assigns unnamed arguments to inputs in order. Inputs with a default get one only if enough arguments are left.
   private func words(for runbook: Runbook, _ cluster: Cluster?) throws -> [String: String] {
-    var words = positionals + [with].compactMap(\.self)
+    var words = positionals
     let inputs = runbook.inputs.filter { input in
       (input.type.isPositional || input.type.isChoice) && !input.isOptional && given(input.name) == nil
         && (input.type != .cluster || words.contains { $0 == cluster?.name.rawValue })

@@ -41,12 +41,7 @@ private struct NumberedName {
 extension Session {
   /// Says what helps against these failures, each advice once. `belay trust` without a node works for all.
   func sayHelps(_ failures: [(node: NodeName, help: String?)]) {
-    var said: Set<String> = []
-    for (node, help) in failures {
-      guard let help = help?.replacing("`belay trust \(node)`", with: "`belay trust`"),
-        said.insert(help).inserted
-      else { continue }
-      say("help: \(visible(help))")
-    }
+    let helps = failures.compactMap { $0.help?.replacing("`belay trust \($0.node)`", with: "`belay trust`") }
+    for help in helps.withoutRepetitions { say("help: \(visible(help))") }
   }
 }

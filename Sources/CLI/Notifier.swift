@@ -65,7 +65,7 @@ extension Cluster {
     notify.map {
       Notifier(
         target: $0, run: run, runbook: runbook, cluster: name, operatorName: operatorName, mask: mask,
-        log: Path.join(RunStore().directory, "notify.log"))
+        log: Path.join(RunStore.directory, "notify.log"))
     }
   }
 }

@@ -49,8 +49,8 @@ extension RunStore {
   func durations(of plan: Plan) -> [[StepID: Double]] {
     let (runLimit, journalLimit, sizeLimit) = (20, 40, 8 << 20)
     var found: [[StepID: Double]] = []
-    for run in local.runs().suffix(journalLimit).reversed() where found.count < runLimit {
-      let path = local.journal(of: run)
+    for run in Self.local.runs().suffix(journalLimit).reversed() where found.count < runLimit {
+      let path = Self.local.journal(of: run)
       guard let size = try? fileSize(path), size <= sizeLimit, let replay = try? replay(path),
         replay.start.plan.runbook == plan.runbook
       else { continue }

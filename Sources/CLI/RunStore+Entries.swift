@@ -30,7 +30,7 @@ extension RunStore {
   /// last 50 runs.
   func latestEntries(_ filter: RunFilter) -> [Entry] {
     var search = RunSearch(limit: 50)
-    if TeamStore.current?.queue == nil { search.since = local.runs().suffix(search.limit).first ?? "" }
+    if TeamStore.current?.queue == nil { search.since = Self.local.runs().suffix(search.limit).first ?? "" }
     return entries(filter, search)
   }
 

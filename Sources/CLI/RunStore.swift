@@ -8,21 +8,15 @@ import Postgres
 
 /// The directory `.belay/` or `$BELAY_HOME`, with journals and locks.
 struct RunStore: Sendable {
-  let directory: String
-  let journals: any JournalStore
-
-  init() {
-    directory = Self.directory
-    journals = TeamStore.current ?? JournalDirectory(Path.join(directory, "runs"))
-  }
+  let journals: any JournalStore = TeamStore.current ?? local
 
   static var directory: String { Host.environment("BELAY_HOME") ?? ".belay" }
 
   /// The journals on this machine, also of runs that others wrote.
-  var local: JournalDirectory { JournalDirectory(Path.join(directory, "runs")) }
+  static var local: JournalDirectory { JournalDirectory(Path.join(directory, "runs")) }
 
   /// For messages.
-  var place: String { local.path + (TeamStore.current == nil ? "" : " or in the store of your team") }
+  var place: String { Self.local.path + (TeamStore.current == nil ? "" : " or in the store of your team") }
 
   /// Without its store, a run could start no act, and would roll back.
   func refuseOutage() throws {
@@ -49,7 +43,7 @@ struct RunStore: Sendable {
     if text == "last" {
       guard let last = newestOwn else {
         throw Stop(
-          .usage, "no run is recorded in \(Path.join(directory, "runs"))",
+          .usage, "no run is recorded in \(Self.local.path)",
           help: "run belay in the directory in which the run began, or set BELAY_HOME as it was then")
       }
       return path(of: last)
@@ -84,13 +78,13 @@ struct RunStore: Sendable {
 
   /// The last run that this machine wrote, because `last` in `belay rollback last` never means a colleague's run.
   private var newestOwn: RunID? {
-    local.runs().last { !JournalCopy.isOne(local.journal(of: $0)) }.map { RunID($0) }
+    Self.local.runs().last { !JournalCopy.isOne(Self.local.journal(of: $0)) }.map { RunID($0) }
   }
 
   /// The newest journal and its head. The next journal records them, so a deleted journal is noticed.
   var last: (run: RunID, head: JournalHead)? {
     newestOwn.flatMap { last in
-      (try? JournalReader.inspect(local.journal(of: last.rawValue)).head).map { (last, $0) }
+      (try? JournalReader.inspect(Self.local.journal(of: last.rawValue)).head).map { (last, $0) }
     }
   }
 
@@ -101,21 +95,19 @@ struct RunStore: Sendable {
 
   /// Allows one run at a time on each cluster. The kernel releases the lock when belay exits for any reason.
   func lock(_ cluster: ClusterName, for run: RunID) throws -> FileLock {
-    let locks = Path.join(directory, "locks")
-    try makeDirectory(directory)
+    let locks = Path.join(Self.directory, "locks")
+    try makeDirectory(Self.directory)
     try makeDirectory(locks)
     do {
       return try FileLock(
         Path.join(locks, "\(cluster).lock"), holder: LockHolder(run: run.rawValue))
-    } catch {
-      switch error {
-      case .held(_, let holder):
-        let who = holder.map { "run \($0.run) (process \($0.processID) on \($0.host), since \($0.since))" }
-        throw Stop(
-          .busy, "cluster \(cluster) is held by \(who ?? "another run")",
-          help: "wait for it to end, or look at it with `belay show \(holder?.run ?? "last")`")
-      case .system(let error): throw error
-      }
+    } catch .held(_, let holder) {
+      let who = holder.map { "run \($0.run) (process \($0.processID) on \($0.host), since \($0.since))" }
+      throw Stop(
+        .busy, "cluster \(cluster) is held by \(who ?? "another run")",
+        help: "wait for it to end, or look at it with `belay show \(holder?.run ?? "last")`")
+    } catch .system(let error) {
+      throw error
     }
   }
 

@@ -86,13 +86,11 @@ extension NamedInputs {
   }
 
   private func text(of input: InputDeclaration, _ session: Session) throws -> String {
-    switch given(input.name) {
-    case .file(let text)?: return text
-    case .literal?:
+    if let given = given(input.name) {
+      if given.isFromFile { return given.text }
       throw UsageError(
         "\(input.name) is a secret, and every user of this machine can read a command line; "
           + "write it to a file for --set \(input.name)=@FILE, or set BELAY_VAR_\(input.name)")
-    case nil: break
     }
     if let text = Host.environment("BELAY_VAR_\(input.name)") { return text }
     let help = input.help.isEmpty ? "" : " (\(input.help))"

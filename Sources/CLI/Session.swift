@@ -1,3 +1,4 @@
+import Signing
 import Journal
 import Model
 import Execution

@@ -37,7 +37,7 @@ struct TraceExport {
   /// `earlier`: how many events the journal had when this process began.
   func send(_ replay: RunLog.Replay, after earlier: Int) {
     guard let json = RunTrace(replay, after: earlier, service: service).json else { return }
-    let directory = RunStore().directory
+    let directory = RunStore.directory
     // The spans of a large run are too long for an argument.
     let file = Path.join(directory, "spans-\(replay.start.run)-\(earlier).json")
     guard (try? replaceFile(file, with: Array(json.utf8))) != nil else { return }

@@ -192,7 +192,7 @@ extension Workspace {
 extension RunLog.Replay {
   /// The other machine that wrote the last records; nil if it was this one, even if its name has changed.
   var otherHost: String? {
-    JournalCopy.isOne(RunStore().local.journal(of: start.run.rawValue)) ? host(before: Host.name) : nil
+    JournalCopy.isOne(RunStore.local.journal(of: start.run.rawValue)) ? host(before: Host.name) : nil
   }
 }
 

@@ -33,7 +33,7 @@ struct Workspace: Sendable {
   init(_ request: Request, _ arguments: Arguments, _ session: Session) async throws {
     let inventoryPaths = session.inventoryPaths(arguments)
     let inventory = try await session.loadInventory(inventoryPaths)
-    let named = try NamedInputs(arguments, session)
+    let named = try NamedInputs(arguments)
     let cluster = try Workspace.cluster(for: request, named, arguments, inventory?.value)
     let loaded = try Workspace.runbook(request, cluster: cluster, session)
     let runbook = try loaded.get(session)
@@ -65,7 +65,7 @@ struct Workspace: Sendable {
     let cluster = try plan.cluster.map { try Self.cluster($0, stillIn: inventory?.value) }
     let loaded = session.library.loadRunbook(plan.origin.runbook, clusters: cluster.map { [$0] })
     let runbook = try loaded.get(session)
-    let named = try NamedInputs(arguments, session)
+    let named = try NamedInputs(arguments)
     try named.refuseAllButSecrets(of: runbook.runbook)
     try await self.init(
       runbook, cluster: cluster, inputs: plan.inputs,
@@ -111,7 +111,7 @@ struct Workspace: Sendable {
     try plan.before?.refuseIfUnreachable()
     try secrets.refuseCollisions(with: plan)
     if planner.runbook.acts {
-      WaitingRuns(RunStore(), on: cluster?.name).note(in: &plan)
+      plan.noteWaitingRuns(in: RunStore())
       plan.warnings += TeamStore.queuedRuns(on: cluster?.name).map { "in the queue for this cluster: \($0)" }
       if let danger = TeamStore.danger(on: cluster) { plan.warnings.insert(danger, at: 0) }
     }

@@ -90,9 +90,13 @@ package struct StatusText {
   }
 
   private func problem(of node: NodeName) -> String {
-    switch observation.reports.first(where: { $0.node == node })?.answer {
+    switch observation.answer(of: node) {
     case .unreachable(let why, _)?, .silent(let why)?: why
     case .view?, nil: ""
     }
   }
+}
+
+extension Observation {
+  package func answer(of node: NodeName) -> NodeReport.Answer? { reports.first { $0.node == node }?.answer }
 }

@@ -8,7 +8,6 @@ import Testing
 /// From the words of a command line to typed values.
 @Suite struct NamedInputsTests {
   private func resolve(_ declarations: String, _ words: [String]) throws -> [String: InputValue] {
-    let session = Session(noColor: true)
     let inventory = loadInventory(
       [
         SourceFile(
@@ -22,7 +21,7 @@ import Testing
       ),
       name: nil, templates: { _ throws(FileProblem) in throw FileProblem("no-such-template", "none") })
     let arguments = try Arguments(words, flags: Command.planning, command: "plan")
-    return try NamedInputs(arguments, session).resolve(
+    return try NamedInputs(arguments).resolve(
       try #require(runbook.value, "\(runbook.diagnostics)"), cluster: inventory.value?.clusters.first)
   }
 

@@ -63,16 +63,23 @@ extension ClusterLock {
       phrases, arguments, danger: "the last heartbeat is recent, so the run may be in the middle of an act")
     var note = LockNote.ofThisProcess(run: view.holding?.run ?? RunID(""))
     note.because = because
-    let log = try LocksLog.open(cluster)
-    try log.append(.unlocking(view, note))
+    let log = try LocksLog(cluster)
+    let holder = view.holding.map { "\($0.who); \($0.life)" } ?? "nobody"
+    // This must be on disk before belay writes to any node.
+    try log.append(
+      "unlocking",
+      [
+        "by": note.by, "host": note.host, "because": because, "run": note.run, "token": view.token,
+        "holder": holder,
+      ])
     let fence: Fence
     do {
       fence = try await take(.unlock(force: !confirmed.isEmpty), note: note).fence
     } catch {
-      try log.append(.notUnlocked)
+      try log.append("not-unlocked")
       throw Stop(error, cluster: cluster)
     }
-    try log.append(.unlocked(fence))
+    try log.append("unlocked", ["token": fence.token])
     session.print(
       "\(cluster) is unlocked; its nodes refuse every command with a fencing token below \(fence.token)")
     if let run = view.holding?.run {

@@ -125,7 +125,7 @@ struct Worker: Sendable {
   /// For a run of which the store has no records. After a crash, this worker may have its first ones: it deletes them, and
   /// begins again. If they show an act, the store has lost records, and the journal stays.
   private func keepsOwnJournal(of run: RunID) throws -> Bool {
-    let path = RunStore().local.journal(of: run.rawValue)
+    let path = RunStore.local.journal(of: run.rawValue)
     guard fileKind(path) != nil else { return false }
     if try JournalReader.inspect(path).records.contains(where: { $0.kind == "intended" }) { return true }
     try removeFile(path)
