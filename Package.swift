@@ -93,7 +93,7 @@ let package = Package(
       [
         "Model", "Platform", "Hashing", "Transport", "Expressions", "Loading", "Planning", "Journal",
         "Execution", "SSH", "Signing", "Lab", "Report", "Postgres", "HTTP", "Acts",
-      ]
+      ], texts: ["Journal/chain.sh", "Journal/verify.md"]
     ),
     .executableTarget(
       name: "belay", dependencies: ["CLI", "Model", "Platform"], swiftSettings: strict,

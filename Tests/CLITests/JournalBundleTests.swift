@@ -233,7 +233,7 @@ import Testing
     let root = Path.normalized("../../..", from: #filePath)
     let page = String(
       decoding: try readFile(Path.join(root, "docs/journal-format.md"), limit: 1 << 20), as: UTF8.self)
-    #expect(page.contains("```sh\n\(ChainScript.text)```"))
+    #expect(page.contains("```sh\n\(String(decoding: EvidenceBundle.chainScript, as: UTF8.self))```"))
   }
 
   @Test func entriesBeyondTarLimitsAreRefused() {

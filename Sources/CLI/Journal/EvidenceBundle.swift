@@ -13,11 +13,13 @@ struct EvidenceBundle {
   private(set) var leftOut: [String] = []
   let run: RunID
   let head: JournalHead
-  private let started: JournalRecord
   private let ended: Timestamp
 
   /// belay loads no runbook file larger than this, so a larger file is not the original.
   private static let sourceLimit = 16 << 20
+
+  /// Checks a journal with only `sh` and `sha256sum`. docs/journal-format.md shows the same script.
+  static let chainScript = PackageResources.chain_sh
 
   init(_ path: String) throws {
     let contents = try JournalReader.read(path)
@@ -25,12 +27,12 @@ struct EvidenceBundle {
     guard let first = contents.records.first, let head = contents.head else {
       throw JournalError.empty(path: path)
     }
-    (run, self.head, started) = (replay.start.run, head, first)
+    (run, self.head) = (replay.start.run, head)
     ended = contents.records.last?.time ?? first.time
     // The run may still be writing its journal. Pack only the records that were read above.
-    let journal = Self.lines(
-      contents.records.count, of: try readFile(path, limit: JournalFormat.loadByteLimit))
-    files.append(("journal.jsonl", journal))
+    let journal = try readFile(path, limit: JournalFormat.loadByteLimit)
+    let lineEnds = journal.indices.filter { journal[$0] == UInt8(ascii: "\n") }.prefix(contents.records.count)
+    files.append(("journal.jsonl", lineEnds.last.map { Array(journal[...$0]) } ?? []))
     if let tail = contents.tornTail {
       leftOut.append("\(byteSize(tail.byteCount)) of an incomplete record at the end of the journal")
     }
@@ -40,25 +42,44 @@ struct EvidenceBundle {
     let begun = try RunLog.beginning(contents.records)
     files.append(("plan.json", Array(((begun?.data["plan"] ?? .null).json() + "\n").utf8)))
     files.append(("plan.reviewed", try replay.start.plan.digestInput()))
-    files.append(("chain.sh", Array(ChainScript.text.utf8)))
+    files.append(("chain.sh", Self.chainScript))
     let sources = addSources(replay.start)
-    let hasSigners = addApprovals(replay)
-    let seals = Seal.all(of: path)
-    for (name, seal) in seals { files.append(("seals/\(Self.plain(name))", Array(seal.text.utf8))) }
-    let page = VerifyPage(
-      run: run, head: head, hasSources: sources.contains { $0["file"]?.stringValue != nil },
-      hasApprovals: replay.start.plan.approval != nil || files.contains { $0.name.hasPrefix("approvals/") },
-      hasSigners: hasSigners,
-      hasSeals: !seals.isEmpty, leftOut: leftOut)
+    addApprovals(replay)
+    for (name, seal) in Seal.all(of: path) {
+      files.append(("seals/\(Self.plain(name))", Array(seal.text.utf8)))
+    }
     let manifest = jsonLine([
       "format": 1, "run": run, "head": head.description, "plan_digest": replay.start.planDigest,
       "packed_by": Version.line, "sources": sources, "left_out": leftOut,
     ])
     files.append(("manifest.json", Array((manifest + "\n").utf8)))
-    files.append(("VERIFY.md", Array(page.text.utf8)))
+    files.append(("VERIFY.md", Array(instructions(for: replay.start.plan).utf8)))
     files.sort { $0.name < $1.name }
     let sums = files.map { "\(sha256($0.content).hex)  \($0.name)\n" }.joined()
     files.append(("SHA256SUMS", Array(sums.utf8)))
+  }
+
+  /// How to check this bundle with standard tools. The commands contain no text from the journal.
+  private func instructions(for plan: Plan) -> String {
+    func has(_ name: String) -> Bool { files.contains { $0.name.hasPrefix(name) } }
+    func quoted(_ text: String) -> String { "`\(visible(text).replacing("`", with: "'"))`" }
+    let optionalSections = [
+      "The files are": has("sources/"), "The seals fit": has("seals/"),
+      "The plan was made": plan.approval != nil || has("approvals/"),
+    ]
+    let signers =
+      has("allowed_signers")
+      ? "`allowed_signers` is the list with which belay checked the signatures then; prefer your own."
+      : "The list of signers is not in the bundle: set `SIGNERS` to yours."
+    let noSeal =
+      "There is no seal in this bundle: without a `HEAD` of your own, a journal that was cut or rewritten as a whole looks sound."
+    let body = String(decoding: PackageResources.verify_md, as: UTF8.self).split(separator: "\n## ")
+      .filter { section in optionalSections.first { section.hasPrefix($0.key) }?.value ?? true }
+      .joined(separator: "\n## ").replacing("{head}", with: head.description)
+      .replacing("{signers}", with: signers).replacing("{seals}", with: has("seals/") ? "" : noSeal)
+    return "# How to check the evidence of run \(quoted(run.rawValue))\n\n\(body)\n"
+      + (leftOut.isEmpty ? "Nothing was left out.\n" : "Left out:\n\n")
+      + leftOut.map { "- \(quoted($0))\n" }.joined()
   }
 
   /// Nil if a file does not fit the tar format.
@@ -68,16 +89,6 @@ struct EvidenceBundle {
     for file in files where !archive.add("\(folder)/\(file.name)", file.content) { return nil }
     archive.finish()
     return archive.bytes
-  }
-
-  private static func lines(_ count: Int, of bytes: [UInt8]) -> [UInt8] {
-    var left = count
-    var end = bytes.startIndex
-    while left > 0, let next = bytes[end...].firstIndex(of: UInt8(ascii: "\n")) {
-      end = next + 1
-      left -= 1
-    }
-    return Array(bytes[..<end])
   }
 
   /// Adds the files that the plan was made from, if they have not changed since.
@@ -102,29 +113,23 @@ struct EvidenceBundle {
     }
   }
 
-  /// Adds the signatures with the signed texts. Returns whether the allowed-signers file could be added too.
-  private mutating func addApprovals(_ replay: RunLog.Replay) -> Bool {
+  /// Adds the signatures with the signed texts, and the allowed-signers file if it has not changed since.
+  private mutating func addApprovals(_ replay: RunLog.Replay) {
     let signatures = replay.machine.signatures
     for (index, signature) in signatures.enumerated() {
       files.append(("approvals/\(index).statement", Array(signature.message.utf8)))
       files.append(("approvals/\(index).sig", Array(signature.signature.utf8)))
     }
     guard let used = signatures.first?.allowedSigners, let path = replay.start.plan.approval?.allowedSigners
-    else {
-      return false
-    }
+    else { return }
     do throws(SystemError) {
       let list = try readFile(
         Path.normalized(path, from: replay.start.directory), limit: AllowedSigners.sizeLimit)
-      if sha256(list).hex == used {
-        files.append(("allowed_signers", list))
-        return true
-      }
+      if sha256(list).hex == used { return files.append(("allowed_signers", list)) }
       leftOut.append("\(path): the list of signers has changed since belay checked the approvals")
     } catch {
       leftOut.append(error.description)
     }
-    return false
   }
 
   /// A file name without characters that a shell, tar or Markdown could interpret.
