@@ -50,7 +50,7 @@ private struct RunbookListing {
       "format": 1, "name": entry.name, "path": entry.path, "system": entry.name.system, "verb": runbook?.verb,
       "summary": runbook?.summary ?? "", "covers": runbook?.covers ?? [String](),
       "diagnosis": runbook?.isDiagnosis == true, "valid": runbook != nil, "acts": paths { _ in true },
-      "irreversible": paths { if case .none? = $0.rollback { true } else { false } },
+      "irreversible": paths(where: \.isIrreversible),
     ])
   }
 

@@ -5,37 +5,23 @@ extension RunbookGraph {
   package var mermaid: String {
     var lines = ["flowchart TD"]
     for (index, node) in nodes.enumerated() {
-      let (open, close) = node.isComposite ? ("[[", "]]") : node.role.brackets
+      let (open, close) = node.isComposite ? ("[[", "]]") : node.role.look.mermaid
       lines.append("  n\(index)\(open)\"\(mermaidLabel(node))\"\(close):::\(node.role.rawValue)")
     }
     for edge in edges {
-      let arrow = edge.kind == .order ? "-->" : "-. \"undone with\" .->"
+      let arrow = edge.isUndo ? "-. \"undone with\" .->" : "-->"
       lines.append("  n\(edge.from) \(arrow) n\(edge.to)")
     }
-    lines.append("  classDef act fill:#fde2c4,stroke:#b35900,color:#000")
-    lines.append("  classDef diagnose fill:#e3eefc,stroke:#34618e,color:#000")
-    lines.append("  classDef verify fill:#e3eefc,stroke:#34618e,color:#000")
-    lines.append("  classDef approve fill:#f4e3fc,stroke:#7a348e,color:#000")
+    for role in [Step.Role.act, .diagnose, .verify, .approve] {
+      lines.append("  classDef \(role.rawValue) fill:\(role.look.fill),stroke:\(role.look.border),color:#000")
+    }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private func mermaidLabel(_ node: Node) -> String {
+  private func mermaidLabel(_ node: Step) -> String {
     let head = "<b>\(mermaidText("\(node.kind) \(node.id)"))</b>"
-    return
-      ([head, mermaidText(node.title)].filter { !$0.isEmpty }
-      + node.remarks.map { "<i>\(mermaidText($0))</i>" })
-      .joined(separator: "<br/>")
-  }
-}
-
-extension Step.Role {
-  /// Acts are boxes, checks are rounded, approval steps are hexagons.
-  fileprivate var brackets: (open: String, close: String) {
-    switch self {
-    case .act: ("[", "]")
-    case .diagnose, .verify: ("([", "])")
-    case .approve: ("{{", "}}")
-    }
+    let lines = [head, mermaidText(node.title.text)] + node.remarks.map { "<i>\(mermaidText($0))</i>" }
+    return lines.filter { !$0.isEmpty }.joined(separator: "<br/>")
   }
 }
 

@@ -1,16 +1,5 @@
 internal import Model
 
-extension Step.Role {
-  /// Acts are filled, checks are empty, approval steps are double.
-  fileprivate var mark: String {
-    switch self {
-    case .act: "●"
-    case .diagnose, .verify: "○"
-    case .approve: "◎"
-    }
-  }
-}
-
 extension RunbookGraph {
   /// For a terminal. Arrows lead to the next step; other dependencies are named.
   package func text(paint: Paint) -> String {
@@ -19,15 +8,15 @@ extension RunbookGraph {
       text += arrow(to: index, paint)
       let tone: Paint.Tone = node.role == .act ? .warning : .good
       text +=
-        "  \(paint(node.role.mark, tone)) \(node.kind) \(paint(visible(node.id.rawValue), .strong))"
-      text += node.title.isEmpty ? "\n" : ": \(visible(node.title))\n"
+        "  \(paint(node.role.look.mark, tone)) \(node.kind) \(paint(visible(node.id.rawValue), .strong))"
+      text += node.title.text.isEmpty ? "\n" : ": \(visible(node.title.text))\n"
       for remark in node.remarks { text += "      \(visible(remark))\n" }
     }
     return text
   }
 
   private func arrow(to index: Int, _ paint: Paint) -> String {
-    let needs = needs(of: index)
+    let needs = edges.filter { !$0.isUndo && $0.to == index }.map(\.from)
     if needs.isEmpty { return index == 0 ? "\n" : "\n" + paint("  starts at once", .quiet) + "\n" }
     if needs == [index - 1] { return paint("  ↓", .quiet) + "\n" }
     let names = needs.map { visible(nodes[$0].id.rawValue) }.commaList

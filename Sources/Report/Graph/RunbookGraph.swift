@@ -5,104 +5,82 @@ internal import Planning
 
 /// A runbook's steps and their order, ready to be drawn. To show a new key of the language, add a line to `remarks`.
 package struct RunbookGraph: Sendable {
-  package struct Node: Sendable {
-    package var id: StepID
-    package var role: Step.Role
-    package var title: String
-    package var remarks: [String]
-    /// The act is irreversible.
-    package var isFinal: Bool
-    /// Contains other steps: a loop or a call.
-    package var isComposite: Bool
-
-    /// The role, or how it contains other steps.
-    var kind: String
-  }
-
-  package struct Edge: Hashable, Sendable {
-    package enum Kind: Hashable, Sendable {
-      /// The second step may start when the first is done.
-      case order
-      /// The second step's undo also undoes the first.
-      case undo
-    }
-    package var from: Int
-    package var to: Int
-    package var kind: Kind
-  }
-
-  package var name: String
-  package var summary: String
+  let name: String
+  let summary: String
   /// In an order that respects `needs`.
-  package var nodes: [Node]
-  /// `from` and `to` are indices into `nodes`.
-  package var edges: [Edge]
+  let nodes: [Step]
+  /// Between indices of `nodes`. The second step may start when the first is done, or its undo also undoes the first.
+  private(set) var edges: [(from: Int, to: Int, isUndo: Bool)] = []
 
   package init(_ runbook: Runbook) {
     name = runbook.name.rawValue
     summary = runbook.summary
     let graph = StepGraph(runbook.steps)
     let written = Dictionary(runbook.steps.map { ($0.id, $0) }) { first, _ in first }
-    let steps = graph.order?.compactMap { written[$0] } ?? runbook.steps
-    let places = Dictionary(steps.enumerated().map { ($1.id, $0) }) { first, _ in first }
-    nodes = steps.map { step in
-      Node(
-        id: step.id, role: step.role, title: step.title.text, remarks: step.remarks, isFinal: step.isFinal,
-        isComposite: step.isComposite, kind: step.kind)
-    }
-    edges = []
-    for (index, step) in steps.enumerated() {
+    nodes = graph.order?.compactMap { written[$0] } ?? runbook.steps
+    let places = Dictionary(nodes.enumerated().map { ($1.id, $0) }) { first, _ in first }
+    for (index, step) in nodes.enumerated() {
       for need in graph.needs[step.id] ?? [] {
-        if let place = places[need] { edges.append(Edge(from: place, to: index, kind: .order)) }
+        if let place = places[need] { edges.append((place, index, isUndo: false)) }
       }
       if case .covered(let cover)? = step.rollback, let place = places[cover.value] {
-        edges.append(Edge(from: index, to: place, kind: .undo))
+        edges.append((index, place, isUndo: true))
       }
     }
   }
+}
 
-  /// The steps that this one waits for.
-  func needs(of index: Int) -> [Int] {
-    edges.filter { $0.kind == .order && $0.to == index }.map(\.from)
+extension Step.Role {
+  /// How each format draws it: acts are boxes, checks are rounded, approval steps are hexagons.
+  var look: (mark: String, dot: String, mermaid: (String, String), fill: String, border: String) {
+    switch self {
+    case .act: ("●", "box", ("[", "]"), "#fde2c4", "#b35900")
+    case .diagnose, .verify: ("○", "box, style=\"filled,rounded\"", ("([", "])"), "#e3eefc", "#34618e")
+    case .approve: ("◎", "hexagon", ("{{", "}}"), "#f4e3fc", "#7a348e")
+    }
   }
 }
 
 extension Step {
-  fileprivate var isFinal: Bool { if case .none? = rollback { true } else { false } }
+  package var isIrreversible: Bool { if case .none? = rollback { true } else { false } }
 
-  fileprivate var remarks: [String] {
+  var remarks: [String] {
     let own = [
       place, danger.map { "danger: \(oneLine($0.text))" }, when.map { "when \(oneLine($0.text))" }, batches,
-      effect?.text, body.text, poll?.text,
+      effect.map { "effect: \($0.kind.rawValue) \($0.target.value)" }, bodyText(isCalled: false), poll?.text,
       rollback?.text,
     ]
-    return own.compactMap { $0 } + body.innerSteps.flatMap(\.asRemarks)
+    return own.compactMap { $0 } + innerLines(isCalled: false)
   }
 
-  /// A step inside another one: one line for itself, then the lines of its own inner steps.
-  private var asRemarks: [String] {
-    let what = isComposite ? body.text : oneLine(title.text)
-    return ["- \(kind) \(id)" + (what.map { ": \($0)" } ?? "")]
-      + body.innerSteps.flatMap(\.asRemarks).map { "  \($0)" }
-  }
-
-  fileprivate var isComposite: Bool { kind != role.rawValue }
-
-  fileprivate var withoutInnerCalls: Step {
-    var step = self
+  /// A line for each step inside this one. The calls of a called runbook are only named: each has its own graph.
+  private func innerLines(isCalled: Bool) -> [String] {
     switch body {
-    case .loop(var loop):
-      loop.steps = loop.steps.map(\.withoutInnerCalls)
-      step.body = .loop(loop)
-    case .call(var call):
-      call.runbook.steps = []
-      step.body = .call(call)
-    default: break
+    case .loop(let loop): loop.steps.flatMap { $0.lines(isCalled: isCalled) }
+    case .call(let call) where !isCalled: call.runbook.steps.flatMap { $0.lines(isCalled: true) }
+    default: []
     }
-    return step
   }
 
-  fileprivate var kind: String {
+  private func lines(isCalled: Bool) -> [String] {
+    let what = isComposite ? bodyText(isCalled: isCalled) ?? "" : oneLine(title.text)
+    return ["- \(kind) \(id): \(what)"] + innerLines(isCalled: isCalled).map { "  \($0)" }
+  }
+
+  private func bodyText(isCalled: Bool) -> String? {
+    switch body {
+    case .builtIn(let file as FileAct): "writes \(oneLine(file.path.text))"
+    case .loop(let loop): "for each \(loop.variable) of \(loop.over.value), these steps:"
+    case .call(let call):
+      "the steps of \(call.name.value)" + (isCalled || call.runbook.steps.isEmpty ? "" : ":")
+    default: nil
+    }
+  }
+
+  /// Whether it is a loop or a call.
+  var isComposite: Bool { kind != role.rawValue }
+
+  var kind: String {
     switch body {
     case .loop: "for"
     case .call: "use"
@@ -125,10 +103,6 @@ extension Step {
   }
 }
 
-extension Effect {
-  fileprivate var text: String { "effect: \(kind.rawValue) \(target.value)" }
-}
-
 extension BatchSize {
   fileprivate var text: String {
     switch self {
@@ -138,37 +112,12 @@ extension BatchSize {
   }
 }
 
-extension StepBody {
-  fileprivate var text: String? {
-    switch self {
-    case .builtIn(let file as FileAct): "writes \(oneLine(file.path.text))"
-    case .loop(let loop): "for each \(loop.variable) of \(loop.over.value), these steps:"
-    case .call(let call): "the steps of \(call.name.value)" + (call.runbook.steps.isEmpty ? "" : ":")
-    default: nil
-    }
-  }
-
-  /// The steps of a called runbook. Its own calls are only named: each has its own graph.
-  fileprivate var innerSteps: [Step] {
-    switch self {
-    case .loop(let loop): loop.steps
-    case .call(let call): call.runbook.steps.map(\.withoutInnerCalls)
-    default: []
-    }
-  }
-}
-
 extension Poll {
   fileprivate var text: String {
-    "within \(within.text)" + (steady > 1 ? ", \(steady) times in a row" : "")
-  }
-}
-
-extension DurationText {
-  fileprivate var text: String {
-    switch self {
-    case .literal(let duration): duration.written
-    case .reference(let reference): reference.text
+    let often = steady > 1 ? ", \(steady) times in a row" : ""
+    return switch within {
+    case .literal(let duration): "within \(duration.written)\(often)"
+    case .reference(let reference): "within \(reference.text)\(often)"
     }
   }
 }
