@@ -31,11 +31,9 @@ import Testing
         }
       }
       for line in layout.lines {
-        #expect(
-          zip(line.points, line.points.dropFirst()).allSatisfy { $0.y < $1.y }, "seed \(seed): it goes up")
+        #expect(zip(line, line.dropFirst()).allSatisfy { $0.y < $1.y }, "seed \(seed): it goes up")
         // Beside a box a line is straight: its second, fourth, … piece.
-        for (index, (from, to)) in zip(line.points, line.points.dropFirst()).enumerated() where index % 2 == 1
-        {
+        for (index, (from, to)) in zip(line, line.dropFirst()).enumerated() where index % 2 == 1 {
           #expect(from.x == to.x)
           for box in centres where box.y > from.y && box.y < to.y {
             #expect(abs(box.x - from.x) > size.x / 2, "seed \(seed): a line crosses a step")
@@ -47,7 +45,7 @@ import Testing
 
   @Test func theSameStepsAreDrawnTheSameWay() throws {
     let (first, second) = (StepGraphLayout(random(7)), StepGraphLayout(random(7)))
-    #expect(first.centres == second.centres && first.lines.map(\.points) == second.lines.map(\.points))
+    #expect(first.centres == second.centres && first.lines == second.lines)
   }
 
   /// Needs that no valid plan has: a missing step, the step itself, a later step.

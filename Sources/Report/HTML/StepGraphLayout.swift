@@ -18,100 +18,69 @@ struct StepGraphLayout {
 
   private(set) var centres: [StepID: Point] = [:]
   /// The points of each line, from the lower edge of one box to the upper edge of another.
-  private(set) var lines: [(from: StepID, to: StepID, points: [Point])] = []
+  private(set) var lines: [[Point]] = []
 
   /// A place in a layer, for a step or for a line that crosses the layer.
   private struct Cell {
-    var step: StepID?
-    var above: [Int]
+    var layer: Int
+    var width: Int
+    /// The indices of the cells from which lines lead to this one.
+    var above: [Int] = []
     var x = 0
-    var width: Int { step == nil ? StepGraphLayout.lane : StepGraphLayout.box.x }
+
+    var top: Point { Point(x: x, y: margin + layer * (box.y + gap.y)) }
+    var bottom: Point { Point(x: x, y: top.y + box.y) }
   }
+
+  private var cells: [Cell] = []
 
   init(_ steps: [(id: StepID, needs: [StepID])]) {
-    let known = Set(steps.map(\.id))
-    var depth: [StepID: Int] = [:]
-    // A plan lists every step after the steps that it needs.
-    for step in steps { depth[step.id] = (step.needs.compactMap { depth[$0] }.max() ?? -1) + 1 }
-    var layers = [[Cell]](repeating: [], count: (depth.values.max() ?? -1) + 1)
     var index: [StepID: Int] = [:]
-    var runs: [(from: StepID, to: StepID, cells: [Int])] = []
+    // A plan lists every step after the steps that it needs.
     for step in steps {
-      let layer = depth[step.id] ?? 0
-      index[step.id] = layers[layer].count
-      layers[layer].append(Cell(step: step.id, above: []))
+      let layer = step.needs.compactMap { index[$0] }.map { cells[$0].layer + 1 }.max() ?? 0
+      index[step.id] = cells.count
+      cells.append(Cell(layer: layer, width: Self.box.x))
     }
-    for step in steps {
-      for need in Set(step.needs).sorted() where known.contains(need) && need != step.id {
-        guard let top = depth[need], let bottom = depth[step.id], var previous = index[need] else { continue }
-        var cells: [Int] = []
-        for layer in (top + 1)..<max(bottom, top + 1) {
-          layers[layer].append(Cell(step: nil, above: [previous]))
-          previous = layers[layer].count - 1
-          cells.append(previous)
-        }
-        if let own = index[step.id] { layers[bottom][own].above.append(previous) }
-        runs.append((need, step.id, cells))
+    var paths: [[Int]] = []
+    for (own, step) in steps.enumerated() {
+      for need in Set(step.needs).sorted().compactMap({ index[$0] }) where need != own {
+        paths.append(connect(need, to: own))
       }
     }
-    place(&layers)
-    draw(layers, runs, depth, index)
+    placeCells()
+    centres = index.mapValues { Point(x: cells[$0].x, y: cells[$0].top.y + Self.box.y / 2) }
+    lines = paths.map { $0.flatMap { [cells[$0].top, cells[$0].bottom] }.dropFirst().dropLast() }
   }
 
-  /// Sorts each layer by the position of its neighbours above, then stacks the layers.
-  private mutating func place(_ layers: inout [[Cell]]) {
-    for layer in layers.indices {
-      let cells = layers[layer]
-      let order = cells.indices.sorted { a, b in
-        let (left, right) = (
-          Self.middle(of: cells[a], layer == 0 ? [] : layers[layer - 1], a),
-          Self.middle(of: cells[b], layer == 0 ? [] : layers[layer - 1], b)
-        )
-        return left == right ? a < b : left < right
-      }
-      var x = 0
-      for position in order {
-        layers[layer][position].x = x + cells[position].width / 2
-        x += cells[position].width + Self.gap.x
-      }
-      width = max(width, x - Self.gap.x)
+  /// Adds a cell to each layer between the two. Returns all cells of the line.
+  private mutating func connect(_ first: Int, to last: Int) -> [Int] {
+    var path = [first]
+    for layer in stride(from: cells[first].layer + 1, to: cells[last].layer, by: 1) {
+      cells.append(Cell(layer: layer, width: Self.lane, above: path.suffix(1)))
+      path.append(cells.count - 1)
     }
-    for layer in layers.indices {
-      let used = layers[layer].reduce(-Self.gap.x) { $0 + $1.width + Self.gap.x }
-      for position in layers[layer].indices {
-        layers[layer][position].x += (width - used) / 2 + Self.margin
-      }
-    }
-    width += 2 * Self.margin
-    height = layers.isEmpty ? 0 : layers.count * (Self.box.y + Self.gap.y) - Self.gap.y + 2 * Self.margin
+    cells[last].above += path.suffix(1)
+    return path + [last]
   }
 
-  private static func middle(of cell: Cell, _ above: [Cell], _ fallback: Int) -> Double {
-    let places = cell.above.filter(above.indices.contains).map { above[$0].x }
-    return places.isEmpty ? Double(fallback) * 1e6 : Double(places.reduce(0, +)) / Double(places.count)
+  /// Sorts each layer by the position of its neighbours above, and centres it.
+  private mutating func placeCells() {
+    let layers = Dictionary(grouping: cells.indices) { cells[$0].layer }.sorted { $0.key < $1.key }.map(
+      \.value)
+    let widths = layers.map { $0.reduce(-Self.gap.x) { $0 + cells[$1].width + Self.gap.x } }
+    width = (widths.max() ?? 0) + 2 * Self.margin
+    height = cells.map { $0.bottom.y + Self.margin }.max() ?? 0
+    for (layer, used) in zip(layers, widths) {
+      var x = (width - used) / 2
+      for cell in layer.sorted(by: { middle(of: cells[$0].above) < middle(of: cells[$1].above) }) {
+        cells[cell].x = x + cells[cell].width / 2
+        x += cells[cell].width + Self.gap.x
+      }
+    }
   }
 
-  private mutating func draw(
-    _ layers: [[Cell]], _ runs: [(from: StepID, to: StepID, cells: [Int])], _ depth: [StepID: Int],
-    _ index: [StepID: Int]
-  ) {
-    func top(of layer: Int) -> Int { Self.margin + layer * (Self.box.y + Self.gap.y) }
-    for (step, layer) in depth {
-      guard let position = index[step] else { continue }
-      centres[step] = Point(x: layers[layer][position].x, y: top(of: layer) + Self.box.y / 2)
-    }
-    for run in runs {
-      guard let from = centres[run.from], let to = centres[run.to], let start = depth[run.from] else {
-        continue
-      }
-      var points = [Point(x: from.x, y: from.y + Self.box.y / 2)]
-      for (offset, cell) in run.cells.enumerated() {
-        let layer = start + 1 + offset
-        let x = layers[layer][cell].x
-        points += [Point(x: x, y: top(of: layer)), Point(x: x, y: top(of: layer) + Self.box.y)]
-      }
-      points.append(Point(x: to.x, y: to.y - Self.box.y / 2))
-      lines.append((run.from, run.to, points))
-    }
+  private func middle(of indices: [Int]) -> Double {
+    Double(indices.reduce(0) { $0 + cells[$1].x }) / Double(max(1, indices.count))
   }
 }

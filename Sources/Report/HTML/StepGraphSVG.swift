@@ -44,7 +44,7 @@ struct StepGraphSVG {
     return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"\(layout.width)\" height=\"\(layout.height)\""
       + " viewBox=\"0 0 \(layout.width) \(layout.height)\" role=\"group\""
       + " aria-label=\"The steps and what they wait for\">\n<defs>\(arrow)</defs>\n"
-      + layout.lines.map { line($0.points) }.joined() + boxes.map(text).joined() + "</svg>\n"
+      + layout.lines.map(line).joined() + boxes.map(text).joined() + "</svg>\n"
   }
 
   /// Straight within a layer, curved between layers.
