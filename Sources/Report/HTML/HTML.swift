@@ -40,12 +40,30 @@ enum HTML {
     """
   }
 
+  /// Empty if `content` is.
+  static func section(_ title: String, _ content: String) -> String {
+    content.isEmpty ? "" : "<section>\n<h2>\(text(title))</h2>\n\(content)</section>\n"
+  }
+
+  /// The cells are HTML already. Markdown uses this too, because a `|` in a cell would break its own tables.
+  static func table(_ head: [String], _ rows: [[String]]) -> String {
+    func row(_ cells: [String], _ name: String) -> String {
+      "<tr>" + cells.map { element(name, "", $0) }.joined() + "</tr>\n"
+    }
+    return "<table>\n\(head.isEmpty ? "" : row(head, "th"))\(rows.map { row($0, "td") }.joined())</table>\n"
+  }
+
+  static func code(_ code: String) -> String { element("code", "", text(code)) }
+
+  static func cells(of members: TimelineEntry) -> [String] {
+    [text(members.names), tone(members.tolerates < 0 ? .error : nil, members.numbers)]
+  }
+
   static func facts(_ facts: [PlanPage.Fact]) -> String {
     guard !facts.isEmpty else { return "" }
     return "<dl class=\"facts\">\n"
       + facts.map { fact in
-        let text =
-          fact.isCode ? HTML.element("code", "", HTML.text(fact.text)) : HTML.tone(fact.tone, fact.text)
+        let text = fact.isCode ? code(fact.text) : tone(fact.tone, fact.text)
         return "<dt>\(HTML.text(fact.label))</dt><dd>\(text)</dd>\n"
       }.joined() + "</dl>\n"
   }
@@ -56,19 +74,10 @@ enum HTML {
   }
 
   static func tone(_ tone: Paint.Tone?, _ text: String) -> String {
-    tone.map { element("span", $0.name, HTML.text(text)) } ?? HTML.text(text)
+    tone.flatMap { classes[$0] }.map { element("span", $0, HTML.text(text)) } ?? HTML.text(text)
   }
-}
 
-extension Paint.Tone {
-  fileprivate var name: String {
-    switch self {
-    case .error: "bad"
-    case .warning: "warn"
-    case .good: "good"
-    case .strong: "strong"
-    case .quiet: "quiet"
-    case .dim: "dim"
-    }
-  }
+  private static let classes: [Paint.Tone: String] = [
+    .error: "bad", .warning: "warn", .good: "good", .strong: "strong", .quiet: "quiet", .dim: "dim",
+  ]
 }

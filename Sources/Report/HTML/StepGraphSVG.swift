@@ -25,19 +25,15 @@ struct StepGraphSVG {
     layout = StepGraphLayout(boxes.map { (id: $0.id, needs: $0.needs) })
   }
 
-  init?(_ page: PlanPage) {
-    self.init(
-      page.steps.map { step in
-        Box(
-          id: step.id, number: step.number, title: step.title, needs: step.needs, isAct: step.role == .act,
-          styles: step.styles, kind: step.kind)
-      })
+  /// The part of a page with the steps: the drawing, and `list` beside it if there is room.
+  static func section(_ boxes: [Box], list: String) -> String {
+    let graph = StepGraphSVG(boxes)
+    let map = graph.map { "<nav class=\"map\">\n\($0.text)</nav>\n" } ?? ""
+    let place = graph.map { $0.layout.width <= 440 } == true ? "beside" : "below"
+    return "<h2>Steps</h2>\n<div class=\"\(place)\">\n\(map)<div>\n\(list)</div>\n</div>\n"
   }
 
-  /// Whether the list of steps fits next to the drawing.
-  var isNarrow: Bool { layout.width <= 440 }
-
-  var text: String {
+  private var text: String {
     let arrow =
       "<marker id=\"arrow\" viewBox=\"0 0 8 8\" refX=\"7\" refY=\"4\" markerWidth=\"7\" markerHeight=\"7\""
       + " orient=\"auto\"><path class=\"head\" d=\"M0 0.5L8 4L0 7.5z\"/></marker>"
@@ -85,7 +81,7 @@ extension PlanPage.StepPart {
     ].compactMap(\.self).joined(separator: " ")
   }
 
-  fileprivate var kind: String {
+  var kind: String {
     if skipped != nil { return "\(role.rawValue), skipped" }
     if isRefused { return "\(role.rawValue), refused" }
     return isPointOfNoReturn ? "\(role.rawValue), irreversible" : role.rawValue

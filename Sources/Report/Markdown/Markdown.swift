@@ -6,7 +6,7 @@ enum Markdown {
   static func words(_ text: String) -> String { words(text, code) }
 
   /// The same inside an HTML block, such as a table or a summary.
-  static func htmlWords(_ text: String) -> String { words(text, htmlCode) }
+  static func htmlWords(_ text: String) -> String { words(text, HTML.code) }
 
   private static func words(_ text: String, _ code: (String) -> String) -> String {
     visible(text).split(separator: " ").enumerated().map { index, word in
@@ -23,8 +23,6 @@ enum Markdown {
     return fence + pad + body + pad + fence
   }
 
-  static func htmlCode(_ text: String) -> String { HTML.element("code", "", HTML.text(text)) }
-
   /// Exact lines as a fenced code block.
   static func block(_ lines: [String], _ language: String) -> String {
     let body = lines.map(visible)
@@ -33,13 +31,8 @@ enum Markdown {
     return "\(fence)\(language)\n" + body.map { "\($0)\n" }.joined() + "\(fence)\n"
   }
 
-  /// An HTML table, because a `|` in a cell would break a Markdown table. The cells are HTML already.
-  static func table(_ head: [String], _ rows: [[String]]) -> String {
-    func row(_ cells: [String], _ name: String) -> String {
-      "<tr>" + cells.map { HTML.element(name, "", $0) }.joined() + "</tr>\n"
-    }
-    let body = rows.map { row($0, "td") }.joined()
-    return "<table>\n\(head.isEmpty ? "" : row(head, "th"))\(body)</table>\n"
+  static func table(of facts: [PlanPage.Fact]) -> String {
+    HTML.table([], facts.map { [htmlWords($0.label), htmlWords($0.text)] })
   }
 
   /// A section that the reader can open. The summary is HTML, the body Markdown.

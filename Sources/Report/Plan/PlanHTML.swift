@@ -9,20 +9,13 @@ package struct PlanHTML {
 
   package var text: String {
     let title = "Plan: \(page.runbook)" + (page.cluster.map { " on \($0)" } ?? "")
-    let graph = StepGraphSVG(page)
-    let map = graph.map { "<nav class=\"map\">\n\($0.text)</nav>\n" } ?? ""
-    return HTML.document(
-      title, .plan,
-      """
-      \(header)<main>
-      <h2>Steps</h2>
-      <div class="\(graph?.isNarrow == true ? "beside" : "below")">
-      \(map)<div>
-      \(page.steps.map(text).joined())</div>
-      </div>
-      \(membership)\(rollback)\(lists)</main>
-
-      """)
+    let boxes = page.steps.map {
+      StepGraphSVG.Box(
+        id: $0.id, number: $0.number, title: $0.title, needs: $0.needs, isAct: $0.role == .act,
+        styles: $0.styles, kind: $0.kind)
+    }
+    let steps = StepGraphSVG.section(boxes, list: page.steps.map(text).joined())
+    return HTML.document(title, .plan, "\(header)<main>\n\(steps)\(membership)\(rollback)\(lists)</main>\n")
   }
 
   private var header: String {
@@ -33,7 +26,7 @@ package struct PlanHTML {
       "<header>\n<h1>Plan: \(HTML.text(page.runbook))\(cluster)</h1>\n<p>\(HTML.text(page.summary))</p>\n"
       + HTML.facts(page.inputs + page.facts)
       + "<p class=\"verdict\(page.isApplyable ? "" : " stop")\">\(HTML.text(page.counts)). \(verdict)<br>"
-      + "<span class=\"soft\">Digest <code>\(HTML.text(page.review.digest))</code></span></p>\n"
+      + "<span class=\"soft\">Digest \(HTML.code(page.review.digest))</span></p>\n"
       + page.notes.map { note in
         "<p class=\"note \(note.kind.rawValue)\"><strong>\(note.kind.rawValue):</strong> "
           + "\(HTML.text(note.text))</p>\n"
@@ -44,9 +37,9 @@ package struct PlanHTML {
 
   private func text(_ step: PlanPage.StepPart) -> String {
     var text = "<section class=\"step \(step.styles)\" id=\"s\(step.number)\">\n<h3>\(step.number). "
-    text += "<span class=\"role\">\(step.role.rawValue)</span> <code>\(HTML.text(step.id.rawValue))</code> "
+    text += "<span class=\"role\">\(step.role.rawValue)</span> \(HTML.code(step.id.rawValue)) "
     text += "\(HTML.text(step.title))</h3>\n"
-    if let skipped = step.skipped { text += "<p>skipped, <code>\(HTML.text(skipped))</code></p>\n" }
+    if let skipped = step.skipped { text += "<p>skipped, \(HTML.code(skipped))</p>\n" }
     // Group consecutive facts into one list.
     var open: [PlanPage.Fact] = []
     for detail in step.details {
@@ -81,12 +74,9 @@ package struct PlanHTML {
 
   private var membership: String {
     guard page.membership.count > 1 else { return "" }
-    let rows = page.membership.map { standing in
-      "<tr><td><code>\(HTML.text(standing.step?.rawValue ?? "now"))</code></td><td>\(HTML.text(standing.names))</td>"
-        + "<td>\(HTML.tone(standing.tolerates < 0 ? .error : nil, standing.numbers))</td></tr>\n"
-    }
-    return "<section>\n<h2>Membership after each act</h2>\n<table>\n"
-      + "<tr><th>after</th><th>members</th><th>quorum and reserve</th></tr>\n\(rows.joined())</table>\n</section>\n"
+    let rows = page.membership.map { [HTML.code($0.step?.rawValue ?? "now")] + HTML.cells(of: $0) }
+    return HTML.section(
+      "Membership after each act", HTML.table(["after", "members", "quorum and reserve"], rows))
   }
 
   // MARK: Rollback
@@ -94,10 +84,10 @@ package struct PlanHTML {
   private var rollback: String {
     let last = page.review.rollbacks.count - 1
     let parts = page.review.rollbacks.enumerated().map { index, rollback in
-      let failing = rollback.failing.map { HTML.element("code", "", HTML.text($0.rawValue)) }
+      let failing = rollback.failing.map { HTML.code($0.rawValue) }
       let undos = rollback.undos.map { undo in
         let after = undo.membership.map { "<p>then \(HTML.text($0.names)): \(HTML.text($0.numbers))</p>\n" }
-        return "<li><code>\(HTML.text(undo.step.rawValue))</code>\n"
+        return "<li>\(HTML.code(undo.step.rawValue))\n"
           + undo.actions.map { text(PlanPage.Action($0)) }.joined() + (after ?? "") + "</li>\n"
       }
       let summary = "at \(failing.commaList)<span class=\"soft\">\(HTML.text(rollback.opening))</span>"
@@ -111,17 +101,13 @@ package struct PlanHTML {
       return "<details\(index == last ? " open" : "")><summary>\(summary)</summary>\n<div>\n"
         + (undos.isEmpty ? "" : "<ol>\n\(undos.joined())</ol>\n") + more + stays + "</div>\n</details>\n"
     }
-    guard !parts.isEmpty else { return "" }
-    return
-      "<section>\n<h2>If a step fails, belay undoes these acts in this order</h2>\n\(parts.joined())</section>\n"
+    return HTML.section("If a step fails, belay undoes these acts in this order", parts.joined())
   }
 
   private var lists: String {
-    page.lists.filter { !$0.rows.isEmpty }.map { list in
-      let rows = list.rows.map { row in
-        "<tr><td><code>\(HTML.tone(row.tone, row.label))</code></td><td>\(HTML.text(row.text))</td></tr>\n"
-      }
-      return "<section>\n<h2>\(HTML.text(list.title))</h2>\n<table>\n\(rows.joined())</table>\n</section>\n"
+    page.lists.map { list in
+      let rows = list.rows.map { ["<code>\(HTML.tone($0.tone, $0.label))</code>", HTML.text($0.text)] }
+      return HTML.section(list.title, HTML.table([], rows))
     }.joined()
   }
 }

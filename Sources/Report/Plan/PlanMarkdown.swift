@@ -14,9 +14,8 @@ package struct PlanMarkdown {
 
   private var header: String {
     let place = page.cluster.map { " on cluster \(Markdown.code($0))" } ?? ""
-    let rows = (page.inputs + page.facts).map { [Markdown.htmlWords($0.label), Markdown.htmlWords($0.text)] }
     return "## Plan: \(Markdown.code(page.runbook))\(place)\n\n\(Markdown.words(page.summary))\n"
-      + (rows.isEmpty ? "" : "\n" + Markdown.table([], rows))
+      + "\n" + Markdown.table(of: page.inputs + page.facts)
   }
 
   private var notes: String {
@@ -30,7 +29,7 @@ package struct PlanMarkdown {
       + page.steps.map { step in
         let skipped = step.skipped == nil ? "" : " <em>(skipped)</em>"
         let summary =
-          "\(step.number). <b>\(step.role.rawValue)</b> \(Markdown.htmlCode(step.id.rawValue)): "
+          "\(step.number). <b>\(step.role.rawValue)</b> \(HTML.code(step.id.rawValue)): "
           + Markdown.htmlWords(step.title) + skipped
         let why = step.skipped.map { "- **skipped:** \(Markdown.code($0))\n" } ?? ""
         return Markdown.details(
@@ -64,13 +63,13 @@ package struct PlanMarkdown {
     guard page.membership.count > 1 else { return "" }
     let rows = page.membership.map { [Markdown.htmlWords($0.step?.rawValue ?? "now")] + cells(of: $0) }
     return "### Membership after each act\n\n"
-      + Markdown.table(["after", "members", "quorum and reserve"], rows)
+      + HTML.table(["after", "members", "quorum and reserve"], rows)
   }
 
   private func cells(of standing: TimelineEntry) -> [String] {
     let numbers = Markdown.htmlWords(standing.numbers)
     return [
-      Markdown.htmlCode(standing.names), standing.tolerates < 0 ? HTML.element("b", "", numbers) : numbers,
+      HTML.code(standing.names), standing.tolerates < 0 ? HTML.element("b", "", numbers) : numbers,
     ]
   }
 
@@ -78,7 +77,7 @@ package struct PlanMarkdown {
 
   private var rollback: String {
     let parts = page.review.rollbacks.map { rollback in
-      let failing = rollback.failing.map { Markdown.htmlCode($0.rawValue) }.commaList
+      let failing = rollback.failing.map { HTML.code($0.rawValue) }.commaList
       var body = ""
       for (index, undo) in rollback.undos.enumerated() {
         body += "\(index + 1)) \(Markdown.code(undo.step.rawValue))"
@@ -88,17 +87,17 @@ package struct PlanMarkdown {
       }
       if rollback.more > 0 { body += "- \(rollback.moreText)\n" }
       if !rollback.stays.isEmpty { body += "- **stays:** \(Markdown.words(rollback.staysText))\n" }
-      return Markdown.details(
-        "at \(failing)\(Markdown.htmlWords(rollback.opening).withSpace)", isOpen: false, body)
+      let opening = rollback.opening.isEmpty ? "" : " " + Markdown.htmlWords(rollback.opening)
+      return Markdown.details("at \(failing)\(opening)", isOpen: false, body)
     }
     return parts.isEmpty
       ? "" : "### If a step fails, belay undoes these acts in this order\n\n" + parts.joined()
   }
 
   private var lists: [String] {
-    page.lists.filter { !$0.rows.isEmpty }.map { list in
+    page.lists.map { list in
       "### \(list.title)\n\n"
-        + Markdown.table([], list.rows.map { [Markdown.htmlCode($0.label), Markdown.htmlWords($0.text)] })
+        + HTML.table([], list.rows.map { [HTML.code($0.label), Markdown.htmlWords($0.text)] })
     }
   }
 
@@ -108,8 +107,4 @@ package struct PlanMarkdown {
       ? "Digest \(Markdown.code(page.review.digest))." : "**This plan will not be applied.**"
     return "\(page.counts). \(end)\n"
   }
-}
-
-extension String {
-  fileprivate var withSpace: String { isEmpty ? "" : " \(self)" }
 }

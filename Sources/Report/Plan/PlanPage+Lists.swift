@@ -25,7 +25,7 @@ extension PlanPage {
         rows: beforeRun.map { Fact(label: "run", text: $0, isCode: true) }),
       List(title: "A rollback restores", rows: rows(review.restores, nil)),
       List(title: "A rollback cannot restore", rows: rows(review.keeps, .error)),
-    ]
+    ].filter { !$0.rows.isEmpty }
   }
 }
 

@@ -187,7 +187,7 @@ package struct PlanText {
   // MARK: Closing
 
   private func lists(_ lines: inout TerminalLines) {
-    for list in page.lists where !list.rows.isEmpty {
+    for list in page.lists {
       lines.blank()
       lines.prose([Span(list.title, .strong)])
       let width = labelWidth(list.rows.map(\.label))

@@ -8,25 +8,18 @@ package struct RunHTML {
   package init(_ page: RunPage) { self.page = page }
 
   package var text: String {
-    let graph = StepGraphSVG(
-      page.steps.map { part in
-        StepGraphSVG.Box(
-          id: part.step.id, number: part.number, title: "\(part.step.title): \(part.outcome)",
-          needs: part.step.needs, isAct: part.step.role == .act, styles: part.style, kind: part.outcome)
-      })
-    let map = graph.map { "<nav class=\"map\">\n\($0.text)</nav>\n" } ?? ""
-    return HTML.document(
-      page.title, .run,
-      """
-      \(header)<main>
-      \(timeline)\(membership)<h2>Steps</h2>
-      <div class="\(graph?.isNarrow == true ? "beside" : "below")">
-      \(map)<div>
-      \(page.steps.map(text).joined())</div>
-      </div>
-      \(section("Approvals and decisions", page.approvals))\(log)\(section("Journal", page.journal))</main>
-
-      """)
+    let boxes = page.steps.map { part in
+      StepGraphSVG.Box(
+        id: part.step.id, number: part.number, title: "\(part.step.title): \(part.outcome)",
+        needs: part.step.needs, isAct: part.step.role == .act, styles: part.style, kind: part.outcome)
+    }
+    let sections = [
+      timeline, membership, StepGraphSVG.section(boxes, list: page.steps.map(text).joined()),
+      HTML.section("Approvals and decisions", HTML.facts(page.approvals)),
+      HTML.section("Log", details("\(page.log.count) lines", HTML.block(page.log))),
+      HTML.section("Journal", HTML.facts(page.journal)),
+    ]
+    return HTML.document(page.title, .run, "\(header)<main>\n\(sections.joined())</main>\n")
   }
 
   private var header: String {
@@ -47,13 +40,9 @@ package struct RunHTML {
     }
     for todo in page.todo { text += "<p class=\"note\"><strong>to do:</strong> \(HTML.text(todo))</p>\n" }
     if let next = page.next {
-      text += "<p class=\"note\"><strong>next:</strong> <code>\(HTML.text(next))</code></p>\n"
+      text += "<p class=\"note\"><strong>next:</strong> \(HTML.code(next))</p>\n"
     }
     return text + HTML.facts(page.facts) + "</header>\n"
-  }
-
-  private func section(_ title: String, _ facts: [RunPage.Fact]) -> String {
-    facts.isEmpty ? "" : "<section>\n<h2>\(title)</h2>\n\(HTML.facts(facts))</section>\n"
   }
 
   // MARK: Timeline
@@ -68,7 +57,7 @@ package struct RunHTML {
       let bars = row.bars.map { bar in
         "<rect class=\"\(bar.style)\" x=\"\(bar.from)\" y=\"0\" width=\"\(bar.to - bar.from)\" height=\"10\"/>"
       }
-      return "<li><a href=\"#s\(row.number)\"><code>\(HTML.text(row.step.rawValue))</code> "
+      return "<li><a href=\"#s\(row.number)\">\(HTML.code(row.step.rawValue)) "
         + "<span class=\"soft\">\(HTML.text(row.place))</span></a>"
         + "<svg viewBox=\"0 0 1000 10\" preserveAspectRatio=\"none\" aria-hidden=\"true\">"
         + breaks.joined() + bars.joined() + "</svg><span class=\"took\">\(HTML.text(row.took))</span></li>\n"
@@ -83,12 +72,10 @@ package struct RunHTML {
     let picture = MembershipSVG(page.membership)
     let rows = page.membership.enumerated().map { index, change in
       let number = picture == nil ? "" : "\(index + 1). "
-      let numbers = HTML.tone(change.standing.tolerates < 0 ? .error : nil, change.standing.numbers)
-      return "<tr><td>\(number)\(change.time) <code>\(HTML.text(change.after))</code></td>"
-        + "<td>\(HTML.text(change.standing.names))</td><td>\(numbers)</td></tr>\n"
+      return ["\(number)\(change.time) \(HTML.code(change.after))"] + HTML.cells(of: change.standing)
     }
-    return "<section>\n<h2>Members during the run</h2>\n\(picture?.text ?? "")<table>\n"
-      + "<tr><th>after</th><th>members</th><th>worth</th></tr>\n\(rows.joined())</table>\n</section>\n"
+    return HTML.section(
+      "Members during the run", (picture?.text ?? "") + HTML.table(["after", "members", "worth"], rows))
   }
 
   // MARK: Steps
@@ -98,32 +85,20 @@ package struct RunHTML {
     var text =
       "<section class=\"step \(step.role == .act ? "act" : "check") \(part.style)\" id=\"s\(part.number)\">\n"
     text += "<h3>\(part.number). <span class=\"role\">\(step.role.rawValue)</span> "
-    text += "<code>\(HTML.text(step.id.rawValue))</code> \(HTML.text(step.title)): "
+    text += "\(HTML.code(step.id.rawValue)) \(HTML.text(step.title)): "
     text += "\(HTML.tone(part.tone, part.outcome))</h3>\n\(HTML.facts(part.facts))"
     text += part.attempts.map(self.text).joined()
     if part.more > 0 { text += "<p class=\"soft\">and \(part.more) more that were done</p>\n" }
     return text + "</section>\n"
   }
 
-  private func text(_ attempt: RunPage.AttemptPart) -> String {
+  private func text(_ attempt: Attempt) -> String {
     let title = HTML.tone(attempt.tone, attempt.title)
-    var body = ""
-    for (label, lines) in attempt.blocks where !lines.isEmpty {
-      body += "<p class=\"soft\">\(label)</p>\n\(HTML.block(lines))"
-    }
-    return body.isEmpty
-      ? "<p>\(title)</p>\n"
-      : "<details><summary>\(title)</summary>\n<div>\n\(body)</div>\n</details>\n"
+    let body = attempt.blocks.map { "<p class=\"soft\">\($0.label)</p>\n\(HTML.block($0.lines))" }.joined()
+    return body.isEmpty ? "<p>\(title)</p>\n" : details(title, body)
   }
 
-  private var log: String {
-    "<section>\n<h2>Log</h2>\n<details><summary>\(page.log.count) lines</summary>\n<div>\n\(HTML.block(page.log))</div>\n"
-      + "</details>\n</section>\n"
-  }
-}
-
-extension RunPage.AttemptPart {
-  var blocks: [(label: String, lines: [String])] {
-    [("command", command), ("output", output), ("errors", errors)]
+  private func details(_ summary: String, _ body: String) -> String {
+    "<details><summary>\(summary)</summary>\n<div>\n\(body)</div>\n</details>\n"
   }
 }

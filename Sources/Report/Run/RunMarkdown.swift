@@ -30,15 +30,11 @@ package struct RunMarkdown {
     }
     for todo in page.todo { text += "- **to do:** \(Markdown.words(todo))\n" }
     if let next = page.next { text += "- **next:** \(Markdown.code(next))\n" }
-    return text + "\n" + table(page.facts)
-  }
-
-  private func table(_ facts: [RunPage.Fact]) -> String {
-    Markdown.table([], facts.map { [Markdown.htmlWords($0.label), Markdown.htmlWords($0.text)] })
+    return text + "\n" + Markdown.table(of: page.facts)
   }
 
   private func section(_ title: String, _ facts: [RunPage.Fact]) -> String {
-    facts.isEmpty ? "" : "### \(title)\n\n\(table(facts))"
+    facts.isEmpty ? "" : "### \(title)\n\n\(Markdown.table(of: facts))"
   }
 
   /// Bars of text: GitHub shows no drawing inside a file.
@@ -64,21 +60,21 @@ package struct RunMarkdown {
     guard !page.membership.isEmpty else { return "" }
     let rows = page.membership.map { change in
       [
-        "\(change.time) " + Markdown.htmlCode(change.after), Markdown.htmlCode(change.standing.names),
+        "\(change.time) " + HTML.code(change.after), HTML.code(change.standing.names),
         Markdown.htmlWords(change.standing.numbers),
       ]
     }
-    return "### Members during the run\n\n" + Markdown.table(["after", "members", "worth"], rows)
+    return "### Members during the run\n\n" + HTML.table(["after", "members", "worth"], rows)
   }
 
   private func text(_ part: RunPage.StepPart) -> String {
     let summary =
-      "\(part.number). <b>\(part.step.role.rawValue)</b> \(Markdown.htmlCode(part.step.id.rawValue)): "
+      "\(part.number). <b>\(part.step.role.rawValue)</b> \(HTML.code(part.step.id.rawValue)): "
       + "\(Markdown.htmlWords(part.step.title)): <b>\(Markdown.htmlWords(part.outcome))</b>"
     var body = part.facts.map { "- **\($0.label):** \(Markdown.words($0.text))\n" }.joined()
     for attempt in part.attempts {
       body += "- \(Markdown.words(attempt.title))\n"
-      for (label, lines) in attempt.blocks where !lines.isEmpty {
+      for (label, lines) in attempt.blocks {
         body += "\n\(label):\n\n\(Markdown.block(lines, label == "command" ? "sh" : ""))\n"
       }
     }

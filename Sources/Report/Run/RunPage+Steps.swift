@@ -14,19 +14,11 @@ extension RunPage {
     var style: String
     /// The verdicts of the guards, and the reasons for retries.
     var facts: [Fact]
-    var attempts: [AttemptPart]
+    var attempts: [Attempt]
     /// How many successful attempts are left out.
     var more: Int
   }
 
-  struct AttemptPart: Sendable {
-    /// For example `n1: done, 3 s`.
-    var title: String
-    var tone: Paint.Tone?
-    var command: [String]
-    var output: [String]
-    var errors: [String]
-  }
 }
 
 extension RunPage.StepPart {
@@ -36,7 +28,8 @@ extension RunPage.StepPart {
   static func all(_ replay: RunLog.Replay, _ attempts: [Attempt]) -> [Self] {
     let byStep = Dictionary(grouping: attempts) { $0.task.step }
     var facts: [StepID: [RunPage.Fact]] = [:]
-    func add(_ step: StepID, _ fact: RunPage.Fact) {
+    func add(_ step: StepID, _ label: String, _ text: String, _ tone: Paint.Tone) {
+      let fact = RunPage.Fact(label: label, text: text, tone: tone)
       // Each retry asks the guards again, mostly with the same result.
       if facts[step]?.contains(fact) != true { facts[step, default: []].append(fact) }
     }
@@ -46,11 +39,8 @@ extension RunPage.StepPart {
         let numbers =
           "\(verdict.healthy) of \(verdict.voters) healthy, quorum \(verdict.quorumBefore) before and "
           + "\(verdict.quorumAfter) after"
-        add(
-          task.step,
-          RunPage.Fact(
-            label: isUndo ? "undo guard" : "guard", text: "\(verdict.reason) (\(numbers))",
-            tone: verdict.decision == .allow ? .good : .error))
+        let tone: Paint.Tone = verdict.decision == .allow ? .good : .error
+        add(task.step, isUndo ? "undo guard" : "guard", "\(verdict.reason) (\(numbers))", tone)
       case .judged(let task, let isUndo, let verdict):
         let tone: Paint.Tone =
           switch verdict.decision {
@@ -58,9 +48,8 @@ extension RunPage.StepPart {
           case .warn, .overridden: .warning
           case .refuse: .error
           }
-        add(task.step, RunPage.Fact(label: isUndo ? "undo guard" : "guard", text: verdict.text, tone: tone))
-      case .retried(let task, true, let why):
-        add(task.step, RunPage.Fact(label: "retried", text: why, tone: .warning))
+        add(task.step, isUndo ? "undo guard" : "guard", verdict.text, tone)
+      case .retried(let task, true, let why): add(task.step, "retried", why, .warning)
       default: break
       }
     }
@@ -71,22 +60,30 @@ extension RunPage.StepPart {
       return Self(
         number: index + 1, step: step, outcome: outcome.text, tone: outcome.tone, style: outcome.style,
         facts: facts[step.id] ?? [],
-        attempts: (all.count > attemptLimit ? Array(shown.prefix(attemptLimit)) : all).map {
-          RunPage.AttemptPart($0)
-        }, more: max(0, all.count - attemptLimit))
+        attempts: all.count > attemptLimit ? Array(shown.prefix(attemptLimit)) : all,
+        more: max(0, all.count - attemptLimit))
     }
   }
 }
 
-extension RunPage.AttemptPart {
-  fileprivate init(_ attempt: Attempt) {
-    let place = attempt.node.map { "\($0): " } ?? ""
-    let time = attempt.seconds >= 1 ? ", \(roughly(attempt.seconds))" : ""
-    title = (attempt.isUndo ? "undo on " : "") + place + attempt.text.oneLine + time
-    tone = attempt.result == .failed ? .error : attempt.result == .open ? .warning : nil
-    command = attempt.command?.scriptLines ?? []
-    output = Self.lines(of: attempt.output?.stdout)
-    errors = Self.lines(of: attempt.output?.stderr)
+extension Attempt {
+  /// For example `n1: done, 3 s`.
+  var title: String {
+    let place = (isUndo ? "undo on " : "") + (node.map { "\($0): " } ?? "")
+    let time = seconds >= 1 ? ", \(roughly(seconds))" : ""
+    return place + text.split(whereSeparator: \.isNewline).joined(separator: " ↵ ") + time
+  }
+
+  var tone: Paint.Tone? { result == .failed ? .error : result == .open ? .warning : nil }
+
+  /// The CSS class.
+  var style: String { result == .done ? (isUndo ? "undone" : "ok") : result.rawValue }
+
+  var blocks: [(label: String, lines: [String])] {
+    [
+      ("command", command?.scriptLines ?? []), ("output", Self.lines(of: output?.stdout)),
+      ("errors", Self.lines(of: output?.stderr)),
+    ].filter { !$1.isEmpty }
   }
 
   /// The journal has the rest.
@@ -136,9 +133,4 @@ extension RunMachine.TaskState {
     default: false
     }
   }
-}
-
-extension String {
-  /// Its lines on one line, for a title.
-  fileprivate var oneLine: String { split(whereSeparator: \.isNewline).joined(separator: " ↵ ") }
 }

@@ -5,7 +5,7 @@ import Platform
 
 /// One attempt of a task or of its undo.
 struct Attempt: Sendable {
-  enum Result: Sendable { case done, failed, open }
+  enum Result: String { case done, failed, open }
 
   var task: TaskKey
   var isUndo: Bool
@@ -103,7 +103,6 @@ extension RunPage {
     /// Where belay ended, and went on later.
     var breaks: [Int] = []
     var started: String
-    var ended: String
     var took = ""
 
     private let first: Timestamp
@@ -112,7 +111,7 @@ extension RunPage {
     /// Milliseconds of work.
     private var total: Int64 = 1
 
-    /// More rows than this are not read: then each step has one.
+    /// With more rows than this, each step gets one row for all its nodes.
     private static let rowLimit = 60
 
     private func worked(until time: Timestamp) -> Int64 {
@@ -129,7 +128,6 @@ extension RunPage {
       first = replay.events.first?.time ?? Timestamp(millisecondsSince1970: 0)
       let last = replay.events.last?.time ?? first
       started = first.description.prefix(10) + " " + clock(first) + " UTC"
-      ended = clock(last)
       for (earlier, later) in zip(replay.events, replay.events.dropFirst()) {
         switch later.event {
         case .resumed, .reopened: if earlier.time < later.time { pauses.append((earlier.time, later.time)) }
@@ -140,7 +138,8 @@ extension RunPage {
       breaks = pauses.map { place(of: $0.from) }
       took = roughly(Double(total) / 1000)
       if !pauses.isEmpty {
-        took += " of work, \(pauses.count + 1) times begun; ended \(last.description.prefix(10)) \(ended)"
+        took +=
+          " of work, \(pauses.count + 1) times begun; ended \(last.description.prefix(10)) \(clock(last))"
       }
 
       let byStep = Dictionary(grouping: attempts) { $0.task.step }
@@ -163,16 +162,6 @@ extension RunPage {
               took: isLarge && names.count > 1 ? "" : roughly(seconds), bars: bars))
         }
       }
-    }
-  }
-}
-
-extension Attempt {
-  fileprivate var style: String {
-    switch result {
-    case .done: isUndo ? "undone" : "ok"
-    case .failed: "failed"
-    case .open: "open"
     }
   }
 }

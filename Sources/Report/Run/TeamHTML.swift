@@ -47,13 +47,8 @@ package struct TeamHTML {
   }
 
   private func table(_ table: RunsTable) -> String {
-    if table.rows.isEmpty { return "" }
-    let rows = table.rows.map { row in
-      zip(table.heading, row).map { HTML.element("td", "", Self.cell($1, in: $0)) }
-    }
-    let heading = table.heading.map { HTML.element("th", "", $0) }
-    return "<div class=\"wide\"><table>\n" + ([heading] + rows).map { "<tr>\($0.joined())</tr>\n" }.joined()
-      + "</table></div>\n"
+    let rows = table.rows.map { zip($0, table.heading).map(Self.cell) }
+    return rows.isEmpty ? "" : "<div class=\"wide\">\(HTML.table(table.heading, rows).dropLast())</div>\n"
   }
 
   private static func cell(_ text: String, in column: String) -> String {
