@@ -21,12 +21,7 @@ extension Diagnosis.Report {
     guard let membership = observation.membership else {
       return "  not agreed on: \(visible(observation.disagreements.joined(separator: "; ")))\n"
     }
-    let members =
-      membership.members.map { member in
-        member.label + (member.isLeader ? " (leader)" : "") + (member.isVoter ? "" : " (learner)")
-          + (member.health == .healthy ? "" : " " + member.health.rawValue)
-      } + membership.missing.map { "\($0) missing" }
-    return "  observed: \(visible(members.commaList)); term \(membership.term)\n"
+    return "  observed: \(visible(membership.overview))\n"
       + observation.disagreements.map { "  problem: \(visible($0))\n" }.joined()
   }
 

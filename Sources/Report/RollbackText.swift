@@ -14,11 +14,9 @@ extension RollbackPlan {
       lines.prose([Span(members ?? observation.reasonForNoMembership)], indent: 2)
     }
     for change in changes {
-      lines.prose([Span("changed since the run: ", .warning), Span(change)], indent: 2, hang: 4)
+      lines.item([Span("changed since the run: ", .warning), Span(change)], indent: 2)
     }
-    lines.blank()
-    lines.prose([Span(undos.isEmpty ? "Nothing is left to undo" : "To undo, in this order", .strong)]
-    )
+    lines.heading(undos.isEmpty ? "Nothing is left to undo" : "To undo, in this order")
     for (index, undo) in undos.enumerated() { add(undo, number: index + 1, to: &lines) }
     list("Nothing to undo", needless, &lines)
     list("Undone with another", covered, &lines)
@@ -34,23 +32,22 @@ extension RollbackPlan {
       hang: 5)
     lines.exact(
       [Span(undo.node.map { "@\($0) " } ?? "")], Span(shellLine(undo.command), .dim), indent: 5)
-    if let note = undo.note { lines.prose([Span(note)], indent: 5, hang: 7) }
+    if let note = undo.note { lines.item([Span(note)], indent: 5) }
     if let obstacle = undo.obstacle {
-      lines.prose([Span("cannot be undone now: ", .error), Span(obstacle)], indent: 5, hang: 7)
+      lines.item([Span("cannot be undone now: ", .error), Span(obstacle)], indent: 5)
     } else if let verdict = undo.verdict, let effect = undo.effect {
-      lines.prose(
-        [Span("guard: \(effect.kind.rawValue) \(effect.node): \(verdict.reason)")], indent: 5, hang: 7)
+      lines.item([Span("guard: \(effect.kind.rawValue) \(effect.node): \(verdict.reason)")], indent: 5)
     }
     for verdict in undo.declared where verdict.decision != .refuse {
-      lines.prose([Span("guard: \(verdict.text)")], indent: 5, hang: 7)
+      lines.item([Span("guard: \(verdict.text)")], indent: 5)
     }
-    if let after = undo.membership { lines.prose([Span("after it: " + numbers(after))], indent: 5, hang: 7) }
+    if let after = undo.membership { lines.item([Span("after it: " + numbers(after))], indent: 5) }
   }
 
   private func list(_ title: String, _ remarks: [Remark], _ lines: inout TerminalLines) {
     guard !remarks.isEmpty else { return }
     lines.prose([Span(title, .strong)])
-    for remark in remarks { lines.prose([Span("\(remark.task.step): \(remark.why)")], indent: 2, hang: 4) }
+    for remark in remarks { lines.item([Span("\(remark.task.step): \(remark.why)")], indent: 2) }
   }
 
   private var closing: String {

@@ -21,3 +21,8 @@ package func twoColumns(_ rows: [(String, String)]) -> String {
   let width = rows.map(\.0.count).max() ?? 0
   return rows.map { "\($0.padding(to: width))  \($1)\n" }.joined()
 }
+
+extension Plan {
+  /// For example `etcd/add-node on orders`.
+  package var title: String { "\(runbook)" + (cluster.map { " on \($0)" } ?? "") }
+}

@@ -101,7 +101,7 @@ actor TeamSite {
     var tasks = filters.flatMap { store.latestEntries($0) }.compactMap { entry in
       store.replay(entry).map { replay in
         TeamHTML.Task(
-          Self.title(replay.start.plan), entry.row.state,
+          replay.start.plan.title, entry.row.state,
           command: PendingListing(replay)?.next ?? replay.summary().next ?? "",
           link: "?run=\(entry.row.run)")
       }
@@ -121,7 +121,7 @@ actor TeamSite {
       let missing = (try? await file.approvalState(at: saved.path).tally.missing) ?? approval.required
       if missing > 0 {
         task = TeamHTML.Task(
-          Self.title(file.plan),
+          file.plan.title,
           "the plan of \(approval.author ?? "an unknown author") needs \(counted(missing, "more approval"))",
           command: "belay approve \(id.dropLast(52))", link: "?plan=\(id)")
       }
@@ -130,7 +130,4 @@ actor TeamSite {
     return task
   }
 
-  private static func title(_ plan: Plan) -> String {
-    "\(plan.runbook)" + (plan.cluster.map { " on \($0)" } ?? "")
-  }
 }

@@ -77,13 +77,13 @@ extension PlanPage.StepPart {
   var styles: String {
     [
       role == .act ? "act" : "check", skipped == nil ? nil : "skipped",
-      isPointOfNoReturn ? "noreturn" : nil, isRefused ? "refused" : nil,
+      isIrreversible ? "noreturn" : nil, isRefused ? "refused" : nil,
     ].compactMap(\.self).joined(separator: " ")
   }
 
   var kind: String {
     if skipped != nil { return "\(role.rawValue), skipped" }
     if isRefused { return "\(role.rawValue), refused" }
-    return isPointOfNoReturn ? "\(role.rawValue), irreversible" : role.rawValue
+    return isIrreversible ? "\(role.rawValue), irreversible" : role.rawValue
   }
 }

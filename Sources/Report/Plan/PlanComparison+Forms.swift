@@ -10,21 +10,16 @@ extension PlanComparison {
     }
     lines.prose([Span("The plans differ", .strong)])
     for (label, tone, side) in [("- ", Paint.Tone.error, old), ("+ ", .good, new)] {
-      let cluster = side.plan.cluster.map { " on \($0)" } ?? ""
-      lines.prose(
-        [
-          Span(label, tone),
-          Span("\(side.file): \(side.plan.runbook)\(cluster), digest \(side.digest.prefix(16))"),
-        ], indent: 2, hang: 4)
+      let text = "\(side.file): \(side.plan.title), digest \(side.digest.prefix(16))"
+      lines.item([Span(label, tone), Span(text)], indent: 2)
     }
     var group = ""
     for entry in entries {
       if entry.group != group {
         group = entry.group
-        lines.blank()
-        lines.prose([Span(entry.heading, .strong)])
+        lines.heading(entry.heading)
       }
-      lines.prose([Span(entry.mark), Span(entry.difference.text)], indent: 2, hang: 4)
+      lines.item([Span(entry.mark), Span(entry.difference.text)], indent: 2)
       for line in entry.lines { lines.exact([], Span(line.signed, line.style.tone), indent: 6) }
     }
     return lines.text

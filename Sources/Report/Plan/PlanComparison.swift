@@ -95,20 +95,17 @@ private struct Pages {
     }
   }
 
-  private let steps: [String: Lines]
-  private let nodes: [String: Lines]
+  private var steps: [String: Lines] = [:]
+  private var nodes: [String: Lines] = [:]
 
   init(_ side: PlanComparison.Side) {
     var plan = side.plan
     plan.steps = plan.steps.map(\.withoutPreviews)
     let page = PlanPage(plan, PlanReview(plan, digest: side.digest))
-    var steps: [String: Lines] = [:]
     for (part, step) in zip(page.steps, plan.steps) {
       steps[step.id.rawValue] = Lines(shown: part.lines, fields: fields(of: step))
     }
-    self.steps = steps
-    nodes = Dictionary(plan.nodes.map { ($0.name.rawValue, Lines(fields: fields(of: $0))) }) { a, _ in a
-    }
+    for node in plan.nodes { nodes[node.name.rawValue] = Lines(fields: fields(of: node)) }
   }
 
   func step(_ name: String) -> Lines { steps[name] ?? Lines() }

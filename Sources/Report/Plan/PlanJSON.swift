@@ -12,22 +12,17 @@ extension PlanReview {
 
   /// The schema of a plan as `belay plan --json` prints it, and of the file that `--out` writes.
   package static func planSchema() throws -> Value {
-    var schema = try Plan.schema().objectValue ?? [:]
-    let review = Value.object(try TypeSchema(isClosed: true).schema(of: PlanReview.self))
-    schema.update("$defs") { definitions in
-      var all = definitions.objectValue ?? [:]
-      all["review"] = review
-      all.update("plan") { plan in
-        var members = plan.objectValue ?? [:]
-        members.update("properties") { properties in
-          var names = properties.objectValue ?? [:]
-          names["review"] = ["$ref": "#/$defs/review"]
-          properties = .object(names)
-        }
-        plan = .object(members)
-      }
-      definitions = .object(all)
-    }
-    return .object(schema)
+    try Plan.schema()
+      .setting(["$defs", "review"], to: .object(TypeSchema(isClosed: true).schema(of: PlanReview.self)))
+      .setting(["$defs", "plan", "properties", "review"], to: ["$ref": "#/$defs/review"])
+  }
+}
+
+extension Value {
+  fileprivate func setting(_ path: ArraySlice<String>, to value: Value) -> Value {
+    guard let key = path.first else { return value }
+    var object = objectValue ?? [:]
+    object[key] = (object[key] ?? .null).setting(path.dropFirst(), to: value)
+    return .object(object)
   }
 }

@@ -5,40 +5,30 @@ import Platform
 
 /// Makes the page's steps. Indexes the plan once instead of searching it for each step.
 struct StepParts {
-  private let refusals: [StepID: [Plan.Refusal]]
-  private let verdicts: [StepID: GuardVerdict]
-  /// The verdicts of the guards that the system declares.
-  private let declared: [StepID: [DeclaredVerdict]]
-  private let times: [StepID: TimeEstimate.StepTime]
-  private let above: [StepID: StepID]
+  private let refusals: [StepID?: [Plan.Refusal]]
+  private let timeline: [StepID?: [TimelineEntry]]
+  private let times: [StepID: [TimeEstimate.StepTime]]
   private let nodes: Set<Substring>
+  private let steps: [PlannedStep]
 
   init(_ plan: Plan, _ review: PlanReview) {
-    refusals = Dictionary(grouping: plan.refusals.filter { $0.step != nil }) { $0.step ?? StepID("") }
-    verdicts = Dictionary(
-      plan.timeline.compactMap { entry in
-        entry.step.flatMap { step in entry.verdict.map { (step, $0) } }
-      }, uniquingKeysWith: { first, _ in first })
-    declared = Dictionary(
-      plan.timeline.compactMap { entry in entry.step.map { ($0, entry.declared ?? []) } },
-      uniquingKeysWith: { first, _ in first })
-    times = Dictionary(
-      (review.estimate?.steps ?? []).map { ($0.step, $0) }, uniquingKeysWith: { first, _ in first })
+    refusals = Dictionary(grouping: plan.refusals, by: \.step)
+    timeline = Dictionary(grouping: plan.timeline, by: \.step)
+    times = Dictionary(grouping: review.estimate?.steps ?? [], by: \.step)
     nodes = Set(plan.nodes.map { $0.name.rawValue[...] })
-    above = Dictionary(
-      zip(plan.steps.dropFirst(), plan.steps).map { ($0.id, $1.id) }, uniquingKeysWith: { first, _ in first })
+    steps = plan.steps
   }
 
   func part(_ step: PlannedStep, number: Int) -> PlanPage.StepPart {
     var part = PlanPage.StepPart(
       number: number, id: step.id, role: step.role, title: step.title, details: [],
-      isPointOfNoReturn: false, isRefused: refusals[step.id] != nil, needs: step.needs,
+      isIrreversible: false, isRefused: refusals[step.id] != nil, needs: step.needs,
       places: step.places, loopNode: loopNode(step.id))
     if case .skipped(let because) = step.condition {
       part.skipped = because
       return part
     }
-    if case .none = step.undo { part.isPointOfNoReturn = true }
+    if case .none = step.undo { part.isIrreversible = true }
     part.details = order(of: step, number) + actions(of: step) + facts(of: step) + verdict(on: step)
     part.details += undo(of: step)
     return part
@@ -55,19 +45,15 @@ struct StepParts {
 
   /// When the step starts, unless it simply follows the step above it.
   private func order(of step: PlannedStep, _ number: Int) -> [PlanPage.Detail] {
-    var facts: [PlanPage.Fact] = []
-    if step.needs != [above[step.id]].compactMap(\.self) {
-      let after = step.needs.commaList
-      facts.append(
-        after.isEmpty
-          ? PlanPage.Fact(label: "starts", text: "at once") : PlanPage.Fact(label: "after", text: after))
+    var facts: [PlanPage.Detail] = []
+    if step.needs != (number > 1 ? [steps[number - 2].id] : []) {
+      facts.append(step.needs.isEmpty ? fact("starts", "at once") : fact("after", step.needs.commaList))
     }
     if case .when(let query) = step.condition {
-      facts.append(
-        PlanPage.Fact(label: "only when", text: oneLine(query), tone: .warning, isCode: true))
-      facts.append(PlanPage.Fact(label: "decided", text: "when its turn comes"))
+      facts.append(fact("only when", oneLine(query), tone: .warning, isCode: true))
+      facts.append(fact("decided", "when its turn comes"))
     }
-    return facts.map { .fact($0) }
+    return facts
   }
 
   private func actions(of step: PlannedStep) -> [PlanPage.Detail] {
@@ -76,9 +62,7 @@ struct StepParts {
     var batch: Int?
     for task in step.tasks {
       guard var action = PlanPage.Action(task.work) else { continue }
-      if hasBatches, task.batch != batch {
-        details.append(.fact(PlanPage.Fact(label: "batch", text: "\(task.batch + 1)")))
-      }
+      if hasBatches, task.batch != batch { details.append(fact("batch", "\(task.batch + 1)")) }
       batch = task.batch
       action.place = task.placeText
       if case .action(let last)? = details.last, let both = last.merged(with: action) {
@@ -91,78 +75,76 @@ struct StepParts {
   }
 
   private func facts(of step: PlannedStep) -> [PlanPage.Detail] {
-    var facts: [PlanPage.Fact] = []
-    if let expect = step.expect {
-      facts.append(PlanPage.Fact(label: "expects", text: oneLine(expect), isCode: true))
-    }
+    var facts: [PlanPage.Detail] = []
+    if let expect = step.expect { facts.append(fact("expects", oneLine(expect), isCode: true)) }
     if let poll = step.poll {
       var text = roughly(poll.withinSeconds)
       if poll.steady > 1 { text += ", \(poll.steady) times in a row" }
       if let progress = poll.progress, progress.stalledSeconds < poll.withinSeconds {
         text += "; fails without progress for \(roughly(progress.stalledSeconds))"
       }
-      facts.append(PlanPage.Fact(label: "within", text: text))
+      facts.append(fact("within", text))
     }
     if let retries = step.retries {
       let often = "\(retries.times) more times, \(roughly(retries.everySeconds)) apart"
-      facts.append(PlanPage.Fact(label: "tried", text: "\(often), if it fails without effect"))
+      facts.append(fact("tried", "\(often), if it fails without effect"))
     }
     if step.unreachable == .later {
-      facts.append(PlanPage.Fact(label: "later", text: "if its node cannot be reached, by `belay resume`"))
+      facts.append(fact("later", "if its node cannot be reached, by `belay resume`"))
     }
     if step.tolerates > 0 {
-      facts.append(
-        PlanPage.Fact(label: "tolerates", text: "\(step.tolerates) of \(step.tasks.count) that fail"))
+      facts.append(fact("tolerates", "\(step.tolerates) of \(step.tasks.count) that fail"))
     }
-    if let time = times[step.id] {
-      let runs = counted(time.runs, "earlier run")
-      facts.append(PlanPage.Fact(label: "took", text: "\(roughly(time.seconds)) in \(runs)"))
+    if let time = times[step.id]?.first {
+      facts.append(fact("took", "\(roughly(time.seconds)) in \(counted(time.runs, "earlier run"))"))
     }
     for phrase in step.danger ?? [] {
-      facts.append(PlanPage.Fact(label: "danger", text: "to be confirmed as \"\(phrase)\"", tone: .error))
+      facts.append(fact("danger", "to be confirmed as \"\(phrase)\"", tone: .error))
     }
-    return facts.map { .fact($0) }
+    return facts
   }
 
   /// The guard's verdict with its numbers.
   private func verdict(on step: PlannedStep) -> [PlanPage.Detail] {
     let refused = (refusals[step.id] ?? []).map { refusal in
-      PlanPage.Fact(
-        label: "refused", text: refusal.reason + (refusal.verdict.map { " (\($0.evidence))" } ?? ""),
-        tone: .error)
+      fact("refused", refusal.reason + (refusal.verdict.map { " (\($0.evidence))" } ?? ""), tone: .error)
     }
-    if !refused.isEmpty { return refused.map { .fact($0) } }
+    if !refused.isEmpty { return refused }
     guard let effect = step.effect else { return [] }
     let change = "\(effect.kind.rawValue) \(effect.node)"
-    let own = (declared[step.id] ?? []).map { verdict in
-      PlanPage.Detail.fact(
-        PlanPage.Fact(
-          label: "guard", text: verdict.text, tone: verdict.decision == .allow ? .good : .warning))
+    let entries = timeline[step.id] ?? []
+    let quorum = entries.compactMap(\.verdict).first.map {
+      fact("guard", "\(change): \($0.reason) (\($0.evidence))", tone: .good)
     }
-    guard let verdict = verdicts[step.id] else {
-      return [.fact(PlanPage.Fact(label: "effect", text: change))] + own
+    let declared = (entries.first?.declared ?? []).map {
+      fact("guard", $0.text, tone: $0.decision == .allow ? .good : .warning)
     }
-    let text = "\(change): \(verdict.reason) (\(verdict.evidence))"
-    return [.fact(PlanPage.Fact(label: "guard", text: text, tone: .good))] + own
+    return [quorum ?? fact("effect", change)] + declared
   }
 
   private func undo(of step: PlannedStep) -> [PlanPage.Detail] {
     switch step.undo {
     case .nothing where step.effect?.kind.needsNoUndo == true:
-      return [.fact(PlanPage.Fact(label: "undo", text: "none needed: leadership moves by itself"))]
+      return [fact("undo", "none needed: leadership moves by itself")]
     case .nothing: return []
-    case .covered(let by): return [.fact(PlanPage.Fact(label: "undo", text: "covered by the undo of \(by)"))]
+    case .covered(let by): return [fact("undo", "covered by the undo of \(by)")]
     case .none(let because):
-      return [.fact(PlanPage.Fact(label: "irreversible", text: because, tone: .error))]
+      return [fact("irreversible", because, tone: .error)]
     case .commands, .restoreFile, .restore:
       let limit = step.undoTimeoutSeconds.map { "times out after \(Int($0.rounded(.up))) s" }
       let check = step.undoCheck.map {
         "expects within \(Int($0.withinSeconds.rounded(.up))) s: \($0.expect)"
       }
       return step.undoActions.map { .action(PlanPage.Action($0, isUndo: true)) }
-        + [limit, check].compactMap(\.self).map { .fact(PlanPage.Fact(label: "undo", text: $0)) }
+        + [limit, check].compactMap(\.self).map { fact("undo", $0) }
     }
   }
+}
+
+private func fact(_ label: String, _ text: String, tone: Paint.Tone? = nil, isCode: Bool = false)
+  -> PlanPage.Detail
+{
+  .fact(PlanPage.Fact(label: label, text: text, tone: tone, isCode: isCode))
 }
 
 extension GuardVerdict {

@@ -44,7 +44,7 @@ package struct PlanPage: Hashable, Sendable {
     /// Why the step is skipped; nil if it runs or may run.
     var skipped: String?
     var details: [Detail]
-    var isPointOfNoReturn: Bool
+    var isIrreversible: Bool
     var isRefused: Bool
     var needs: [StepID]
     /// The nodes on which it runs; empty for a check without a command.
@@ -84,7 +84,7 @@ extension PlanPage {
     self.review = review
     beforeRun = plan.beforeRun.map { $0.split(separator: "\n").map(String.init) } ?? []
     inputs = plan.inputs.sorted { $0.key < $1.key }.map { Fact(label: $0.key, text: $0.value.text) }
-    facts = plan.before.map(Fact.observed) ?? []
+    facts = [plan.before.map(Fact.observed), plan.before.flatMap(Fact.reported)].compactMap(\.self)
     if let cluster, let depends = plan.depends {
       let others = depends.commaList
       facts.append(Fact(label: "locks", text: "\(cluster), and \(others), which it depends on"))
@@ -127,29 +127,18 @@ extension PlanPage.Fact {
       tone: .warning)
   }
 
-  /// The agreed membership with its evidence, or why there is none.
-  fileprivate static func observed(_ observation: Observation) -> [Self] {
+  /// The agreed membership, or why there is none.
+  fileprivate static func observed(_ observation: Observation) -> Self {
     guard let membership = observation.membership else {
       let why = observation.disagreements.joined(separator: "; ")
-      return [Self(label: "cluster", text: "not agreed on: \(why)", tone: .error)]
-        + [reported(observation)].compactMap(\.self)
+      return Self(label: "cluster", text: "not agreed on: \(why)", tone: .error)
     }
-    let members =
-      membership.members.map { member in
-        let marks = [member.isLeader ? "leader" : nil, member.isVoter ? nil : "learner"].compactMap(\.self)
-        let text = member.label + (marks.isEmpty ? "" : " (\(marks.commaList))")
-        return member.health == .healthy ? text : "\(text) \(member.health.rawValue)"
-      } + membership.missing.map { "\($0) missing" }
     let areHealthy = membership.members.allSatisfy { $0.health == .healthy } && membership.missing.isEmpty
-    return [
-      Self(
-        label: "observed", text: "\(members.commaList); term \(membership.term)",
-        tone: areHealthy ? nil : .warning)
-    ] + [reported(observation)].compactMap(\.self)
+    return Self(label: "observed", text: membership.overview, tone: areHealthy ? nil : .warning)
   }
 
   /// The nodes that gave no view, and other contradictions; nil if there are none.
-  private static func reported(_ observation: Observation) -> Self? {
+  fileprivate static func reported(_ observation: Observation) -> Self? {
     let silent = observation.reports.compactMap { report -> String? in
       switch report.answer {
       case .view: nil
@@ -162,5 +151,17 @@ extension PlanPage.Fact {
     let evidence = silent + problems
     return evidence.isEmpty
       ? nil : Self(label: "evidence", text: evidence.joined(separator: "; "), tone: .warning)
+  }
+}
+
+extension Membership {
+  /// For example `n1 (leader), n2 unhealthy, n3 missing; term 4`.
+  var overview: String {
+    let texts = members.map { member in
+      let marks = [member.isLeader ? "leader" : nil, member.isVoter ? nil : "learner"].compactMap(\.self)
+      let text = member.label + (marks.isEmpty ? "" : " (\(marks.commaList))")
+      return member.health == .healthy ? text : "\(text) \(member.health.rawValue)"
+    }
+    return "\((texts + missing.map { "\($0) missing" }).commaList); term \(term)"
   }
 }

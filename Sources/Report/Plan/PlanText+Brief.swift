@@ -12,7 +12,7 @@ extension PlanText {
       for step in block.steps { outline(step, &lines) }
       if !block.others.isEmpty {
         let names = TimelineEntry.shortened(block.others)
-        lines.prose([Span("the same for \(names)", .dim)], indent: 5, hang: 7)
+        lines.item([Span("the same for \(names)", .dim)], indent: 5)
       }
     }
     let skipped = page.steps.count { $0.skipped != nil }
@@ -26,17 +26,16 @@ extension PlanText {
   /// The membership at the end, the least reserve on the way, and what cannot be undone.
   private func outlook(_ lines: inout TerminalLines) {
     if let first = page.membership.first, let last = page.membership.last, page.membership.count > 1 {
-      lines.prose([Span("members: ", .dim)] + spans(of: first), indent: 2, hang: 4)
+      lines.item([Span("members: ", .dim)] + spans(of: first), indent: 2)
       if first.voters != last.voters || first.learners != last.learners {
-        lines.prose([Span("afterwards: ", .dim)] + spans(of: last), indent: 2, hang: 4)
+        lines.item([Span("afterwards: ", .dim)] + spans(of: last), indent: 2)
       }
       let least = page.membership.min { $0.tolerates < $1.tolerates }
       if let least, least.quorum > 0, least.tolerates < min(first.tolerates, last.tolerates),
         let step = least.step
       {
-        lines.prose(
-          [Span("meanwhile: ", .dim), Span("\(least.numbers), from \(step) on", .warning)], indent: 2, hang: 4
-        )
+        lines.item(
+          [Span("meanwhile: ", .dim), Span("\(least.numbers), from \(step) on", .warning)], indent: 2)
       }
     }
     guard page.isApplyable, page.steps.contains(where: { $0.role == .act && $0.skipped == nil }) else {
@@ -47,17 +46,15 @@ extension PlanText {
     let start =
       pauses ? "the run pauses; finished nodes stay, the rest" : final.isEmpty ? "everything" : "all"
     let end = final.isEmpty ? "" : " but \(final.map(\.step).commaList)"
-    lines.prose(
+    lines.item(
       [Span("if a step fails: ", .dim), Span("\(start) is undone\(end)", final.isEmpty ? nil : .warning)],
-      indent: 2, hang: 4)
+      indent: 2)
   }
 
   private func outline(_ step: PlanPage.StepPart, _ lines: inout TerminalLines) {
     let places = briefList(ofNodes: step.places)
-    Self.head(of: step, &lines, end: places.isEmpty ? [] : [Span("  @\(places)", .quiet)])
-    for case .fact(let fact) in step.details where fact.tone == .error {
-      lines.prose([Span("\(fact.label): ", .error), Span(fact.text)], indent: 5, hang: 7)
-    }
+    head(of: step, &lines, end: places.isEmpty ? [] : [Span("  @\(places)", .quiet)])
+    for fact in step.alarms { lines.item([Span("\(fact.label): ", .error), Span(fact.text)], indent: 5) }
   }
 
   private struct Block {
@@ -71,45 +68,34 @@ extension PlanText {
     var blocks: [Block] = []
     var rest = page.steps.filter { $0.skipped == nil }[...]
     while let step = rest.first {
-      guard let turn = Turn(step) else {
-        blocks.append(Block(steps: [step]))
-        rest.removeFirst()
-        continue
-      }
-      let steps = Array(rest.prefix { Turn($0)?.isSame(as: turn) == true })
+      let steps =
+        step.loopNode == nil
+        ? [step] : Array(rest.prefix { $0.loop == step.loop && $0.loopNode == step.loopNode })
       rest.removeFirst(steps.count)
-      if let last = blocks.last, let first = last.steps.first.flatMap(Turn.init), first.loop == turn.loop,
-        last.steps.map(Turn.outline) == steps.map(Turn.outline)
+      if let node = step.loopNode, let last = blocks.last?.steps, last[0].loop == step.loop,
+        last.map(\.outline) == steps.map(\.outline)
       {
-        blocks[blocks.count - 1].others.append(turn.node)
+        blocks[blocks.count - 1].others.append(node)
       } else {
         blocks.append(Block(steps: steps))
       }
     }
     return blocks
   }
+}
 
-  /// One turn of the outermost loop: `rolling.n2.restart` belongs to the turn of n2.
-  private struct Turn {
-    var loop: Substring
-    var node: String
+extension PlanPage.StepPart {
+  /// The outermost loop: `rolling` for `rolling.n2.restart`.
+  fileprivate var loop: Substring? { loopNode == nil ? nil : id.rawValue.prefix { $0 != "." } }
 
-    init?(_ step: PlanPage.StepPart) {
-      let parts = step.id.rawValue.split(separator: ".")
-      guard let node = step.loopNode else { return nil }
-      loop = parts[0]
-      self.node = node
-    }
+  /// Refusals, dangers and irreversible acts.
+  fileprivate var alarms: [PlanPage.Fact] {
+    details.compactMap { if case .fact(let fact) = $0, fact.tone == .error { fact } else { nil } }
+  }
 
-    func isSame(as other: Turn) -> Bool { loop == other.loop && node == other.node }
-
-    /// Equal for steps that differ only in their node.
-    static func outline(_ step: PlanPage.StepPart) -> [String] {
-      let name = step.id.rawValue.replacing(".\(step.loopNode ?? "").", with: ".", maxReplacements: 1)
-      let refusals = step.details.compactMap { detail -> String? in
-        if case .fact(let fact) = detail, fact.tone == .error { fact.text } else { nil }
-      }
-      return [name, step.role.rawValue] + refusals
-    }
+  /// Equal for steps that differ only in their node.
+  fileprivate var outline: [String] {
+    let name = id.rawValue.replacing(".\(loopNode ?? "").", with: ".", maxReplacements: 1)
+    return [name, role.rawValue] + alarms.map(\.text)
   }
 }

@@ -15,12 +15,13 @@ package struct PlanText {
   package var text: String {
     var lines = TerminalLines(paint)
     header(&lines)
-    lines.blank()
-    lines.prose([Span("Steps", .strong)])
-    for step in page.steps { Self.write(step, of: page, &lines) }
+    lines.heading("Steps")
+    for step in page.steps { write(step, &lines) }
     membership(&lines)
     rollback(&lines)
-    lists(&lines)
+    for list in page.lists {
+      table(list.title, list.rows.map { (Span($0.label, $0.tone), [Span($0.text)]) }, &lines)
+    }
     closing(&lines)
     return lines.text
   }
@@ -28,7 +29,7 @@ package struct PlanText {
   /// Everything about these steps.
   package func details(of steps: [StepID]) -> String {
     var lines = TerminalLines(paint)
-    for step in page.steps where steps.contains(step.id) { Self.write(step, of: page, &lines) }
+    for step in page.steps where steps.contains(step.id) { write(step, &lines) }
     return lines.text
   }
 
@@ -37,22 +38,16 @@ package struct PlanText {
     lines.prose([Span("Plan: \(page.runbook)", .strong), Span(place)], hang: 2)
     lines.prose([Span(page.summary)], indent: 2)
     for input in page.inputs {
-      lines.prose([Span("\(input.label) = \(input.text)")], indent: 2, hang: 4)
+      lines.item([Span("\(input.label) = \(input.text)")], indent: 2)
     }
     for fact in page.facts {
-      lines.prose([Span("\(fact.label): ", .dim), Span(fact.text, fact.tone)], indent: 2, hang: 4)
+      lines.item([Span("\(fact.label): ", .dim), Span(fact.text, fact.tone)], indent: 2)
     }
   }
 
   // MARK: Steps
 
-  /// Writes a single step; `belay diff` compares these texts.
-  static func write(_ step: PlanPage.StepPart, of page: PlanPage, _ lines: inout TerminalLines) {
-    head(of: step, &lines)
-    body(of: step, &lines)
-  }
-
-  static func head(of step: PlanPage.StepPart, _ lines: inout TerminalLines, end: [Span] = []) {
+  func head(of step: PlanPage.StepPart, _ lines: inout TerminalLines, end: [Span] = []) {
     let number = "\(step.number)"
     let tone: Paint.Tone = step.role == .act ? .warning : .quiet
     lines.prose(
@@ -62,32 +57,33 @@ package struct PlanText {
       ] + end, indent: max(0, 3 - number.count), hang: 5)
   }
 
-  static func body(of step: PlanPage.StepPart, _ lines: inout TerminalLines) {
+  private func write(_ step: PlanPage.StepPart, _ lines: inout TerminalLines) {
+    head(of: step, &lines)
     if let skipped = step.skipped { lines.exact([Span("skipped, ", .dim)], Span(skipped, .dim), indent: 5) }
     for detail in step.details {
       switch detail {
       case .fact(let fact) where fact.isCode:
         lines.exact([Span("\(fact.label): ", fact.tone ?? .dim)], Span(fact.text), indent: 5)
       case .fact(let fact):
-        lines.prose([Span("\(fact.label): ", fact.tone ?? .dim), Span(fact.text)], indent: 5, hang: 7)
+        lines.item([Span("\(fact.label): ", fact.tone ?? .dim), Span(fact.text)], indent: 5)
       case .action(let action): write(action, &lines)
       }
     }
   }
 
-  private static func write(_ action: PlanPage.Action, _ lines: inout TerminalLines) {
+  private func write(_ action: PlanPage.Action, _ lines: inout TerminalLines) {
     let head = (action.isUndo ? [Span("undo: ", .dim)] : []) + [Span("@\(action.place)", .quiet)]
     // A script of one line stands on the same line as its node.
     if action.lines.count == 1, action.place.count <= 24 {
       lines.exact(head + [Span(" ")], Span(action.lines[0]), indent: 5)
     } else {
-      lines.prose(head, indent: 5, hang: 7)
+      lines.item(head, indent: 5)
       for line in action.lines { lines.exact([], Span(line), indent: 7) }
     }
     if !action.input.isEmpty { lines.prose([Span("reads:", .dim)], indent: 7) }
     for line in action.input { lines.exact([], Span(line), indent: 9) }
     if let fact = action.before {
-      lines.prose([Span("\(fact.label): ", .dim), Span(fact.text)], indent: 7, hang: 9)
+      lines.item([Span("\(fact.label): ", .dim), Span(fact.text)], indent: 7)
     }
     for line in action.diff ?? [] {
       lines.exact([], Span((line.kind == .gap ? "  " : "") + line.signed, line.style.tone), indent: 7)
@@ -96,13 +92,15 @@ package struct PlanText {
 
   private func membership(_ lines: inout TerminalLines) {
     guard page.membership.count > 1 else { return }
-    lines.blank()
-    lines.prose([Span("Membership after each act", .strong)])
-    let names = page.membership.map { $0.step?.rawValue ?? "now" }
-    let width = labelWidth(names)
-    for (name, standing) in zip(names, page.membership) {
-      lines.prose(
-        [Span("\(name.padding(to: width))  ")] + spans(of: standing), indent: 2, hang: width + 4)
+    let rows = page.membership.map { (Span($0.step?.rawValue ?? "now"), spans(of: $0)) }
+    table("Membership after each act", rows, &lines)
+  }
+
+  private func table(_ title: String, _ rows: [(label: Span, text: [Span])], _ lines: inout TerminalLines) {
+    lines.heading(title)
+    let width = labelWidth(rows.map(\.label.text))
+    for (label, text) in rows {
+      lines.prose([Span("\(label.text.padding(to: width))  ", label.tone)] + text, indent: 2, hang: width + 4)
     }
   }
 
@@ -116,14 +114,12 @@ package struct PlanText {
 
   private func rollback(_ lines: inout TerminalLines) {
     guard page.review.rollbacks.contains(where: { !$0.undos.isEmpty || !$0.stays.isEmpty }) else { return }
-    lines.blank()
-    lines.prose([Span("If a step fails, belay undoes these acts in this order", .strong)])
+    lines.heading("If a step fails, belay undoes these acts in this order")
     let width = labelWidth(page.review.rollbacks.flatMap { $0.undos.map(\.step.rawValue) })
     var shown: Set<StepID> = []
     for rollback in alike(page.review.rollbacks) {
       let steps = rollback.failing.commaList
-      lines.prose(
-        [Span("at \(steps)", .strong), Span((rollback.nothing ?? "") + rollback.pause)], indent: 2, hang: 4)
+      lines.item([Span("at \(steps)", .strong), Span((rollback.nothing ?? "") + rollback.pause)], indent: 2)
       var known: [String] = []
       for undo in rollback.undos {
         let isNew = shown.insert(undo.step).inserted
@@ -137,7 +133,7 @@ package struct PlanText {
       write(known: &known, &lines)
       if rollback.more > 0 { lines.prose([Span(rollback.moreText)], indent: 4) }
       if !rollback.stays.isEmpty {
-        lines.prose([Span("stays: ", .error), Span(rollback.staysText)], indent: 4, hang: 6)
+        lines.item([Span("stays: ", .error), Span(rollback.staysText)], indent: 4)
       }
     }
   }
@@ -159,7 +155,7 @@ package struct PlanText {
   private func write(known names: inout [String], _ lines: inout TerminalLines) {
     guard !names.isEmpty else { return }
     let text = names.joined(separator: ", then ")
-    lines.prose([Span(text), Span(" as above", .dim)], indent: 4, hang: 6)
+    lines.item([Span(text), Span(" as above", .dim)], indent: 4)
     names = []
   }
 
@@ -185,18 +181,6 @@ package struct PlanText {
   }
 
   // MARK: Closing
-
-  private func lists(_ lines: inout TerminalLines) {
-    for list in page.lists {
-      lines.blank()
-      lines.prose([Span(list.title, .strong)])
-      let width = labelWidth(list.rows.map(\.label))
-      for row in list.rows {
-        lines.prose(
-          [Span("\(row.label.padding(to: width))  ", row.tone), Span(row.text)], indent: 2, hang: width + 4)
-      }
-    }
-  }
 
   /// Notes come last, directly above the question whether to apply.
   func closing(_ lines: inout TerminalLines) {

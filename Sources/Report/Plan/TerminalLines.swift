@@ -27,6 +27,14 @@ struct TerminalLines {
     add(spans, indent: indent, hang: hang ?? indent, exactFrom: nil)
   }
 
+  mutating func heading(_ title: String) {
+    blank()
+    prose([Span(title, .strong)])
+  }
+
+  /// Prose whose further lines are indented a little more than the first.
+  mutating func item(_ spans: [Span], indent: Int) { prose(spans, indent: indent, hang: indent + 2) }
+
   /// A label and an exact text, which keeps every character where it is broken.
   mutating func exact(_ label: [Span], _ exact: Span, indent: Int, hang: Int? = nil) {
     let start = label.reduce(0) { $0 + visible($1.text).count }
@@ -74,19 +82,10 @@ struct TerminalLines {
   }
 
   private func painted(_ cells: ArraySlice<(character: Character, tone: Paint.Tone?)>) -> String {
-    var result = ""
-    var run = ""
-    var tone: Paint.Tone?
-    func close() { result += tone.map { paint(run, $0) } ?? run }
-    for cell in cells {
-      if cell.tone != tone {
-        close()
-        (run, tone) = ("", cell.tone)
-      }
-      run.append(cell.character)
-    }
-    close()
-    return result
+    guard let first = cells.first else { return "" }
+    let run = cells.prefix { $0.tone == first.tone }
+    let text = String(run.map(\.character))
+    return (first.tone.map { paint(text, $0) } ?? text) + painted(cells[run.endIndex...])
   }
 }
 

@@ -47,7 +47,7 @@ package struct RunPage: Sendable {
   package init(_ replay: RunLog.Replay, journal: [(label: String, text: String)]) {
     let (machine, start) = (replay.machine, replay.start)
     let plan = machine.plan
-    title = "Run: \(plan.runbook)" + (plan.cluster.map { " on \($0)" } ?? "")
+    title = "Run: \(plan.title)"
     summary = plan.summary
     state = machine.stateText
     tone =
