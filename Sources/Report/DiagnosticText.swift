@@ -21,17 +21,13 @@ private struct DiagnosticRenderer {
     let margin = String(repeating: " ", count: width)
 
     // A short "did you mean" stands next to the caret, where the operator already looks.
-    let isBeside = diagnostic.help?.hasPrefix("did you mean") ?? false
-    var beside = isBeside ? diagnostic.help : nil
+    var help = diagnostic.help
     if let location = diagnostic.location {
-      if sources[location.file]?.line(location.line) == nil {
-        text += place(location, margin)
-      } else {
-        text += show(location, margin, mark: "^", tone, label: beside)
-        beside = nil
-      }
+      let isBeside =
+        help?.hasPrefix("did you mean") == true && sources[location.file]?.line(location.line) != nil
+      text += show(location, margin, mark: "^", tone, label: isBeside ? help.take() : nil)
     }
-    if let help = isBeside ? beside : diagnostic.help { text += remark("help", help, margin) }
+    if let help { text += remark("help", help, margin) }
     for note in diagnostic.notes {
       text += remark("note", note.message, margin)
       if let location = note.location { text += show(location, margin, mark: "-", .quiet, label: nil) }
@@ -51,25 +47,17 @@ private struct DiagnosticRenderer {
     return places.compactMap { $0.map { String($0.line).count } }.max() ?? 0
   }
 
-  private func excerpt(_ location: SourceLocation) -> SourceExcerpt? {
-    sources[location.file]?.line(location.line).map {
-      SourceExcerpt($0, column: location.column, length: location.length)
-    }
-  }
-
-  private func place(_ location: SourceLocation, _ margin: String) -> String {
-    margin + paint("-->", .quiet) + " \(visible(location.description))\n"
-  }
-
   private func show(
     _ location: SourceLocation, _ margin: String, mark: Character, _ tone: Paint.Tone, label: String?
   ) -> String {
-    guard let excerpt = excerpt(location) else { return place(location, margin) }
+    let place = margin + paint("-->", .quiet) + " \(visible(location.description))\n"
+    guard let line = sources[location.file]?.line(location.line) else { return place }
+    let excerpt = SourceExcerpt(line, column: location.column, length: location.length)
     let number = String(location.line)
     let padded = String(repeating: " ", count: max(0, margin.count - number.count)) + number
     let marks = String(repeating: mark, count: excerpt.markWidth)
     let words = label.map { " " + visible($0) } ?? ""
-    return place(location, margin)
+    return place
       + "\(margin) \(paint("|", .quiet))\n"
       + "\(paint("\(padded) |", .quiet)) \(excerpt.text)\n"
       + "\(margin) \(paint("|", .quiet)) \(String(repeating: " ", count: excerpt.markStart))\(paint(marks + words, tone))\n"
@@ -118,20 +106,7 @@ struct SourceExcerpt {
     if scalar.value >= 0x20, scalar.value < 0x7F { return (String(scalar), 1) }
     if scalar == "\t" { return ("  ", 2) }
     let text = visible(scalar)
-    return (text, text.unicodeScalars.count == 1 ? columns(scalar) : text.count)
+    return (text, columns(of: text))
   }
 
-  /// Combining marks take no column; East Asian wide characters and emoji take two.
-  private static func columns(_ scalar: Unicode.Scalar) -> Int {
-    switch scalar.properties.generalCategory {
-    case .nonspacingMark, .enclosingMark: return 0
-    default: break
-    }
-    switch scalar.value {
-    case 0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFE30...0xFE6F, 0xFF00...0xFF60,
-      0xFFE0...0xFFE6, 0x1F300...0x1F64F, 0x1F900...0x1F9FF, 0x20000...0x3FFFD:
-      return 2
-    default: return 1
-    }
-  }
 }

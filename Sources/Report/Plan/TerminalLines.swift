@@ -89,7 +89,7 @@ struct TerminalLines {
   }
 }
 
-/// The width of a character in a terminal.
+/// The width of a character in a terminal: none for combining marks, two for East Asian characters and emoji.
 func columns(of character: Character) -> Int {
   guard let scalar = character.unicodeScalars.first, scalar.value >= 0x300 else { return 1 }
   switch scalar.properties.generalCategory {
