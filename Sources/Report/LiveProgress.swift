@@ -26,7 +26,7 @@ package struct LiveProgress: Sendable {
   private var places: [StepID: [String]] = [:]
   private var measurements: [StepID: Measurement] = [:]
   /// The last line of output of each running act.
-  private var said: [StepID: String] = [:]
+  private var lastLines: [StepID: String] = [:]
   /// The reasons of the guards for the running acts and undos, by the name of the guard.
   private var verdicts: [StepID: [String: String]] = [:]
   private var membership: Membership?
@@ -63,64 +63,50 @@ package struct LiveProgress: Sendable {
       if let node { places[task.step, default: []].append(node.rawValue) }
       return nil
     case .finished(let task, .done, let output):
-      let line = finish(task, at: now)
-      // A step that only informs shows its output.
-      let informs = plan.step(task.step).map(log.tells) == true && !output.stdout.isEmpty
-      return informs ? log.line(for: event) : line
+      guard let step = plan.step(task.step) else { return nil }
+      let seconds = machine.isPassed(step) ? stop(step.id, at: now) : nil
+      if log.onlyInforms(step), !output.stdout.isEmpty { break }
+      return seconds.map { "  " + paint("ok     ", .good) + named(step.id) + took($0) }
     case .finished(let task, _, _), .postponed(let task, _, _):
       _ = stop(task.step, at: now)
-      return log.line(for: event)
     case .guarded(let task, _, let verdict):
       verdicts[task.step, default: [:]]["quorum"] = verdict.reason
-      return log.line(for: event)
     case .judged(let task, _, let verdict):
       verdicts[task.step, default: [:]][verdict.guardName] = verdict.reason
-      return log.line(for: event)
     case .observed(_, let observation):
       membership = observation.membership ?? membership
-      return log.line(for: event)
     case .unwinding(let reason):
       running = [:]
       // The line of the failed step has just said why.
-      return reason == machine.firstFailure ? paint("rolling back", .strong) : log.line(for: event)
+      if reason == machine.firstFailure { return paint("rolling back", .strong) }
     case .interrupted, .paused:
       isStopping = true
-      return log.line(for: event)
     case .resumed, .reopened:
       isStopping = false
       running = [:]
-      return log.line(for: event)
     case .undoIntended(let task, _, _, _):
       running[task.step] = now
       return nil
     case .undoFinished(let task, let outcome, _):
       let seconds = stop(task.step, at: now)
-      guard case .undone = outcome else { return log.line(for: event) }
-      return "  " + paint("undone ", .good) + named(task.step) + took(seconds)
-    default: return log.line(for: event)
+      if case .undone = outcome { return "  " + paint("undone ", .good) + named(task.step) + took(seconds) }
+    default: break
     }
-  }
-
-  private mutating func finish(_ task: TaskKey, at now: Double) -> String? {
-    guard let step = plan.step(task.step), machine.isPassed(step) else { return nil }
-    let seconds = stop(task.step, at: now)
-    return "  " + paint("ok     ", .good) + named(task.step) + took(seconds)
+    return log.line(for: event)
   }
 
   /// Returns how long it ran.
   private mutating func stop(_ step: StepID, at now: Double) -> Double {
     measurements[step] = nil
-    said[step] = nil
+    lastLines[step] = nil
     verdicts[step] = nil
     return now - (running.removeValue(forKey: step) ?? now)
   }
 
   /// `reason`: why the check does not hold yet. `left`: how much work is left.
   package mutating func measure(_ task: TaskKey, _ reason: String, left: Double?, at now: Double) {
-    var measurement = measurements[task.step] ?? Measurement()
-    measurement.text = reason
-    measurement.note(left, at: now)
-    measurements[task.step] = measurement
+    measurements[task.step, default: Measurement()].text = reason
+    measurements[task.step]?.note(left, at: now)
   }
 
   /// The running acts and undos in the area, one for each step. Most acts end before a look at them would help.
@@ -133,12 +119,10 @@ package struct LiveProgress: Sendable {
     let task = act.task
     guard running[task.step] != nil, let tasks = plan.step(task.step)?.tasks else { return }
     let isOneOfMany = tasks.count > 1 && !progress.line.isEmpty
-    said[task.step] = (isOneOfMany ? "\(act.node): " : "") + progress.line
+    lastLines[task.step] = (isOneOfMany ? "\(act.node): " : "") + progress.line
     func note(_ left: Double, of whole: Double, _ unit: Measurement.Unit) {
-      let known = measurements[task.step].flatMap { $0.unit == unit ? $0 : nil }
-      var measurement = known ?? Measurement(unit, whole: whole)
-      measurement.note(left, at: now)
-      measurements[task.step] = measurement
+      if measurements[task.step]?.unit != unit { measurements[task.step] = Measurement(unit, whole: whole) }
+      measurements[task.step]?.note(left, at: now)
     }
     if case .copy(let copy) = tasks[task.index].work, let size = copy.content?.size,
       let arrived = progress.arrived
@@ -188,7 +172,7 @@ package struct LiveProgress: Sendable {
       if let limit = plan.step(id)?.poll?.withinSeconds, now - since >= limit / 4 {
         add("          it fails in \(roughly(since + limit - now)) if this is not true by then", .dim)
       }
-      if let line = said[id], !line.isEmpty {
+      if let line = lastLines[id], !line.isEmpty {
         add("          | " + visibleLines(line, indent: 0), .dim)
       }
       for (name, reason) in (verdicts[id] ?? [:]).sorted(by: { $0.key < $1.key }) {

@@ -93,16 +93,13 @@ package struct ProgressText: Sendable {
     let role = step?.role.rawValue ?? ""
     let loop = step?.tasks[task.index].loop.map { " (\($0.node))" } ?? ""
     let printed =
-      (isVerbose || step.map(tells) == true) && !output.stdout.isEmpty ? "\n" + indented(output.stdout) : ""
+      (isVerbose || step.map(onlyInforms) == true) && !output.stdout.isEmpty
+      ? "\n" + indented(output.stdout) : ""
     switch outcome {
     case .done: return "  " + paint("ok     ", .good) + "\(task.step)\(loop)  \(paint(role, .dim))" + printed
     case .failed(let reason), .refused(let reason):
-      let place: String
-      if loop.isEmpty, case .node(let node)? = step?.tasks[task.index].place {
-        place = at(node)
-      } else {
-        place = loop
-      }
+      let place =
+        if loop.isEmpty, case .node(let node)? = step?.tasks[task.index].place { at(node) } else { loop }
       return "  " + paint("FAILED ", .error) + "\(task.step)\(place): \(lines(reason))" + printed
     case .unnecessary(let why):
       return "  " + paint("needless", .dim) + " \(task.step)\(loop): \(lines(why))"
@@ -111,8 +108,8 @@ package struct ProgressText: Sendable {
     }
   }
 
-  /// A look at the controller that neither checks nor keeps anything is there to tell the operator something.
-  func tells(_ step: PlannedStep) -> Bool {
+  /// A check on the controller without `expect:` and `out:` exists only to show its output.
+  func onlyInforms(_ step: PlannedStep) -> Bool {
     step.role != .act && step.expect == nil && step.out.isEmpty
       && step.tasks.allSatisfy { $0.place == .node(.controller) }
   }

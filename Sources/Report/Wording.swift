@@ -1,3 +1,5 @@
+import Planning
+
 /// For example `1 act` or `3 acts`.
 package func counted(_ count: Int, _ singular: String, plural: String? = nil) -> String {
   "\(count) \(count == 1 ? singular : plural ?? singular + "s")"

@@ -1,3 +1,5 @@
+import Planning
+
 /// Builds HTML. All text goes through `text`, which escapes markup.
 enum HTML {
   static func text(_ text: String) -> String {
