@@ -53,9 +53,9 @@ struct AnsibleInventory {
           .usage, "Ansible has no host and no group \"\(name)\"",
           help: near ?? "groups: \(groupNames.commaList)")
       }
-      for host in hosts where !found.contains(host) { found.append(host) }
+      found += hosts
     }
-    return found
+    return found.withoutRepetitions
   }
 
   private func members(of group: String, seen: Set<String>) -> [String] {

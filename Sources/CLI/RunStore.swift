@@ -67,10 +67,7 @@ struct RunStore: Sendable {
   /// in base 36. Run ids must sort by time even within a second: `last` and the chain of journals depend on it.
   static func newRunID(at now: Timestamp = .now) -> RunID {
     let digits = now.description.filter(\.isNumber)
-    func short(_ number: Int) -> String {
-      let text = String(number % 1296, radix: 36)
-      return text.count == 1 ? "0" + text : text
-    }
+    func short(_ number: Int) -> String { (number % 1296).padded(to: 2, radix: 36) }
     let chance = randomBytes(2).reduce(0) { $0 << 8 | Int($1) }
     let suffix = short(Int(digits.suffix(3)) ?? 0) + short(chance)
     return RunID("\(digits.prefix(8))-\(digits.dropFirst(8).prefix(6))-\(suffix)")

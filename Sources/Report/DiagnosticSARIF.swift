@@ -49,14 +49,11 @@ package func sarif(_ diagnostics: [Diagnostic], version: String, directory: Stri
 }
 
 private func physical(_ location: SourceLocation, in directory: String) -> Value {
-  [
-    "artifactLocation": ["uri": .string(uri(location.file, in: directory))],
-    "region": [
-      "startLine": .number(Double(max(1, location.line))),
-      "startColumn": .number(Double(max(1, location.column))),
-      "endColumn": .number(Double(max(1, location.column) + max(1, location.length))),
-    ],
-  ]
+  let column = max(1, location.column)
+  let region = Value(fields: [
+    "startLine": max(1, location.line), "startColumn": column, "endColumn": column + max(1, location.length),
+  ])
+  return ["artifactLocation": ["uri": .string(uri(location.file, in: directory))], "region": region]
 }
 
 /// Percent-encoded and without `.` and `..`; relative if the file is inside the directory.
@@ -75,7 +72,6 @@ private func percentEncoded(_ part: Substring) -> String {
     if character.isASCII, character.isLetter || character.isNumber || plain.contains(byte) {
       return String(character)
     }
-    let digits = String(byte, radix: 16, uppercase: true)
-    return "%" + (digits.count == 1 ? "0" : "") + digits
+    return "%" + Int(byte).padded(to: 2, radix: 16).uppercased()
   }.joined()
 }

@@ -45,7 +45,7 @@ package func harmless(_ text: String) -> String {
       result += colour
       rest = rest.dropFirst(colour.unicodeScalars.count)
     } else {
-      result += escapedAsInJSON(rest.removeFirst())
+      for unit in rest.removeFirst().utf16 { result += "\\u" + Int(unit).padded(to: 4, radix: 16) }
     }
   }
   return result + String(rest)
@@ -57,13 +57,6 @@ private func isHarmless(_ scalar: Unicode.Scalar) -> Bool {
   case .control, .format, .lineSeparator, .paragraphSeparator: false
   default: true
   }
-}
-
-private func escapedAsInJSON(_ scalar: Unicode.Scalar) -> String {
-  String(Character(scalar)).utf16.map { unit in
-    let digits = String(unit, radix: 16)
-    return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-  }.joined()
 }
 
 /// Terminal colours; without colour support it returns plain text.

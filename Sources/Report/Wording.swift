@@ -28,3 +28,11 @@ extension Plan {
   /// For example `etcd/add-node on orders`.
   package var title: String { "\(runbook)" + (cluster.map { " on \($0)" } ?? "") }
 }
+
+extension Int {
+  /// With zeros before it, up to this many digits.
+  package func padded(to digits: Int, radix: Int = 10) -> String {
+    let text = String(self, radix: radix)
+    return String(repeating: "0", count: Swift.max(0, digits - text.count)) + text
+  }
+}

@@ -95,8 +95,7 @@ struct EvidenceBundle {
   private mutating func addSources(_ start: RunLog.Start) -> [Value] {
     start.plan.sources.sorted { $0.key < $1.key }.enumerated().map { index, source in
       let (path, digest) = source
-      let number = index < 9 ? "0\(index + 1)" : "\(index + 1)"
-      let name = "sources/\(number)-\(Self.plain(Path.name(of: path)))"
+      let name = "sources/\((index + 1).padded(to: 2))-\(Self.plain(Path.name(of: path)))"
       var why: String?
       do throws(SystemError) {
         let content = try readFile(Path.normalized(path, from: start.directory), limit: Self.sourceLimit)

@@ -55,7 +55,6 @@ struct UstarArchive {
   }
 
   private func octal(_ number: Int, digits: Int) -> [UInt8] {
-    let text = Array(String(number, radix: 8).utf8)
-    return [UInt8](repeating: UInt8(ascii: "0"), count: max(0, digits - text.count)) + text
+    Array(number.padded(to: digits, radix: 8).utf8)
   }
 }

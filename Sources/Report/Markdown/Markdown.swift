@@ -54,11 +54,6 @@ enum Markdown {
   }
 
   private static func longestRun(of character: Character, in text: String) -> Int {
-    var (longest, run) = (0, 0)
-    for next in text {
-      run = next == character ? run + 1 : 0
-      longest = max(longest, run)
-    }
-    return longest
+    text.split { $0 != character }.map(\.count).max() ?? 0
   }
 }
