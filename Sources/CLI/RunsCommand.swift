@@ -36,8 +36,8 @@ extension Command {
     if arguments.has(.prometheus) {
       session.print(RunMetrics(found.map(\.row)).text)
     } else if arguments.has(.pending) {
-      for pending in replays.compactMap(PendingListing.init) {
-        session.print(arguments.has(.json) ? pending.json : pending.text)
+      for replay in replays where replay.machine.hasPendingWork {
+        session.print(arguments.has(.json) ? replay.pendingJSON : replay.pendingText)
       }
     } else if arguments.has(.json) {
       for replay in replays { session.print(replay.json()) }

@@ -61,9 +61,11 @@ extension Cluster {
 /// The runs recorded here that left something to do, newest last.
 private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: String)] {
   let store = RunStore()
-  let owing = store.latestEntries(RunFilter(cluster: cluster.rawValue, hasPendingWork: true))
-    .compactMap { store.replay($0).flatMap(PendingListing.init) }
-  return owing.map { ("unfinished", "run \($0.run), \($0.machine.plan.runbook): \($0.next)") }
+  let unfinished = store.latestEntries(RunFilter(cluster: cluster.rawValue, hasPendingWork: true))
+    .compactMap { store.replay($0) }.filter(\.machine.hasPendingWork)
+  return unfinished.map {
+    ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)")
+  }
     + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
 }
 

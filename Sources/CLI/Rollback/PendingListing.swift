@@ -10,19 +10,10 @@ extension Flag {
 }
 
 /// A run with something left to do, as `belay runs --pending` lists it.
-struct PendingListing {
-  let run: RunID
-  let machine: RunMachine
-
-  init?(_ replay: RunLog.Replay) {
-    guard replay.machine.hasPendingWork else { return nil }
-    run = replay.start.run
-    machine = replay.machine
-  }
-
-  var text: String {
+extension RunLog.Replay {
+  var pendingText: String {
     var lines = [
-      "\(run)  \(machine.plan.runbook)  \(machine.plan.cluster?.rawValue ?? "-")  \(machine.stateText)"
+      "\(start.run)  \(machine.plan.runbook)  \(machine.plan.cluster?.rawValue ?? "-")  \(machine.stateText)"
     ]
     for pending in machine.pendingWork {
       let place = pending.node.map { " @\($0)" } ?? ""
@@ -34,15 +25,15 @@ struct PendingListing {
       lines.append("  each of these commands begins with:")
       lines += before.split(separator: "\n").map { "    \(visible(String($0)))" }
     }
-    lines.append("  settle it with: \(next)")
+    lines.append("  settle it with: \(pendingCommand)")
     return lines.joined(separator: "\n")
   }
 
-  var next: String {
-    machine.isOnlyWaiting || machine.halt != nil ? "belay resume \(run)" : "belay rollback \(run)"
+  var pendingCommand: String {
+    machine.isOnlyWaiting || machine.halt != nil ? "belay resume \(start.run)" : "belay rollback \(start.run)"
   }
 
-  var json: String {
+  var pendingJSON: String {
     let work = machine.pendingWork.map {
       Value(fields: [
         "kind": $0.kind.rawValue, "step": $0.task?.step, "task": $0.task?.index, "node": $0.node,
@@ -50,8 +41,8 @@ struct PendingListing {
       ])
     }
     return jsonLine([
-      "format": 1, "run": run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
-      "state": machine.stateText, "next": next, "owed": work,
+      "format": 1, "run": start.run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
+      "state": machine.stateText, "next": pendingCommand, "owed": work,
     ])
   }
 }

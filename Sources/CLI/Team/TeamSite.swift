@@ -102,7 +102,7 @@ actor TeamSite {
       store.replay(entry).map { replay in
         TeamHTML.Task(
           replay.start.plan.title, entry.row.state,
-          command: PendingListing(replay)?.next ?? replay.summary().next ?? "",
+          command: replay.machine.hasPendingWork ? replay.pendingCommand : replay.summary().next ?? "",
           link: "?run=\(entry.row.run)")
       }
     }
