@@ -18,7 +18,7 @@ extension Command {
     var broken = 0
     while let view = try reader.next() {
       count += 1
-      do throws(BrokenView) {
+      do throws(Stop) {
         let verdict = try view.judged()
         if verdict.decision == .allow { allowed += 1 }
         session.print(json(verdict, reason: verdict.reason))
@@ -41,33 +41,25 @@ extension Command {
   }
 }
 
-/// Input that is not a valid view, with its place.
-struct BrokenView: Error {
-  var message: String
-}
-
 extension ViewReader.View {
-  func judged() throws(BrokenView) -> GuardVerdict {
-    if let problem { throw BrokenView(message: "line \(line), column 1: \(problem)") }
+  func judged() throws(Stop) -> GuardVerdict {
+    if let problem { throw Stop(.invalid, "line \(line), column 1: \(problem)") }
     let view: Value
     do {
       view = try JSONReader.parse(bytes)
     } catch {
-      throw BrokenView(message: "\(place(ofByte: error.offset)): \(error.message)")
+      throw Stop(.invalid, "\(place(ofByte: error.offset)): \(error.message)")
     }
-    func wrong(_ key: String, _ why: String) -> BrokenView {
-      BrokenView(message: "\(place(ofKey: key)): \(why)")
+    func wrong(_ key: String, _ why: String) -> Stop {
+      Stop(.invalid, "\(place(ofKey: key)): \(why)")
     }
     guard view.objectValue != nil else {
       throw wrong("", "a view is an object with operation, target and members")
     }
     guard let operation = view["operation"]?.stringValue.flatMap({ GuardedOperation(rawValue: $0) }) else {
       let known = GuardedOperation.allCases.map(\.rawValue)
-      let near = view["operation"]?.stringValue.flatMap { suggestion(for: $0, among: known) }
-      throw wrong(
-        "operation",
-        "operation must be one of \(known.commaList)"
-          + (near.map { "; did you mean \"\($0)\"?" } ?? ""))
+      let near = view["operation"]?.stringValue.flatMap { didYouMean($0, among: known) }
+      throw wrong("operation", "operation must be one of \(known.commaList)" + (near.map { "; \($0)" } ?? ""))
     }
     guard let target = view["target"]?.stringValue, !target.isEmpty else {
       throw wrong("target", "target must be a member's name")

@@ -15,11 +15,9 @@ struct ViewReader: ~Copyable {
   /// Enough for thousands of members.
   static let sizeLimit = 1 << 20
 
-  private var lines: InputLines
+  private var lines = InputLines(of: 0, limit: sizeLimit)
   private var number = 0
   private var pending: (line: InputLines.Line, number: Int)?
-
-  init(of descriptor: Int32 = 0) { lines = InputLines(of: descriptor, limit: Self.sizeLimit) }
 
   mutating func next() throws -> View? {
     while let (line, number) = try take() {
@@ -53,10 +51,7 @@ struct ViewReader: ~Copyable {
   }
 
   private mutating func take() throws -> (InputLines.Line, Int)? {
-    if let held = pending {
-      pending = nil
-      return held
-    }
+    if let held = pending.take() { return held }
     guard let line = try lines.next() else { return nil }
     number += 1
     return (line, number)
