@@ -99,6 +99,16 @@ struct Arguments: Sendable {
     return number
   }
 
+  /// The value of a flag with a fixed set of words. `expected` says which: `takes a or b`.
+  func choice<Choice: RawRepresentable<String> & CaseIterable>(_ flag: Flag, expected: String) throws
+    -> Choice?
+  {
+    guard let text = value(flag) else { return nil }
+    if let choice = Choice(rawValue: text) { return choice }
+    let near = suggestion(for: text, among: Choice.allCases.map(\.rawValue)).map { "; did you mean \($0)?" }
+    throw UsageError("--\(flag.name) \(expected), not \"\(text)\"\(near ?? "")")
+  }
+
   /// The text of `--because` on one line; empty if there is none.
   var because: String {
     (value(.because) ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")

@@ -21,24 +21,16 @@ extension Command {
     flags: [.format]
   ) { arguments, session in
     let name = try arguments.onlyWord(or: "belay graph needs one runbook; `belay runbooks` lists them")
-    let format = try graphFormat(arguments.value(.format) ?? GraphFormat.text.rawValue)
+    let format: GraphFormat? = try arguments.choice(
+      .format, expected: "is one of \(GraphFormat.allCases.commaList)")
     let graph = RunbookGraph(try session.library.loadRunbook(name).get(session).runbook)
     switch format {
-    case .text: session.print(graph.text(paint: session.outputPaint))
+    case .text, nil: session.print(graph.text(paint: session.outputPaint))
     case .mermaid: session.print(graph.mermaid)
     case .dot: session.print(graph.dot)
     case .svg: session.print(try await svg(of: graph))
     }
     return .done
-  }
-
-  private static func graphFormat(_ name: String) throws -> GraphFormat {
-    if let format = GraphFormat(rawValue: name) { return format }
-    let names = GraphFormat.allCases.map(\.rawValue)
-    let near = suggestion(for: name, among: names)
-    throw UsageError(
-      "--format is one of \(names.commaList), not \"\(name)\""
-        + (near.map { "; did you mean \($0)?" } ?? ""))
   }
 
   private static func svg(of graph: RunbookGraph) async throws -> String {

@@ -85,6 +85,10 @@ struct Session: Sendable {
   /// Masks these secrets in all further output.
   func hide(_ secrets: SecretMask) { mask.value = secrets }
 
+  func warn(_ text: String, as label: String = "warning") {
+    say("\(paint(label, .warning)): \(visible(text))")
+  }
+
   func fail(_ message: String, details: [String] = [], help: String? = nil) {
     say(paint("error", .error) + ": \(visibleLines(message, indent: 2))")
     for detail in details { say("  \(visible(detail))") }
@@ -92,10 +96,6 @@ struct Session: Sendable {
   }
 
   /// Asks the operator at the terminal. Without a terminal belay never waits for an answer.
-  func ask(_ question: String) -> Bool {
-    askLine(question) == "yes"
-  }
-
   func askLine(_ question: String) -> String? {
     guard canAsk else { return nil }
     write("\(question) ")

@@ -75,8 +75,6 @@ enum TeamStore {
 extension Workspace {
   /// For commands that do not show the plan again.
   func warnOfStore() {
-    if let danger = TeamStore.danger(on: cluster) {
-      session.say(session.paint("warning", .warning) + ": \(visible(danger))")
-    }
+    if let danger = TeamStore.danger(on: cluster) { session.warn(danger) }
   }
 }

@@ -53,7 +53,7 @@ extension Command {
         "Compare each new key with what the node itself says, on its console:\n"
           + "  for f in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $f; done")
       let count = new.count == 1 ? "this key" : "these \(new.count) keys"
-      guard session.ask("Record \(count) in \(files(of: new))? Type yes:") else {
+      guard session.askLine("Record \(count) in \(files(of: new))? Type yes:") == "yes" else {
         throw Stop(
           .refused, "no key was recorded",
           help: session.canAsk ? nil : "without a terminal, name the keys with --fingerprint SHA256:…")

@@ -81,7 +81,7 @@ extension Command {
         .usage, "there is no terminal to ask on; nothing was signed",
         help: "name the plan that you reviewed: --digest \(file.digest.prefix(16))")
     }
-    guard session.ask("Approve this plan as \(visible(person))? Type yes:") else {
+    guard session.askLine("Approve this plan as \(visible(person))? Type yes:") == "yes" else {
       throw Stop(.refused, "not approved, nothing was signed")
     }
   }

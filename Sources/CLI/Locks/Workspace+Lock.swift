@@ -131,9 +131,7 @@ extension Observation {
         details: disagreements, help: "belay status \(cluster) shows its members")
     }
     if spareVotes == 0 {
-      session.say(
-        session.paint("warning", .warning)
-          + ": the cluster depends on \(cluster), and one more failure there stops it")
+      session.warn("the cluster depends on \(cluster), and one more failure there stops it")
     }
   }
 }

@@ -13,12 +13,7 @@ enum InterruptChoice: String, CaseIterable, Sendable {
   case rollback, keep
 
   init(_ arguments: Arguments) throws {
-    let text = arguments.value(.onInterrupt) ?? Self.rollback.rawValue
-    guard let choice = Self(rawValue: text) else {
-      let near = suggestion(for: text, among: Self.allCases.map(\.rawValue)).map { "; did you mean \($0)?" }
-      throw UsageError("--on-interrupt takes rollback or keep, not \"\(text)\"\(near ?? "")")
-    }
-    self = choice
+    self = try arguments.choice(.onInterrupt, expected: "takes rollback or keep") ?? .rollback
   }
 
   /// The message after the first signal.

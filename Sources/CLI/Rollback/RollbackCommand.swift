@@ -113,7 +113,7 @@ extension Workspace {
         .usage, "there is no terminal to ask on; nothing was changed",
         help: "review it with `belay rollback \(replay.start.run) --plan`, then add --yes")
     }
-    guard session.ask("Undo this? Type yes:") else {
+    guard session.askLine("Undo this? Type yes:") == "yes" else {
       throw Stop(.refused, "not undone, nothing was changed")
     }
     return plan
@@ -151,10 +151,8 @@ extension Workspace {
     let now = planner.sources
     let others = Set(plan.sources.keys).union(now.keys).filter { plan.sources[$0] != now[$0] }.sorted()
     guard !others.isEmpty else { return }
-    session.say(
-      session.paint("note", .warning) + ": changed since the run was planned: "
-        + others.map { visible($0) }.commaList
-        + "; the rollback uses the undo steps of the original plan")
+    let changed = "changed since the run was planned: \(others.commaList)"
+    session.warn("\(changed); the rollback uses the undo steps of the original plan", as: "note")
   }
 }
 
