@@ -1,3 +1,5 @@
+import Model
+
 /// One flag, used by the parser, the help and the completions.
 struct Flag: Equatable, Sendable {
   let name: String
@@ -179,10 +181,4 @@ extension Flag {
     let long = "--\(name)" + (value.map { " \($0)" } ?? "")
     return short.map { "-\($0), \(long)" } ?? "    \(long)"
   }
-}
-
-/// The command line is wrong. belay prints what to type instead and exits with 2.
-struct UsageError: Error {
-  var message: String
-  init(_ message: String) { self.message = message }
 }

@@ -8,10 +8,6 @@ enum Version {
   static let text = "0.1.0"
 }
 
-extension Session {
-  var outputPaint: Paint { Paint(isOn: paint.isOn && StandardStream.output.isTerminal) }
-}
-
 extension Flag {
   static let man = Flag(name: "man", help: "print the manual page, with all commands and flags")
 }

@@ -49,7 +49,3 @@ extension Command {
     return .done
   }
 }
-
-extension Session {
-  var tableWidth: Int? { StandardStream.output.isTerminal ? StandardStream.output.size.columns : nil }
-}

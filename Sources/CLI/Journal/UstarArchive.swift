@@ -1,3 +1,5 @@
+import Report
+
 /// A tar file in the format of POSIX.1-1988, which every tar reads. The same files always give the same bytes, because
 /// the archive contains no owner and no current time.
 struct UstarArchive {

@@ -89,16 +89,3 @@ extension ClusterLock {
     return .done
   }
 }
-
-extension Session {
-  /// The named clusters, or all clusters of the inventory.
-  func clusters(_ arguments: Arguments) async throws -> [Cluster] {
-    guard let inventory = try await loadInventory(inventoryPaths(arguments))?.value else {
-      throw Stop(
-        .usage, "there is no inventory, so there are no clusters",
-        help: "name one with -i FILE, or try `belay lab up` and use the inventory it writes")
-    }
-    if arguments.positionals.isEmpty { return inventory.clusters }
-    return try arguments.positionals.map { try inventory.cluster($0) }
-  }
-}
