@@ -20,10 +20,10 @@ extension ClientConfig {
         ? await ConfigFamilies(file: file, host: first.clientHost, arguments: first.ssh.clientArguments) : nil
       let groups = Dictionary(grouping: nodes) { Question($0, families) }
         .map { (question: $0.key, nodes: $0.value) }.sorted { $0.nodes[0].name < $1.nodes[0].name }
-      var memory: Memory?
+      var memory: Cache?
       if let cache, let families, groups.count > few {
         let questions = groups.map { $0.question.arguments + [$0.nodes[0].clientHost, "\n"] }
-        memory = Memory(
+        memory = Cache(
           in: cache, name: [file ?? "", nodes[0].clientHost], basis: families.basis + questions.joined())
       }
       var answers = memory?.read() ?? []
@@ -39,7 +39,7 @@ extension ClientConfig {
     return configs
   }
 
-  /// Up to this many questions cost less than avoiding them.
+  /// For so few nodes, running `ssh` for each is faster than grouping or caching.
   private static let few = 8
 
   private struct Question: Hashable {
@@ -72,7 +72,7 @@ extension ClientConfig {
 
   /// A file with answers of `ssh`, which hold while their basis is the same. It says where belay logs in and which host
   /// keys it trusts, so it belongs in the home directory like ssh_config, and not in a shared working directory.
-  private struct Memory {
+  private struct Cache {
     private let directory: String
     private let path: String
     private let seal: [UInt8]

@@ -7,13 +7,13 @@ import Transport
 
 /// Finds out which databases run on hosts, from the names of their processes.
 enum DatabaseSearch {
-  /// How people also call a system.
+  /// Other common names of the systems.
   static let otherNames = [
     "postgres": "patroni", "postgresql": "patroni", "mariadb": "galera", "mysql": "galera", "valkey": "redis",
     "rabbit": "rabbitmq", "zk": "zookeeper",
   ]
 
-  /// Processes that are called otherwise than their system.
+  /// Processes whose name differs from that of their system.
   private static let processes = [
     "mariadbd": "galera", "mysqld": "galera", "redis-server": "redis", "valkey-server": "redis",
     "rabbitmq_server": "rabbitmq", "QuorumPeerMain": "zookeeper",

@@ -13,15 +13,15 @@ extension SSHEndpoint {
       return written
     }
     var endpoints = try await withoutRoutes(nodes, timeout: timeout)
-    var routes: [Way: [SSHEndpoint]] = [:]
+    var routes: [Bastions: [SSHEndpoint]] = [:]
     for (index, node) in nodes.enumerated() where endpoints[index].client != .openssh {
       guard !endpoints[index].bastions.isEmpty else { continue }
-      let way = Way(endpoints[index].bastions, of: node.ssh)
+      let jumps = Bastions(endpoints[index].bastions, of: node.ssh)
       let route =
-        if let known = routes[way] { known } else {
-          try await route(way, at: node.location, timeout: timeout)
+        if let known = routes[jumps] { known } else {
+          try await route(jumps, at: node.location, timeout: timeout)
         }
-      routes[way] = route
+      routes[jumps] = route
       if route.contains(where: { $0.client == .openssh }) {
         endpoints[index].client = .openssh
       } else {
@@ -33,11 +33,11 @@ extension SSHEndpoint {
 
   /// The settings of each bastion, the nearest first. As with `ssh -J`, ssh_config may name further bastions before the
   /// first one.
-  private static func route(_ way: Way, at location: SourceLocation, timeout: Duration?) async throws
+  private static func route(_ jumps: Bastions, at location: SourceLocation, timeout: Duration?) async throws
     -> [SSHEndpoint]
   {
     var route: [SSHEndpoint] = []
-    var names = way.names
+    var names = jumps.names
     while let name = names.popLast() {
       guard route.count < 16 else {
         throw Stop(
@@ -46,15 +46,15 @@ extension SSHEndpoint {
       }
       let given = GivenHost(name)
       let ssh = SSHSettings(
-        port: given.port, user: given.user, configFile: way.configFile, jump: names.isEmpty ? nil : names)
+        port: given.port, user: given.user, configFile: jumps.configFile, jump: names.isEmpty ? nil : names)
       let node = Node(
         name: NodeName(name), address: given.host, state: .spare, ssh: ssh, variables: [:], location: location
       )
-      var bastion = try await withoutRoutes([node], timeout: timeout ?? way.timeout)[0]
-      if route.count < way.names.count {
+      var bastion = try await withoutRoutes([node], timeout: timeout ?? jumps.timeout)[0]
+      if route.count < jumps.names.count {
         bastion.identityFiles =
-          way.identityFiles + bastion.identityFiles.filter { !way.identityFiles.contains($0) }
-        bastion.knownHostsFiles = way.knownHostsFiles + bastion.knownHostsFiles
+          jumps.identityFiles + bastion.identityFiles.filter { !jumps.identityFiles.contains($0) }
+        bastion.knownHostsFiles = jumps.knownHostsFiles + bastion.knownHostsFiles
       }
       if !nodesWithHostCertificates([bastion]).isEmpty { bastion.client = .openssh }
       route.insert(bastion, at: 0)
@@ -111,18 +111,18 @@ extension SSHEndpoint {
     }
     keepaliveCount = min(max(config["serveralivecountmax"].flatMap(Int.init) ?? 3, 1), 127)
     clientSettings = ssh.bastionSettings
-    let way = ssh.jump ?? config["proxyjump"]?.split(separator: ",").map(String.init) ?? []
+    let jumps = ssh.jump ?? config["proxyjump"]?.split(separator: ",").map(String.init) ?? []
     // Only `ssh` knows what its tokens, such as `%r`, stand for.
-    if way.contains(where: { $0.contains("%") || $0.contains("/") }) {
+    if jumps.contains(where: { $0.contains("%") || $0.contains("/") }) {
       client = .openssh
-    } else if way != ["none"] {
-      bastions = way
+    } else if jumps != ["none"] {
+      bastions = jumps
     }
   }
 }
 
 /// The bastions of a node, and those of its settings that hold for them too.
-private struct Way: Hashable {
+private struct Bastions: Hashable {
   var names: [String]
   var configFile: String?
   var timeout: Duration?

@@ -44,7 +44,7 @@ func nodeNames(of hosts: [GivenHost]) -> [String] {
   }
 }
 
-/// As ssh_config and then the resolver have it.
+/// Looks the name up in ssh_config, and then resolves it.
 func hostAddress(_ host: String) async -> String? {
   let config = try? await ClientConfig.ask([], host: host)
   for database in ["ahostsv4", "ahosts"] {

@@ -51,10 +51,10 @@ final class LiveRun: Sendable {
   static func during<T>(_ live: LiveRun?, _ body: () async throws -> T) async throws -> T {
     guard let live else { return try await body() }
     let drawing = Task.detached { await live.draw() }
-    let looking = Task.detached { await live.look() }
+    let polling = Task.detached { await live.pollNodes() }
     func end() async {
-      // The run does not wait for a look.
-      looking.cancel()
+      // The run does not wait for a poll.
+      polling.cancel()
       drawing.cancel()
       await drawing.value
       live.session.showBelow(nil)
@@ -71,23 +71,22 @@ final class LiveRun: Sendable {
     while !Task.isCancelled {
       let size = StandardStream.error.size
       let lines = progress.withLock { $0.area(at: Self.seconds(.now), width: size.columns - 1) }
-      // A slow terminal skips pictures. Otherwise it would show the past.
+      // A slow terminal skips frames, so that it does not fall behind.
       if !PatientOutput.isBehind { session.showBelow(Array(lines.suffix(size.rows - 1))) }
       try? await Task.sleep(for: .milliseconds(250))
     }
   }
 
-  /// Asks the nodes now and then how far the running acts are. An act waits for none of these looks. If a node does not
-  /// answer, this act gets no further look.
-  private func look() async {
+  /// Polls the progress of the running acts, without delaying them. Stops polling an act whose node is unreachable.
+  private func pollNodes() async {
     guard let nodes else { return }
-    var silent: Set<Receipt> = []
+    var unreachable: Set<Receipt> = []
     while !Task.isCancelled {
       try? await Task.sleep(for: .seconds(3))
       let acts = progress.withLock { $0.runningActs(of: nodes.run, at: Self.seconds(.now)) }
-      for act in acts where !silent.contains(act.receipt) && !Task.isCancelled {
+      for act in acts where !unreachable.contains(act.receipt) && !Task.isCancelled {
         guard let found = await nodes.look(at: act) else {
-          silent.insert(act.receipt)
+          unreachable.insert(act.receipt)
           continue
         }
         progress.withLock { $0.hear(found, of: act, at: Self.seconds(.now)) }

@@ -39,7 +39,7 @@ private struct NumberedName {
 }
 
 extension Session {
-  /// Says what helps against these failures, each advice once. `belay trust` without a node works for all.
+  /// Prints the help for these failures, each text once. `belay trust` without a node works for all.
   func sayHelps(_ failures: [(node: NodeName, help: String?)]) {
     let helps = failures.compactMap { $0.help?.replacing("`belay trust \($0.node)`", with: "`belay trust`") }
     for help in helps.withoutRepetitions { say("help: \(visible(help))") }

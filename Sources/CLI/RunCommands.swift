@@ -75,7 +75,7 @@ extension Command {
     // The run may have waited for days, and the inventory may have changed since.
     let isLate = replay.machine.isOnlyWaiting || replay.machine.isBetweenTurns
     if isLate {
-      let settled = Set(rulings.words.filter { $0.value.ruling == .done }.map(\.key))
+      let settled = Set(rulings.byTask.filter { $0.value.ruling == .done }.map(\.key))
       let left = replay.machine.pendingWork.filter { $0.task.map { !settled.contains($0) } ?? false }
       try workspace.refuseOtherNodes(
         than: plan, Set(left.compactMap(\.node)).subtracting(skipped.map(\.node)))

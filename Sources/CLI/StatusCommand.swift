@@ -75,7 +75,7 @@ extension LockView {
     case "unknown": "unknown: only \(answered) of \(members.count) members answered"
     case "held":
       holding.map {
-        "held by run \($0.run), \($0.who)"
+        "held by run \($0.run), \($0.holderText)"
           + ($0.isGone ? "; its process no longer runs: belay resume \($0.run)" : "")
       } ?? ""
     default: "free"

@@ -21,7 +21,7 @@ enum TeamStore {
   /// Call this before another thread reads the environment.
   static func takeVariable() { _ = variable }
 
-  /// `BELAY_STORE` counts more than `belay.yaml`, also if it is empty.
+  /// `BELAY_STORE` overrides `belay.yaml`, even if it is empty.
   static func choose(isOffline: Bool, _ session: Session) throws {
     guard let address = try variable ?? addressInFile(session), !address.isEmpty else { return }
     let store = PostgresStore(address, directory: RunStore.directory, isOffline: isOffline) { warning in

@@ -105,7 +105,7 @@ extension Workspace {
     if let live { world.measured = { live.measure($0, $1, $2) } }
     world.atOnce = try arguments.forks()
     world.secrets = secrets.values
-    world.rulings = rulings?.words ?? [:]
+    world.rulings = rulings?.byTask ?? [:]
     world.lock = hold.locks
     world.lockedAfter = hold.after
     world.approve = { question, isStopping in

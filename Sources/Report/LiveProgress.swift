@@ -109,7 +109,7 @@ package struct LiveProgress: Sendable {
     measurements[task.step]?.note(left, at: now)
   }
 
-  /// The running acts and undos in the area, one for each step. Most acts end before a look at them would help.
+  /// The running acts and undos in the area, one for each step. Most acts end too soon to be worth polling.
   package func runningActs(of run: RunID, at now: Double) -> [RunMachine.RunningAct] {
     shown.filter { now - $0.since >= 2 }.compactMap { machine.runningAct(of: $0.step, in: run) }
   }

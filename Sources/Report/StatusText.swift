@@ -55,7 +55,7 @@ package struct StatusText {
     var isWell = true
   }
 
-  /// The members, then the nodes of the inventory that are none.
+  /// The members, then the nodes of the inventory that are not members.
   private var rows: [Row] {
     let membership = observation.membership
     let members = (membership?.members ?? []).map { member -> Row in

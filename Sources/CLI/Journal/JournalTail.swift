@@ -42,9 +42,9 @@ private struct JournalTail: ~Copyable {
   private let live: LiveRun?
   private let session: Session
 
-  /// The pause when there are no new records. After `patience` pauses belay checks that the writer is alive.
+  /// The pause when there are no new records. After `checkInterval` pauses belay checks that the writer is alive.
   private static let pause = Duration.milliseconds(200)
-  private static let patience = 3
+  private static let checkInterval = 3
 
   /// `live`: shows the run in place; nil prints a line for each event.
   static func follow(
@@ -69,12 +69,12 @@ private struct JournalTail: ~Copyable {
   /// Returns when the run ends or the operator stops it. Throws if the writer is dead.
   mutating func follow(until isStopping: Shared<Bool>) async throws -> ExitCode {
     var idle = 0
-    var isAlone = false
+    var isAbandoned = false
     while !isStopping.value {
       let lines = try follower.next()
       for line in lines { try tell(line) }
       if !lines.isEmpty {
-        (idle, isAlone) = (0, false)
+        (idle, isAbandoned) = (0, false)
         continue
       }
       // Check this only if there is no new record: `rollback` may have reopened an ended run.
@@ -85,11 +85,11 @@ private struct JournalTail: ~Copyable {
       // The records of another machine come through the store.
       if let run = replay?.start.run, JournalCopy.isOne(follower.path) { _ = RunStore().path(of: run) }
       idle += 1
-      if idle.isMultiple(of: Self.patience) {
-        let wasAlone = isAlone
-        isAlone = try isLeftAlone()
+      if idle.isMultiple(of: Self.checkInterval) {
+        let wasAbandoned = isAbandoned
+        isAbandoned = try isWriterGone()
         // A new journal is not locked for a short moment, so check twice.
-        if isAlone, wasAlone { throw try abandonment() }
+        if isAbandoned, wasAbandoned { throw try abandonment() }
       }
       try await Task.sleep(for: Self.pause)
     }
@@ -125,7 +125,7 @@ private struct JournalTail: ~Copyable {
   }
 
   /// The lock is visible only on the run's own machine, even if the journal is on a shared disk.
-  private func isLeftAlone() throws -> Bool {
+  private func isWriterGone() throws -> Bool {
     if let host = replay?.start.host, host != Host.name || JournalCopy.isOne(follower.path) { return false }
     return try follower.writer() == .free
   }

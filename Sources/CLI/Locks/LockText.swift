@@ -6,16 +6,15 @@ import Report
 
 extension LockView.Holding {
   /// For example `by ops on laptop, process 4711, since 2026-…`.
-  var who: String {
+  var holderText: String {
     guard !note.by.isEmpty else { return "operator unknown: no reachable member has the holder's record" }
     let process = note.processID.map { ", process \($0)" } ?? ""
     return "by \(note.by) on \(note.host)\(process), since \(note.since)"
   }
 
   /// Seconds since the last heartbeat; nil if no member knows the lock holder.
-  var silenceSeconds: Int? {
-    let silence = ClusterLock.leaseSeconds - leaseSeconds
-    return note.by.isEmpty ? nil : max(0, silence)
+  var heartbeatAgeSeconds: Int? {
+    note.by.isEmpty ? nil : max(0, ClusterLock.leaseSeconds - leaseSeconds)
   }
 
   /// Whether the lock holder was a process of this machine that no longer exists.
@@ -23,10 +22,10 @@ extension LockView.Holding {
     note.host == Host.name && note.processID.map { !Host.isRunning($0) } ?? false
   }
 
-  var life: String {
+  var heartbeatText: String {
     let place = "token \(token) on \(nodes.commaList)"
-    guard let silenceSeconds else { return place }
-    let heartbeat = "last heartbeat \(silenceSeconds) s ago"
+    guard let heartbeatAgeSeconds else { return place }
+    let heartbeat = "last heartbeat \(heartbeatAgeSeconds) s ago"
     if isGone { return "\(place); \(heartbeat): its process no longer runs. It still holds the lock" }
     return "\(place); \(heartbeat)" + (isFresh ? "" : ": this run may be dead. It still holds the lock")
   }
@@ -47,7 +46,9 @@ extension LockView {
     if answered < majority {
       lines = ["\(cluster): lock unknown: only \(answered) of \(members.count) members answered"]
     } else if let holding {
-      lines = ["\(cluster): held by run \(holding.run)", "  \(holding.who)", "  \(holding.life)"]
+      lines = [
+        "\(cluster): held by run \(holding.run)", "  \(holding.holderText)", "  \(holding.heartbeatText)",
+      ]
     } else {
       lines = ["\(cluster): free" + (token == 0 ? ", and was never held" : "; its last token was \(token)")]
       if let lastNote, token > 0 {
@@ -103,7 +104,8 @@ extension Stop {
           ?? "start more members, or remove lost members from the inventory")
     case .held(let holding):
       self.init(
-        .busy, "cluster \(cluster) is held by run \(holding.run)", details: [holding.who, holding.life],
+        .busy, "cluster \(cluster) is held by run \(holding.run)",
+        details: [holding.holderText, holding.heartbeatText],
         help: holding.isFresh && !holding.isGone
           ? "wait for it to end; `belay locks` shows the lock" : Self.takeover(of: holding, cluster))
     case .occupied(let runs):
@@ -112,13 +114,15 @@ extension Stop {
         details: runs.sorted(), help: "wait until that run has ended")
     case .alive(let holding):
       self.init(
-        .busy, "run \(holding.run) may still be running", details: [holding.who, holding.life],
+        .busy, "run \(holding.run) may still be running",
+        details: [holding.holderText, holding.heartbeatText],
         help: "stop it there, or wait until its last heartbeat is \(ClusterLock.leaseSeconds) s old")
     case .outrun(let holding):
       self.init(
         .busy,
         (holding.map { "run \($0.run)" } ?? "another run") + " locked \(cluster) first",
-        details: holding.map { [$0.who, $0.life] } ?? [], help: "`belay locks` shows the lock holder")
+        details: holding.map { [$0.holderText, $0.heartbeatText] } ?? [],
+        help: "`belay locks` shows the lock holder")
     case .exhausted:
       self.init(
         .busy, "a member of \(cluster) has an invalid lock token: the number is too large",

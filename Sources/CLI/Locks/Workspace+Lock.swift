@@ -196,29 +196,29 @@ extension HeldLock {
 
 /// Handles signals while the locks are the only thing to clean up: releases them, then exits.
 private final class LockInterruption: Sendable {
-  private let state = Mutex<(locks: [HeldLock], isAsked: Bool)>(([], false))
+  private let state = Mutex<(locks: [HeldLock], isInterrupted: Bool)>(([], false))
 
   init(_ session: Session) {
     SignalWatch.handle { [self] signal, count in
       if count > 1 { exitNow(ExitCode.interrupted.rawValue) }
       session.say("\(signal): nothing was changed")
       let locks = state.withLock { state in
-        state.isAsked = true
+        state.isInterrupted = true
         return state.locks
       }
-      if !locks.isEmpty { Task { await Self.letGo(locks) } }
+      if !locks.isEmpty { Task { await Self.releaseAndExit(locks) } }
     }
   }
 
   func took(_ lock: HeldLock) async {
-    let (locks, isAsked) = state.withLock { state in
+    let (locks, isInterrupted) = state.withLock { state in
       state.locks.append(lock)
-      return (state.locks, state.isAsked)
+      return (state.locks, state.isInterrupted)
     }
-    if isAsked { await Self.letGo(locks) }
+    if isInterrupted { await Self.releaseAndExit(locks) }
   }
 
-  private static func letGo(_ locks: [HeldLock]) async {
+  private static func releaseAndExit(_ locks: [HeldLock]) async {
     for lock in locks { await lock.end() }
     exitNow(ExitCode.interrupted.rawValue)
   }

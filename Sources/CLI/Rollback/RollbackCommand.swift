@@ -75,7 +75,7 @@ extension Workspace {
     }
     let plan = try RollbackPlan(
       replay, seeing: observation, files: files, nodes: planner.nodeValues, secrets: secrets.values,
-      by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.words)
+      by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.byTask)
     try plan.refuseWithoutUndos(of: replay.machine)
     return plan
   }

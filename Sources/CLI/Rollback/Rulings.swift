@@ -14,7 +14,7 @@ extension Flag {
 /// The operator's answers about unknown outcomes (`--settle`).
 /// belay uses them only if neither the receipt nor the cluster can tell.
 struct Rulings: Sendable {
-  private(set) var words: [TaskKey: OperatorRuling] = [:]
+  private(set) var byTask: [TaskKey: OperatorRuling] = [:]
 
   init(_ arguments: Arguments, _ replay: RunLog.Replay, isRollback: Bool = false) throws {
     let given = arguments.values(.settle)
@@ -38,7 +38,7 @@ struct Rulings: Sendable {
         throw UsageError("--settle STEP=undone works only with belay rollback")
       }
       for task in try Self.tasks(parts[0], ruling, replay.machine) {
-        words[task] = OperatorRuling(ruling: ruling, by: Host.userName, because: because)
+        byTask[task] = OperatorRuling(ruling: ruling, by: Host.userName, because: because)
       }
     }
   }
@@ -73,7 +73,7 @@ struct Rulings: Sendable {
       events.compactMap { event -> TaskKey? in
         if case .ruled(let task, _, _, _) = event { task } else { nil }
       })
-    return words.keys.filter { !used.contains($0) }.sorted()
+    return byTask.keys.filter { !used.contains($0) }.sorted()
   }
 }
 
