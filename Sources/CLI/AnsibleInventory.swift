@@ -1,6 +1,6 @@
+import Planning
 import Report
 import Model
-import Planning
 import Platform
 
 /// The hosts of an Ansible inventory, as `ansible-inventory --list` prints them. So groups, ranges and group_vars mean

@@ -1,6 +1,4 @@
-import Execution
 import Model
-import Planning
 import Report
 
 extension Flag {

@@ -1,7 +1,6 @@
 import Report
 import Execution
 import Model
-import Platform
 import SSH
 import Transport
 

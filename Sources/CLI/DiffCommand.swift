@@ -1,6 +1,5 @@
 import Execution
 import Model
-import Planning
 import Platform
 import Report
 

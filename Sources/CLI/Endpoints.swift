@@ -1,4 +1,3 @@
-import Loading
 import Model
 import Platform
 import SSH

@@ -1,7 +1,6 @@
+import Report
 import Loading
 import Model
-import Platform
-import Report
 
 enum Version {
   static var line: String { "belay \(text)" }

@@ -1,4 +1,3 @@
-import Platform
 import Synchronization
 
 /// Lines at the bottom of a terminal that are replaced again and again, while other output scrolls above them.

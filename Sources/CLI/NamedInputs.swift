@@ -1,6 +1,4 @@
 import Report
-import Expressions
-import Loading
 import Model
 import Planning
 import Platform

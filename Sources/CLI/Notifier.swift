@@ -2,7 +2,6 @@ import Report
 import Execution
 import Journal
 import Model
-import Planning
 import Platform
 
 /// Tells a command or a URL of the inventory about a run (`notify:`), in a session of its own and with a time limit. So

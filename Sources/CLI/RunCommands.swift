@@ -1,6 +1,5 @@
 import Planning
 import Execution
-import Journal
 import Model
 import Platform
 import Report

@@ -1,8 +1,7 @@
 import Execution
+import Platform
 import Journal
 import Model
-import Planning
-import Platform
 import Report
 
 extension Flag {

@@ -1,11 +1,9 @@
-import Execution
 import Expressions
+import Execution
 import Journal
-import Loading
 import Model
 import Planning
 import Platform
-import Synchronization
 
 /// The secrets of a run by input name. They stay in memory, and belay masks them in all output.
 struct Secrets: Sendable {

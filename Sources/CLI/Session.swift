@@ -1,14 +1,10 @@
-import Signing
+import Postgres
 import Journal
 import Model
-import Execution
-import Lab
 import Loading
 import Platform
-import Postgres
 import Report
 import Synchronization
-import Transport
 
 /// What all commands share: the output streams, the environment and error messages.
 struct Session: Sendable {

@@ -1,13 +1,12 @@
 import Hashing
+import Transport
+import Postgres
 import Execution
 import Journal
 import Model
 import Planning
 import Platform
-import Postgres
 import Report
-import SSH
-import Transport
 
 extension Workspace {
   /// Closes the connections after `body`, even if it throws.

@@ -6,7 +6,6 @@ import Model
 import Planning
 import Platform
 import SSH
-import Synchronization
 import Transport
 
 /// A runbook and its cluster, loaded and ready to be planned.

@@ -1,6 +1,5 @@
-import Model
 import Planning
-import Platform
+import Model
 import Report
 import Signing
 

@@ -1,4 +1,3 @@
-import Hashing
 import Model
 import Planning
 import Platform

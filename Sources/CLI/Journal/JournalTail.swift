@@ -3,7 +3,6 @@ import Journal
 import Model
 import Platform
 import Report
-import Synchronization
 
 extension JournalTask {
   static let tail = JournalTask(

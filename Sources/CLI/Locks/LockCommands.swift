@@ -1,12 +1,6 @@
 import Execution
-import Journal
-import Loading
 import Model
-import Planning
 import Platform
-import Report
-import SSH
-import Transport
 
 extension Command {
   static let locks = Command(

@@ -1,7 +1,5 @@
-import Execution
 import Journal
 import Model
-import Planning
 import Platform
 
 /// A journal of every `belay unlock` from this machine, with a hash chain like a run's journal.

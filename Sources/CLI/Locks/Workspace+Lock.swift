@@ -1,11 +1,10 @@
+import Postgres
 import Execution
 import Model
 import Planning
 import Platform
-import Postgres
 import Report
 import Synchronization
-import Transport
 
 /// A run's lock on its cluster.
 struct Hold: Sendable {

@@ -1,6 +1,5 @@
 import Execution
 import Model
-import Platform
 
 extension Flag {
   static let onInterrupt = Flag(

@@ -1,11 +1,10 @@
+import Loading
+import Report
 import Acts
 import Execution
-import Journal
-import Loading
 import Model
 import Planning
 import Platform
-import Report
 
 extension Flag {
   static let showOnly = Flag(name: "plan", help: "show what would be undone; changes nothing")

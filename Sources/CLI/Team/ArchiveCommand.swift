@@ -1,8 +1,7 @@
-import Execution
+import Postgres
 import Journal
 import Model
 import Platform
-import Postgres
 import Report
 
 extension Flag {

@@ -1,8 +1,5 @@
 import Acts
-import Execution
 import Model
-import Planning
-import Platform
 
 extension PlanPage.Action {
   /// Nil for queries, which run on no node.

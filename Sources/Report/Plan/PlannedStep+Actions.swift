@@ -1,5 +1,4 @@
 import Acts
-import Execution
 import Model
 import Planning
 

@@ -1,5 +1,5 @@
-import Model
 import Platform
+import Model
 
 /// Runs as metrics, for the textfile collector of Prometheus' node exporter.
 package struct RunMetrics {

@@ -1,6 +1,4 @@
-import Execution
 import Model
-import Planning
 package import Platform
 
 /// Runs as a table, one line each. What matters most comes first, because a narrow terminal cuts the end.
