@@ -63,10 +63,8 @@ private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: S
   let store = RunStore()
   let unfinished = store.latestEntries(RunFilter(cluster: cluster.rawValue, hasPendingWork: true))
     .compactMap { store.replay($0) }.filter(\.machine.hasPendingWork)
-  return unfinished.map {
-    ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)")
-  }
-    + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
+    .map { ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)") }
+  return unfinished + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
 }
 
 extension LockView {

@@ -108,5 +108,4 @@ struct SourceExcerpt {
     let text = visible(scalar)
     return (text, columns(of: text))
   }
-
 }

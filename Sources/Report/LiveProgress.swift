@@ -235,5 +235,4 @@ package struct LiveProgress: Sendable {
     let promise = undone.isEmpty ? "Ctrl-C stops" : "Ctrl-C undoes \(counted(undone.count, "act"))"
     return promise + (kept > 0 ? "; \(counted(kept, "act")) cannot be undone" : "")
   }
-
 }

@@ -84,7 +84,6 @@ extension Command {
       throw Stop(.refused, "not approved, nothing was signed")
     }
   }
-
 }
 
 extension ApprovalState {

@@ -63,6 +63,7 @@ struct EvidenceBundle {
   private func instructions(for plan: Plan) -> String {
     func has(_ name: String) -> Bool { files.contains { $0.name.hasPrefix(name) } }
     func quoted(_ text: String) -> String { "`\(visible(text).replacing("`", with: "'"))`" }
+    // By the beginning of their headings in verify.md.
     let optionalSections = [
       "The files are": has("sources/"), "The seals fit": has("seals/"),
       "The plan was made": plan.approval != nil || has("approvals/"),

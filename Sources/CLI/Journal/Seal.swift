@@ -16,7 +16,6 @@ struct Seal: Sendable {
 }
 
 extension Seal {
-
   /// Nil if the text is not a seal.
   init?(_ text: String) {
     let parts = text.split(separator: "\n", maxSplits: 1, omittingEmptySubsequences: false)

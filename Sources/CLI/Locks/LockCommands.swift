@@ -58,7 +58,7 @@ extension ClusterLock {
     var note = LockNote.ofThisProcess(run: view.holding?.run ?? RunID(""))
     note.because = because
     let log = try LocksLog(cluster)
-    let holder = view.holding.map { "\($0.holderText); \($0.heartbeatText)" } ?? "nobody"
+    let holder = view.holding?.details.joined(separator: "; ") ?? "nobody"
     // This must be on disk before belay writes to any node.
     try log.append(
       "unlocking",

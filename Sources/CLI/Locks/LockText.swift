@@ -21,7 +21,9 @@ extension LockView.Holding {
     note.host == Host.name && note.processID.map { !Host.isRunning($0) } ?? false
   }
 
-  var heartbeatText: String {
+  var details: [String] { [holderText, heartbeatText] }
+
+  private var heartbeatText: String {
     let place = "token \(token) on \(nodes.commaList)"
     guard let heartbeatAgeSeconds else { return place }
     let heartbeat = "last heartbeat \(heartbeatAgeSeconds) s ago"
@@ -45,9 +47,7 @@ extension LockView {
     if answered < majority {
       lines = ["\(cluster): lock unknown: only \(answered) of \(members.count) members answered"]
     } else if let holding {
-      lines = [
-        "\(cluster): held by run \(holding.run)", "  \(holding.holderText)", "  \(holding.heartbeatText)",
-      ]
+      lines = ["\(cluster): held by run \(holding.run)"] + holding.details.map { "  \($0)" }
     } else {
       lines = ["\(cluster): free" + (token == 0 ? ", and was never held" : "; its last token was \(token)")]
       if let lastNote, token > 0 {
@@ -103,8 +103,7 @@ extension Stop {
           ?? "start more members, or remove lost members from the inventory")
     case .held(let holding):
       self.init(
-        .busy, "cluster \(cluster) is held by run \(holding.run)",
-        details: [holding.holderText, holding.heartbeatText],
+        .busy, "cluster \(cluster) is held by run \(holding.run)", details: holding.details,
         help: holding.isFresh && !holding.isGone
           ? "wait for it to end; `belay locks` shows the lock" : Self.takeover(of: holding, cluster))
     case .occupied(let runs):
@@ -113,15 +112,13 @@ extension Stop {
         details: runs.sorted(), help: "wait until that run has ended")
     case .alive(let holding):
       self.init(
-        .busy, "run \(holding.run) may still be running",
-        details: [holding.holderText, holding.heartbeatText],
+        .busy, "run \(holding.run) may still be running", details: holding.details,
         help: "stop it there, or wait until its last heartbeat is \(ClusterLock.leaseSeconds) s old")
     case .outrun(let holding):
       self.init(
         .busy,
         (holding.map { "run \($0.run)" } ?? "another run") + " locked \(cluster) first",
-        details: holding.map { [$0.holderText, $0.heartbeatText] } ?? [],
-        help: "`belay locks` shows the lock holder")
+        details: holding?.details ?? [], help: "`belay locks` shows the lock holder")
     case .exhausted:
       self.init(
         .busy, "a member of \(cluster) has an invalid lock token: the number is too large",

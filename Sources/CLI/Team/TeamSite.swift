@@ -129,5 +129,4 @@ actor TeamSite {
     approvals[id] = (signatures, task)
     return task
   }
-
 }

@@ -148,7 +148,6 @@ struct Worker: Sendable {
     try plan.refuseUnsigned(on: cluster)
     try plan.refuseRunbook(outside: session.library)
   }
-
 }
 
 extension RunMachine {

@@ -66,8 +66,8 @@ struct StepGraphLayout {
 
   /// Sorts each layer by the position of its neighbours above, and centres it.
   private mutating func placeCells() {
-    let layers = Dictionary(grouping: cells.indices) { cells[$0].layer }.sorted { $0.key < $1.key }.map(
-      \.value)
+    let layers = Dictionary(grouping: cells.indices) { cells[$0].layer }.sorted { $0.key < $1.key }
+      .map(\.value)
     let widths = layers.map { $0.reduce(-Self.gap.x) { $0 + cells[$1].width + Self.gap.x } }
     width = (widths.max() ?? 0) + 2 * Self.margin
     height = cells.map { $0.bottom.y + Self.margin }.max() ?? 0

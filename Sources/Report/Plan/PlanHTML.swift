@@ -54,9 +54,8 @@ package struct PlanHTML {
   }
 
   private func text(_ action: PlanPage.Action) -> String {
-    let (on, place) = (
-      "<span class=\"soft\">\(action.isUndo ? "undo " : "")on</span>", HTML.text(action.place)
-    )
+    let on = "<span class=\"soft\">\(action.isUndo ? "undo " : "")on</span>"
+    let place = HTML.text(action.place)
     if action.isScript {
       return "<p class=\"at\">\(on) \(place)</p>\n\(HTML.block(action.lines))"
         + (action.input.isEmpty ? "" : "<p class=\"soft\">which reads</p>\n\(HTML.block(action.input))")

@@ -18,7 +18,6 @@ extension RunPage {
     /// How many successful attempts are left out.
     var more: Int
   }
-
 }
 
 extension RunPage.StepPart {

@@ -31,7 +31,6 @@ extension RunMachine {
     default: return "exit \(exit)"
     }
   }
-
 }
 
 /// A run as told from its journal: what was planned, what happened, how it ended.
