@@ -37,12 +37,9 @@ struct Session: Sendable {
 
   private func noteLostOutput(_ error: SystemError) { outputFailure.value = lostOutput ?? error }
 
-  /// Prints the records that this run writes from now on, if `--json` is given.
-  func printRecords(of journal: JournalWriter, _ arguments: Arguments) {
-    guard arguments.has(.json) else { return }
-    // A new journal already has its first record.
-    let last = journal.head?.sequence ?? 0
-    records.begin(journal.path, from: last == 0 ? 0 : last + 1, failed: noteLostOutput)
+  /// Prints the records of a journal from this sequence number on, while the run writes them.
+  func printRecords(of journal: String, from first: Int) {
+    records.begin(journal, from: first, failed: noteLostOutput)
   }
 
   /// The last line after the records.

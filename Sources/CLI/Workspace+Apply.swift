@@ -85,7 +85,8 @@ extension Workspace {
     let run = hold.run
     let machine = replay?.machine ?? RunMachine(plan: plan)
     let otherHost = replay?.otherHost
-    let earlier = journal.head?.sequence ?? 0
+    // A large plan takes several records, so the number of events is not a sequence number.
+    let earlierEvents = replay?.events.count ?? 0
     let choice = try InterruptChoice(arguments)
     let progress = ProgressText(plan: plan, paint: session.paint, isVerbose: arguments.has(.verbose))
     let notifier = cluster?.notifier(of: run, plan.runbook, by: session.operatorName, mask: secrets.mask)
@@ -113,7 +114,9 @@ extension Workspace {
     let runner = Runner(
       world: world, machine: machine, outputs: replay?.outputs ?? StepOutputs(),
       printed: replay?.printed ?? [:], journal: journal)
-    session.printRecords(of: journal, arguments)
+    if arguments.has(.json) {
+      session.printRecords(of: journal.path, from: earlierEvents == 0 ? 0 : (journal.head?.sequence ?? 0) + 1)
+    }
     // The store gets the plan together with its signatures. Without them, no other machine would continue the run.
     await runner.sign(signatures)
     let store = try await RunStore().journals.share(journal, of: run.rawValue)
@@ -166,7 +169,7 @@ extension Workspace {
     for task in rulings?.unused(in: replayed.events.map(\.event)) ?? [] {
       session.say("--settle \(task) was not used: belay found out the outcome itself")
     }
-    TraceExport()?.send(replayed, after: earlier)
+    TraceExport()?.send(replayed, after: earlierEvents)
     notifier?.end(replayed.machine, replayed.summary(exit: code), code)
     session.say(replayed.closing(exit: code, paint: session.paint))
     PatientOutput.drain()

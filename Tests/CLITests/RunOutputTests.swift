@@ -24,6 +24,19 @@ import Testing
     #expect(undone.out.split(separator: "\n").first?.contains(#""kind":"reopened""#) == true, "\(undone)")
   }
 
+  @Test func jsonBeginsWithTheFirstRecordIfThePlanHasSeveralParts() async throws {
+    let bench = try ApprovalBench()
+    let steps = (0..<20).map {
+      "  s\($0): { act: Read, at: controller, run: wc -c, stdin: \"${what}\", rollback: { run: \"true\" } }\n"
+    }
+    let head = "runbook: large\nsummary: Many long inputs.\ninputs:\n  what: { type: string }\nsteps:\n"
+    _ = try bench.scratch.write(head + steps.joined(), to: "large.yaml")
+    _ = try bench.scratch.write(String(repeating: "x", count: 250_000), to: "what")
+    let ended = try await bench.belay("run", "./large.yaml", "--set", "what=@what", "--yes", "--json")
+    let first = try JSONReader.parse(String(ended.out.prefix { $0 != "\n" }))
+    #expect(ended.exit == 0 && first["seq"] == 0 && first["data"]?["planParts"] != nil)
+  }
+
   @Test func aReaderThatStopsReadingStopsNoRun() async throws {
     let bench = try EvidenceBench()
     let script = "'\(MeasuredProgram.path)' run ./mark.yaml --yes --json | true"
