@@ -75,7 +75,8 @@ package struct RunHTML {
       return ["\(number)\(change.time) \(HTML.code(change.after))"] + HTML.cells(of: change.standing)
     }
     return HTML.section(
-      "Members during the run", (picture?.text ?? "") + HTML.table(["after", "members", "worth"], rows))
+      "Members during the run",
+      (picture?.text ?? "") + HTML.table(["after", "members", "quorum and reserve"], rows))
   }
 
   // MARK: Steps

@@ -64,7 +64,7 @@ package struct RunMarkdown {
         Markdown.htmlWords(change.standing.numbers),
       ]
     }
-    return "### Members during the run\n\n" + HTML.table(["after", "members", "worth"], rows)
+    return "### Members during the run\n\n" + HTML.table(["after", "members", "quorum and reserve"], rows)
   }
 
   private func text(_ part: RunPage.StepPart) -> String {
