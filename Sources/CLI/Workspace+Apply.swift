@@ -111,9 +111,7 @@ extension Workspace {
     world.approve = { question, isStopping in
       await approvals.answer(question, isStopping: isStopping) { notifier?.ask(question) }
     }
-    let runner = Runner(
-      world: world, machine: machine, outputs: replay?.outputs ?? StepOutputs(),
-      printed: replay?.printed ?? [:], journal: journal)
+    let runner = Runner(world: world, machine: machine, journal: journal)
     if arguments.has(.json) {
       session.printRecords(of: journal.path, from: earlierEvents == 0 ? 0 : (journal.head?.sequence ?? 0) + 1)
     }
