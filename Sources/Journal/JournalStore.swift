@@ -1,3 +1,4 @@
+import Model
 internal import Platform
 
 /// Keeps the journals of all runs. belay always reads and writes a file on its own machine. A store that several
@@ -71,8 +72,8 @@ package struct JournalDirectory: JournalStore {
   /// Reads only the end of the journal, because most runs have ended.
   private func hasEnded(_ run: String) -> Bool {
     guard let tail = try? readTail(journal(of: run), limit: 64 << 10) else { return false }
-    let lines = String(decoding: tail, as: UTF8.self).split(separator: "\n")
-    return lines.last?.contains("\"kind\":\"ended\"") ?? false
+    let last = tail.split(separator: UInt8(ascii: "\n")).last ?? []
+    return (try? JSONReader.parse(Array(last)))?["kind"] == "ended"
   }
 
   package func list(_ search: RunSearch) -> [ListedRun] {

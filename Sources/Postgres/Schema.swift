@@ -117,8 +117,8 @@ enum Schema {
     ), ending AS (SELECT n, hash, line FROM lines ORDER BY n DESC LIMIT 1
     ), moved AS (
       UPDATE belay_runs r
-      SET seq = r.seq + ending.n, head = ending.hash, has_ended = ending.line LIKE '%"kind":"ended"%', listed = NULL,
-        changed = now()
+      SET seq = r.seq + ending.n, head = ending.hash, listed = NULL, changed = now(),
+        has_ended = split_part(ending.line, ',"data":', 1) LIKE '%"kind":"ended"'
       FROM ending
       WHERE r.run = $1 AND r.writer = $2 AND r.head = (SELECT prev FROM lines WHERE n = 1)
         AND NOT EXISTS (SELECT FROM lines a JOIN lines b ON b.n = a.n + 1 WHERE b.prev <> a.hash)

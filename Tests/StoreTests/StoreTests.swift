@@ -1,3 +1,4 @@
+import Model
 import Journal
 import Platform
 import TestSupport
@@ -26,6 +27,8 @@ import Testing
     for run in ["r2", "r1", "r3"] {
       let writing = try await Writing(new: run, on: team.machine("one"))
       try await writing.add("s1")
+      // The output of a step may look like the end of a run.
+      try writing.journal.append([JournalEntry(kind: "finished", data: ["out": ["kind": "ended"]])])
       if run != "r1" { try await writing.add("s2", kind: "ended") }
       #expect(await writing.end() == .done)
     }
