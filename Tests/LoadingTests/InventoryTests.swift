@@ -149,6 +149,10 @@ import Testing
       load("clusters: { d: { system: etcd, nodes: { a: 'x y' } } }").diagnostics.map(\.code) == ["bad-value"])
   }
 
+  @Test(arguments: ["-1", "+22", "65536"]) func aBastionNeedsARealPort(port: String) {
+    #expect(load(text.replacing("gate:2222", with: "gate:\(port)")).value == nil)
+  }
+
   @Test func withoutAHomeATildeIsAnError() {
     #expect(load(text, home: nil).diagnostics.map(\.code) == ["no-home"])
   }

@@ -30,7 +30,8 @@ extension InventoryReader {
       text.split(separator: ",", omittingEmptySubsequences: false).allSatisfy { hop in
         let names = hop.split(separator: "@", omittingEmptySubsequences: false)
         let place = (names.last ?? "").split(separator: ":", omittingEmptySubsequences: false)
-        let isPort = place.count == 1 || place.count == 2 && place[1].count <= 5 && Int(place[1]) != nil
+        let isPort =
+          place.count == 1 || place.count == 2 && place[1].first?.isNumber == true && UInt16(place[1]) != nil
         return names.count <= 2 && isPort
           && (names.dropLast() + place.prefix(1)).allSatisfy { Names.isNodeName(String($0)) }
       }
