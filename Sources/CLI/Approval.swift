@@ -43,7 +43,7 @@ struct Approvals: Sendable {
     }
     waits()
     say(question)
-    guard session.canAsk else { return .nobody }
+    guard session.canAsk else { return .unanswered }
     let clock = ContinuousClock()
     let deadline = question.withinSeconds.map { clock.now + .seconds($0) }
     prompt(question)
@@ -60,7 +60,7 @@ struct Approvals: Sendable {
       switch readLine(strippingNewline: true) {
       case "yes": return .approved(by: session.operatorName)
       case "no": return .denied(by: session.operatorName, why: "")
-      case nil: return .nobody
+      case nil: return .unanswered
       default: prompt(question)
       }
     }

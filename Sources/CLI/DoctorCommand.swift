@@ -29,7 +29,7 @@ extension Command {
       }
       for var checkup in checkups {
         isReached = isReached || checkup.isReached
-        if checkup.isReached, case .silent(let why)? = observation?.answer(of: checkup.node) {
+        if checkup.isReached, case .noView(let why)? = observation?.answer(of: checkup.node) {
           checkup.problems.append(
             .init(
               text: "\(cluster.system.value) does not answer: \(why)",

@@ -62,7 +62,7 @@ extension Command {
     if case .ended = seen.machine.phase {
       throw Stop(
         .usage, "run \(seen.start.run) has ended: \(seen.machine.stateText)",
-        help: RollbackPlan.needlessness(of: seen.machine) == nil
+        help: RollbackPlan.reasonForNoRollback(of: seen.machine) == nil
           ? "belay rollback \(seen.start.run) undoes it" : "belay show \(seen.start.run)")
     }
     let rulings = try Rulings(arguments, seen)

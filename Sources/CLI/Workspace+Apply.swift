@@ -76,11 +76,11 @@ extension Workspace {
     return (journal, replay)
   }
 
-  /// Runs a plan, or continues `replay`, and shows the progress and the result. `takeUp` records why the run goes on.
+  /// Runs a plan, or continues `replay`, and shows the progress and the result. `recordReason` records why the run goes on.
   func carryOut(
     _ plan: Plan, continuing replay: RunLog.Replay? = nil, as hold: Hold, _ journal: JournalWriter,
     _ approvals: Approvals, signatures: [PlanSignature] = [], confirmed: [String] = [],
-    rehearsal: Rehearsal? = nil, rulings: Rulings? = nil, takeUp: (Runner) async -> Void = { _ in }
+    rehearsal: Rehearsal? = nil, rulings: Rulings? = nil, recordReason: (Runner) async -> Void = { _ in }
   ) async throws -> ExitCode {
     let run = hold.run
     let machine = replay?.machine ?? RunMachine(plan: plan)
@@ -142,7 +142,7 @@ extension Workspace {
     let code: ExitCode
     do {
       code = try await LiveRun.during(live) {
-        await takeUp(runner)
+        await recordReason(runner)
         if let otherHost { await runner.moved(from: otherHost, to: Host.name) }
         // Only now does the journal itself say that this machine has the run. Before that, a crash must not hide it.
         JournalMark.copy.remove(from: journal.path)

@@ -69,7 +69,7 @@ static inline void belay_pq_ignore(void *context, const char *notice) {}
 /// Opens a connection; null if `store` is no address. Its own settings count more than the defaults here, which keep a dead
 /// server from holding a run up for long.
 static inline PGconn *belay_pq_connect(const struct belay_pq *pq, const char *store) {
-  // libpq's message about a wrong address can contain the password, so nobody gets to see it.
+  // libpq's message about a wrong address can contain the password, so belay never shows it.
   PQconninfoOption *options = pq->parse(store, 0);
   if (!options) return 0;
   pq->free_options(options);

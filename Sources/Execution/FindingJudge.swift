@@ -108,7 +108,7 @@ extension NodeReport.Answer {
     switch self {
     case .view: "the node answers, and says that it is not a member"
     case .unreachable(let why, _): "the node cannot be reached: \(why)"
-    case .silent(let why): "the node gives no view of the cluster: \(why)"
+    case .noView(let why): "the node gives no view of the cluster: \(why)"
     }
   }
 }

@@ -106,7 +106,7 @@ package struct Observer: Sendable {
     let failures = answers.sorted { $0.question < $1.question }.compactMap(\.problem)
     let more =
       failures.count > 1 ? "; \(failures.count - 1) more of its \(questions.count) questions failed" : ""
-    return .silent((failures.first ?? reason) + more)
+    return .noView((failures.first ?? reason) + more)
   }
 
   private struct Answer {

@@ -2,7 +2,7 @@ package import Model
 package import Planning
 
 /// One thing that happened in a run. The journal stores the events in order. A live run and a replay apply the same
-/// events, so both reach the same state.
+/// events, so both reach the same state. The name of each case is the `kind` of its record, and must not change.
 package enum RunEvent: Codable, Hashable, Sendable {
   /// belay evaluated the `when:` of a step during the run, because the plan could not know its values.
   case decided(step: StepID, runs: Bool)
@@ -110,7 +110,12 @@ package enum UndoOutcome: Codable, Hashable, Sendable {
   case undone
   case nothingToUndo(why: String)
   /// The undo failed or was refused, so the act is still to undo.
-  case owed(reason: String)
+  case stillToUndo(reason: String)
+
+  private enum CodingKeys: String, CodingKey {
+    case undone, nothingToUndo
+    case stillToUndo = "owed"
+  }
 }
 
 /// A command's output, cut to the journal's limit.
@@ -136,18 +141,25 @@ package enum Restoration: Codable, Hashable, Sendable {
 package struct RunSummary: Codable, Hashable, Sendable {
   package var happened: String
   package var undone: [String]
-  package var owed: [String]
+  package var stillToUndo: [String]
   /// The next tasks of the operator, or of a later `belay resume`.
   package var todo: [String]?
   package var next: String?
 
+  private enum CodingKeys: String, CodingKey {
+    case happened, undone
+    case stillToUndo = "owed"
+    case todo, next
+  }
+
   package init(
-    happened: String, undone: [String] = [], owed: [String] = [], todo: [String] = [], next: String? = nil
+    happened: String, undone: [String] = [], stillToUndo: [String] = [], todo: [String] = [],
+    next: String? = nil
   ) {
     self.todo = todo.isEmpty ? nil : todo
     self.happened = happened
     self.undone = undone
-    self.owed = owed
+    self.stillToUndo = stillToUndo
     self.next = next
   }
 }

@@ -59,7 +59,7 @@ extension RunMachine {
     }
     if halt != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
     guard let restoration else { return [.compare] }
-    let isClean = restoration == .restored && owed.isEmpty && undecided.isEmpty
+    let isClean = restoration == .restored && stillToUndo.isEmpty && undecided.isEmpty
     return [.end(exit: isClean ? 5 : 6)]
   }
 
@@ -73,7 +73,7 @@ extension RunMachine {
   /// once, and their journals must stay readable.
   func mayHaveBegunUndo(_ task: TaskKey) -> Bool {
     if actions.contains(.undo(task)) { return true }
-    guard case .unwinding = phase, pause == nil, takenOver == nil else { return false }
+    guard case .rollingBack = phase, pause == nil, takenOver == nil else { return false }
     return undos[task] == .pending && undosOfCurrentStep.contains(task)
   }
 
@@ -102,7 +102,7 @@ extension RunMachine {
   /// Whether the step tolerates this task's failure. It does not if the task's undo has failed.
   func isTolerated(_ task: TaskKey) -> Bool {
     guard let step = step(task.step), step.tolerates > 0 else { return false }
-    if case .owed? = undos[task] { return false }
+    if case .stillToUndo? = undos[task] { return false }
     return step.taskKeys.count { failure(of: $0) != nil } <= step.tolerates
   }
 
@@ -133,9 +133,9 @@ extension RunMachine {
     return nil
   }
 
-  package var owed: [(task: TaskKey, reason: String)] {
+  package var stillToUndo: [(task: TaskKey, reason: String)] {
     undos.compactMap { key, state in
-      if case .owed(let reason) = state { (key, reason) } else { nil }
+      if case .stillToUndo(let reason) = state { (key, reason) } else { nil }
     }.sorted { $0.task < $1.task }
   }
 

@@ -54,7 +54,7 @@ extension RunMachine {
   mutating func retryDeferredActs() {
     if isOnlyWaiting {
       late.isCatchingUp = true
-      left = left ?? lastSeen
+      left = left ?? lastMembership
     }
     guard reopening == nil else { return }
     for task in late.tasks where isDeferred(task) { tasks[task] = .pending }

@@ -14,16 +14,17 @@ extension RunMachine {
     }
     if exit == .busy, let takenOver {
       return RunSummary(
-        happened: "stopped: \(takenOver)", undone: backwards, owed: pendingWork.map(\.text),
+        happened: "stopped: \(takenOver)", undone: backwards, stillToUndo: pendingWork.map(\.text),
         next: "belay show \(run); then, once the lock is free, belay resume \(run)")
     }
     switch exit {
     case .interrupted where isOnlyWaiting:
-      let nodes = Set(lateDebts.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
+      let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
       return RunSummary(
         happened: "\(actCount) done, and \(waiting.count) waiting until belay can reach \(nodes)"
           + (pause.map { ": \($0)" } ?? ""),
-        todo: lateDebts.map(\.text) + inventoryTodo, next: "belay resume \(run), when \(nodes) can be reached"
+        todo: deferredWork.map(\.text) + inventoryTodo,
+        next: "belay resume \(run), when \(nodes) can be reached"
       )
     case .interrupted where pause != nil:
       return RunSummary(
@@ -55,9 +56,9 @@ extension RunMachine {
       let start = reopening == nil ? "failed, and only partly rolled back" : "only partly rolled back"
       return RunSummary(
         happened: "\(start): \(reason)" + (restoration.map { "; \($0.text)" } ?? ""), undone: backwards,
-        owed: pendingWork.map(\.text),
+        stillToUndo: pendingWork.map(\.text),
         next: "belay rollback \(run)"
-          + (owed.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
+          + (stillToUndo.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
     }
   }
 
@@ -68,7 +69,7 @@ extension RunMachine {
     return RunSummary(
       happened: "paused: \(reason); finished: \(names(keptTurns))"
         + (open.isEmpty ? "" : "; still to do: \(names(open))"),
-      undone: undone, owed: pendingWork.filter { $0.kind != .later }.map(\.text),
+      undone: undone, stillToUndo: pendingWork.filter { $0.kind != .later }.map(\.text),
       next: next
         + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
   }
@@ -80,7 +81,7 @@ extension RunMachine {
 
   /// Corrections for the inventory. belay reports a missing member only if the inventory says that it is a member.
   private var inventoryTodo: [String] {
-    guard let now = lastSeen else { return [] }
+    guard let now = lastMembership else { return [] }
     let gone = (now.absent ?? []).filter(\.isPlanned).map {
       "write `state: spare` for \($0.node) in the inventory"
     }

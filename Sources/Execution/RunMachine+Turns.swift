@@ -47,7 +47,7 @@ extension RunMachine {
   /// Nodes whose turn is still to come, but that were replaced or removed while the run was paused.
   package func replacedNodes(in now: Membership) -> [NodeName] {
     openTurns.filter { skippedTurns[$0.id] == nil }.map(\.node).filter { node in
-      guard let then = lastSeen?.member(of: node) else { return false }
+      guard let then = lastMembership?.member(of: node) else { return false }
       return now.member(of: node).map { $0.id != then.id } ?? (now.listsDead == true)
     }
   }
@@ -56,7 +56,7 @@ extension RunMachine {
   mutating func resumeAfterHalt() {
     guard halt != nil else { return }
     halt = .goingOn
-    for (task, state) in undos { if case .owed = state { undos[task] = .pending } }
+    for (task, state) in undos { if case .stillToUndo = state { undos[task] = .pending } }
     checkOutcomesAgain()
     beginTurnsAgain()
   }

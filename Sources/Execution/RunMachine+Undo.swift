@@ -22,7 +22,7 @@ extension RunMachine {
       "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback")
     let kept = keptTurns
     halt = kept.isEmpty ? nil : .stopping
-    phase = .unwinding(reason: reason)
+    phase = .rollingBack(reason: reason)
     refusedUndos = []
     for step in plan.steps where step.role == .act && step.undo.acts && wouldUndo(step, keeping: kept) {
       for key in step.taskKeys where mayBeUndone(key) { undos[key] = .pending }
@@ -33,8 +33,8 @@ extension RunMachine {
     let wasSent = undos[task] == .running
     try require(
       wasSent || dueActions.contains(.undo(task)), "the undo of \(task) was not started and is not due")
-    if case .owed(let reason) = outcome {
-      undos[task] = .owed(reason: reason)
+    if case .stillToUndo(let reason) = outcome {
+      undos[task] = .stillToUndo(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
       return
     }
@@ -48,7 +48,7 @@ extension RunMachine {
   /// The undo that must succeed before this one.
   package func undoBefore(_ task: TaskKey) -> TaskKey? {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
-    return owed.map(\.task).first { other in
+    return stillToUndo.map(\.task).first { other in
       step.undoWaits(on: node, for: self.step(other.step)?.undo.effect, on: sentTo[other])
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
@@ -70,7 +70,7 @@ extension RunMachine {
 
   /// Whether a membership change stays, because it is irreversible or because its undo failed.
   var hasChangedMembersForGood: Bool {
-    let stillToUndo = Set(owed.map(\.task.step))
+    let stillToUndo = Set(stillToUndo.map(\.task.step))
     return plan.steps.contains { step in
       guard [.addLearner, .addVoter, .promote, .remove].contains(step.effect?.kind) else { return false }
       guard case .none = step.undo else { return stillToUndo.contains(step.id) }

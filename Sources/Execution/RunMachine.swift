@@ -5,7 +5,7 @@ package import Planning
 package struct RunMachine: Sendable {
   package enum Phase: Hashable, Sendable {
     case forward
-    case unwinding(reason: String)
+    case rollingBack(reason: String)
     case ended(exit: Int)
   }
 
@@ -25,7 +25,7 @@ package struct RunMachine: Sendable {
 
   package enum UndoState: Hashable, Sendable {
     case pending, running, undone
-    case owed(reason: String)
+    case stillToUndo(reason: String)
   }
 
   package let plan: Plan
@@ -79,7 +79,7 @@ package struct RunMachine: Sendable {
   var earlierUndos: [TaskKey: Int] = [:]
   /// Whether the run has succeeded. belay then deleted the backups on its nodes.
   package private(set) var hasEndedWell = false
-  package private(set) var lastSeen: Membership?
+  package private(set) var lastMembership: Membership?
   /// The membership at the end of the run.
   package internal(set) var left: Membership?
   package private(set) var outputs = StepOutputs()
@@ -113,7 +113,7 @@ package struct RunMachine: Sendable {
     try require(!hasEnded || event.isReopening, "the event \(event.kind) comes after the end of the run")
     switch event {
     case .guarded, .judged: break
-    case .observed(_, let observation): lastSeen = observation.membership ?? lastSeen
+    case .observed(_, let observation): lastMembership = observation.membership ?? lastMembership
     case .reopened(_, let why): try reopen(why)
     case .paused(let reason): pause = pause ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
@@ -229,9 +229,9 @@ package struct RunMachine: Sendable {
     }
     try require(hasActed, "the run changed nothing, so there is nothing to undo")
     if hasEnded {
-      left = lastSeen
+      left = lastMembership
     } else if isOnlyWaiting || isBetweenTurns {
-      left = left ?? lastSeen
+      left = left ?? lastMembership
     }
     halt = nil
     late.isCatchingUp = false

@@ -104,7 +104,7 @@ extension Runner {
       return nil
     }
     // The node is reachable, and its member does not answer.
-    if landed == true, effect.kind == .stop, case .silent? = context.observation?.answer(of: effect.node) {
+    if landed == true, effect.kind == .stop, case .noView? = context.observation?.answer(of: effect.node) {
       return .unnecessary(why: "\(effect.node) is stopped already")
     }
     return .refused(reason: reason)

@@ -14,7 +14,7 @@ package enum ApprovalAnswer: Sendable, Equatable {
   case approved(by: String)
   case denied(by: String, why: String)
   /// There is no terminal, and the command line gave no answer.
-  case nobody
+  case unanswered
   /// The run ends for another reason.
   case stopped
 }
@@ -36,7 +36,7 @@ extension Runner {
     case .approved(let operatorName): record(.answered(step: id, approved: true, by: operatorName, why: ""))
     case .denied(let operatorName, let why):
       record(.answered(step: id, approved: false, by: operatorName, why: why))
-    case .nobody, .stopped: record(.awaiting(step: id))
+    case .unanswered, .stopped: record(.awaiting(step: id))
     }
   }
 

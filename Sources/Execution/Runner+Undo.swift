@@ -59,7 +59,7 @@ extension Runner {
       remember(observation, from: attempt.observedAt)
       record(.observed(purpose: "after undoing \(step.id)", observation: observation))
     }
-    let failure = UndoOutcome.owed(reason: "the undo ran, but its check failed: \(attempt.reason)")
+    let failure = UndoOutcome.stillToUndo(reason: "the undo ran, but its check failed: \(attempt.reason)")
     record(.undoFinished(task: key, outcome: attempt.outcome == .done ? .undone : failure, output: output))
   }
 
@@ -81,9 +81,9 @@ extension Runner {
     while true {
       context = await observe(purpose: "before undoing \(step.id)")
       let membership = context.membership
-      if membership == nil, mustObserve { return .owed(reason: context.reasonForNoMembership) }
+      if membership == nil, mustObserve { return .stillToUndo(reason: context.reasonForNoMembership) }
       switch preparation(in: context).standing(of: key, step) {
-      case .blocked(let why): return .owed(reason: why)
+      case .blocked(let why): return .stillToUndo(reason: why)
       case .notYet where canAct && !patience.isOver: await patience.pause(Self.membershipDelay)
       case .nothing(let why), .notYet(let why):
         // Members may not have heard of the change yet, so observe twice.
@@ -98,7 +98,7 @@ extension Runner {
           .reduce(membership) { $0.applying(.start, to: $1) }
         guard canAct, machine.actions.contains(.undo(key)), !patience.isOver, restarted != membership,
           plan.allows(effect, on: restarted, world.nodes)
-        else { return .owed(reason: reason) }
+        else { return .stillToUndo(reason: reason) }
         await patience.pause(.milliseconds(500))
       }
     }
@@ -134,7 +134,7 @@ extension Runner {
   }
 
   private func leavePending(_ key: TaskKey, _ reason: String) {
-    record(.undoFinished(task: key, outcome: .owed(reason: reason), output: TaskOutput()))
+    record(.undoFinished(task: key, outcome: .stillToUndo(reason: reason), output: TaskOutput()))
   }
 
   private func carryOutUndo(
@@ -153,14 +153,15 @@ extension Runner {
         switch mayHaveBegun ? await ask(receipt, of: step, on: node)?.state : .never {
         case .never: receipt.attempt += mayHaveBegun ? 1 : 0
         case .done(exit: 0): return (.undone, TaskOutput())
-        case .done(let exit): return (.owed(reason: "its receipt says exit status \(exit)"), TaskOutput())
-        case .unknown(let why), .notStarted(let why): return (.owed(reason: why), TaskOutput())
-        case .outranked, nil: return (.owed(reason: reason), TaskOutput())
+        case .done(let exit):
+          return (.stillToUndo(reason: "its receipt says exit status \(exit)"), TaskOutput())
+        case .unknown(let why), .notStarted(let why): return (.stillToUndo(reason: why), TaskOutput())
+        case .outranked, nil: return (.stillToUndo(reason: reason), TaskOutput())
         }
         context = unobserved
         if let outcome = await outcomeWithoutUndo(key, step, &context) { return (outcome, TaskOutput()) }
         guard (try? preparation(in: context).order(for: key, step, on: node).command) == order.command else {
-          return (.owed(reason: "the cluster changed before belay could undo it"), TaskOutput())
+          return (.stillToUndo(reason: "the cluster changed before belay could undo it"), TaskOutput())
         }
         guard await holdsLock(or: { reason = $0 }) else { break }
         mayHaveBegun = false
@@ -169,22 +170,22 @@ extension Runner {
         let sent = try await send(order, to: node, for: step, under: receipt, context: context, isUndo: true)
         switch sent.state {
         case .done(exit: 0): return (.undone, sent.output)
-        case .done(exit: 124): return (.owed(reason: timeout(of: step, isUndo: true)), sent.output)
-        case .done(let exit): return (.owed(reason: sent.ended(exit).failureText), sent.output)
+        case .done(exit: 124): return (.stillToUndo(reason: timeout(of: step, isUndo: true)), sent.output)
+        case .done(let exit): return (.stillToUndo(reason: sent.ended(exit).failureText), sent.output)
         case .unknown(let why):
           reason = why
           mayHaveBegun = true
         case .notStarted(let why): reason = why
         case .never: reason = "the node gave an unexpected answer"
         case .outranked(let token, let run):
-          return (.owed(reason: await outranked(by: token, of: run, on: node)), TaskOutput())
+          return (.stillToUndo(reason: await outranked(by: token, of: run, on: node)), TaskOutput())
         }
       } catch {
         reason = "\(node): \(error.message)"
       }
       if await !hadNoNetwork() { tries += 1 }
     }
-    return (.owed(reason: reason), TaskOutput())
+    return (.stillToUndo(reason: reason), TaskOutput())
   }
 
   /// Compares the cluster with the one before the run: see `RestorationJudge`.

@@ -20,7 +20,7 @@ package actor Runner {
     package var secrets: [String: Secret] = [:]
     package var clock: any RunClock = SystemClock()
     /// Asks the operator to approve a step. By default, there is no operator to ask.
-    package var approve: ApprovalDesk = { _, _ in .nobody }
+    package var approve: ApprovalDesk = { _, _ in .unanswered }
     /// How long belay waits after a rollback until the cluster is as it was before the run.
     package var comparing = Duration.seconds(30)
     /// How long the run waits while all nodes are unreachable.

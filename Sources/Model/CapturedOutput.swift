@@ -1,4 +1,4 @@
-/// What a program wrote to one stream, here or on a node.
+/// One output stream of a program, here or on a node.
 package struct CapturedOutput: Sendable, Equatable {
   /// The first bytes, up to a limit.
   package var bytes: [UInt8]

@@ -6,7 +6,7 @@ package enum ExitCode: Int, Sendable {
   case invalid = 3
   case refused = 4
   case rolledBack = 5
-  case needsPerson = 6
+  case needsOperator = 6
   case interrupted = 7
   case busy = 8
   case changed = 9

@@ -21,13 +21,13 @@ extension Plan {
     }
     if approval != fresh.approval {
       func written(_ approval: PlanApproval?) -> String {
-        guard let approval else { return "by nobody" }
+        guard let approval else { return "no approval" }
         let author = approval.author.map { " besides \($0)" } ?? ""
-        return "by \(approval.required) of \(approval.allowedSigners)\(author)"
+        return "approval by \(approval.required) of \(approval.allowedSigners)\(author)"
       }
       found.append(
         PlanDifference(
-          .approval, "it was to be approved \(written(approval)) and is \(written(fresh.approval))"))
+          .approval, "it needed \(written(approval)), and now needs \(written(fresh.approval))"))
     }
     found += membershipChanges(to: fresh) + stepChanges(to: fresh)
     return found.isEmpty ? otherChanges(to: fresh) : found

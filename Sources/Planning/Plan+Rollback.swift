@@ -29,7 +29,7 @@ extension Plan {
     activeActs.contains { $0.effect != nil || $0.tasks.contains { $0.place != .node(.controller) } }
   }
 
-  package var pointsOfNoReturn: [PlannedStep] {
+  package var irreversibleSteps: [PlannedStep] {
     steps.filter { if case .none = $0.undo { !$0.isSkipped } else { false } }
   }
 }

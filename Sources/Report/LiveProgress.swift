@@ -190,7 +190,7 @@ package struct LiveProgress: Sendable {
     return lines
   }
 
-  private var isRollingBack: Bool { if case .unwinding = machine.phase { true } else { false } }
+  private var isRollingBack: Bool { if case .rollingBack = machine.phase { true } else { false } }
 
   /// The steps that have not started, or whose undos have not.
   private var coming: [StepID] {

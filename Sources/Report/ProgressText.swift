@@ -118,7 +118,7 @@ package struct ProgressText: Sendable {
     switch outcome {
     case .undone: "  " + paint("undone ", .good) + "\(task.step)"
     case .nothingToUndo(let why): "  nothing to undo for \(task.step): \(lines(why))"
-    case .owed(let reason): "  " + paint("NOT UNDONE ", .error) + "\(task.step): \(lines(reason))"
+    case .stillToUndo(let reason): "  " + paint("NOT UNDONE ", .error) + "\(task.step): \(lines(reason))"
     }
   }
 

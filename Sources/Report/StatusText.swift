@@ -91,7 +91,7 @@ package struct StatusText {
 
   private func problem(of node: NodeName) -> String {
     switch observation.answer(of: node) {
-    case .unreachable(let why, _)?, .silent(let why)?: why
+    case .unreachable(let why, _)?, .noView(let why)?: why
     case .view?, nil: ""
     }
   }

@@ -41,7 +41,7 @@ import Testing
     // A new approval rule is noticed before belay looks at anything else.
     _ = try bench.scratch.write(
       inventory(1, "approvals: { required: 2, allowed_signers: signers }"), to: "inv.yaml")
-    try await refused("was to be approved by nobody, and now needs 2 people of signers")
+    try await refused("needed no approval, and now needs 2 people of signers")
     _ = try bench.scratch.write(inventory(1), to: "inv.yaml")
     #expect(try await bench.belay("apply", "p").exit == 0)
   }

@@ -37,7 +37,7 @@ import Testing
     return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
   }
 
-  private func letGo(_ belay: BelayProgram) throws { _ = try belay.scratch.write("", to: "go") }
+  private func release(_ belay: BelayProgram) throws { _ = try belay.scratch.write("", to: "go") }
 
   /// A run whose second act is under way.
   private func begin(_ belay: BelayProgram, _ flags: [String] = []) async throws -> RunningBelay {
@@ -58,7 +58,7 @@ import Testing
     let run = try await begin(belay, ["--on-interrupt", "keep"])
     run.signal(SIGINT)
     try await run.waitToSay("completed acts are kept")
-    try letGo(belay)
+    try release(belay)
     #expect(try await run.end() == 7, "\(run.output)")
     #expect(run.output.contains("belay resume 2") && run.output.contains("belay rollback 2"), "\(run.output)")
     #expect(marks(belay) == ["one", "two"])
@@ -89,7 +89,7 @@ import Testing
     run.signal(SIGHUP)
     try await run.waitToSay("press Ctrl-C again to stop at once")
     run.signal(SIGHUP)
-    try letGo(belay)
+    try release(belay)
     #expect(try await run.end() == 5, "\(run.output)")
     #expect(marks(belay) == ["one", "two", "undo-two", "undo-one"])
   }
@@ -102,7 +102,7 @@ import Testing
     ])
   func lostReaders(reader: String) async throws {
     let belay = try belay()
-    try letGo(belay)
+    try release(belay)
     let words = "run ./three.yaml --yes --verbose"
     let variables = belay.environment
     _ = try await Subprocess(
@@ -126,7 +126,7 @@ import Testing
       let meddling = try await belay.run([command, "last"] + (command == "rollback" ? ["--yes"] : []))
       #expect(meddling.exit == 8, "\(meddling)")
     }
-    try letGo(belay)
+    try release(belay)
     try await Task.sleep(for: .milliseconds(300))
     #expect(marks(belay) == ["one", "two"])
     run.signal(SIGCONT)
@@ -142,7 +142,7 @@ import Testing
     let meddling = try await belay.run(
       "rollback", "last", "--yes", "--settle", "three=done", "--because", "x")
     #expect(meddling.exit == 2 && meddling.says("it never started"), "\(meddling)")
-    try letGo(belay)
+    try release(belay)
     // The act goes on without belay, so belay first asks how it ended.
     let undone = try await belay.run("rollback", "last", "--yes")
     #expect(undone.exit == 0 && undone.says("belay first finds out whether it happened"), "\(undone)")

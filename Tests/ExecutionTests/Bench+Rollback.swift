@@ -77,6 +77,8 @@ extension Bench {
   }
 
   func owed() throws -> [String: String] {
-    Dictionary(try replay().machine.owed.map { ($0.task.step.rawValue, $0.reason) }) { first, _ in first }
+    Dictionary(try replay().machine.stillToUndo.map { ($0.task.step.rawValue, $0.reason) }) { first, _ in
+      first
+    }
   }
 }

@@ -176,7 +176,7 @@ struct Bench {
   /// Makes a plan as belay does, from what is on the nodes.
   func survey(_ transport: FakeTransport) async throws -> Plan {
     try await Survey(
-      transport: transport, observer: try world(transport, approve: { _, _ in .nobody }).observer
+      transport: transport, observer: try world(transport, approve: { _, _ in .unanswered }).observer
     )
     .plan(with: planner, hostKeys: [:])
   }
@@ -191,7 +191,7 @@ struct Bench {
   func start(
     _ transport: FakeTransport, plan made: Plan? = nil, storage: any JournalStorage = DiskStorage(),
     rehearsal: Rehearsal? = nil, begun: @Sendable (Runner) -> Void = { _ in },
-    approve: @escaping ApprovalDesk = { _, _ in .nobody }
+    approve: @escaping ApprovalDesk = { _, _ in .unanswered }
   ) async throws -> ExitCode {
     let plan = try made ?? plan()
     let binding = RunLog.Start(
@@ -208,7 +208,7 @@ struct Bench {
 
   /// Resumes the run from its journal, as another process would.
   func resume(
-    _ transport: FakeTransport, approve: @escaping ApprovalDesk = { _, _ in .nobody }
+    _ transport: FakeTransport, approve: @escaping ApprovalDesk = { _, _ in .unanswered }
   ) async throws -> ExitCode {
     let (journal, contents) = try JournalWriter.open(journalPath)
     let replay = try RunLog.replay(contents.records)
@@ -220,7 +220,7 @@ struct Bench {
 
   func world(
     _ transport: FakeTransport, rehearsal: Rehearsal? = nil,
-    approve: @escaping ApprovalDesk = { _, _ in .nobody }
+    approve: @escaping ApprovalDesk = { _, _ in .unanswered }
   ) throws -> Runner.World {
     guard let system = planner.system, let cluster = planner.cluster else { throw FixtureError("no cluster") }
     var world = Runner.World(

@@ -245,7 +245,7 @@ import Testing
   @Test func aFailedUndoIsNotTolerated() async throws {
     let bench = try Bench(many("max_failures: 1").replacing("echo undo >>", with: "exit 1; echo >>"))
     try await bad(bench, "n2")
-    #expect(try await bench.start(bench.transport()) == .needsPerson)
+    #expect(try await bench.start(bench.transport()) == .needsOperator)
   }
 
   @Test func aCheckMayFailOnSomeNodes() async throws {

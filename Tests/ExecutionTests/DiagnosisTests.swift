@@ -60,7 +60,7 @@ import Transport
             return NodeReport(node: NodeName(name), answer: .unreachable(why: "no route", help: nil))
           }
           if stopped.contains(name) {
-            return NodeReport(node: NodeName(name), answer: .silent("deadline exceeded"))
+            return NodeReport(node: NodeName(name), answer: .noView("deadline exceeded"))
           }
           return NodeReport(
             node: NodeName(name),

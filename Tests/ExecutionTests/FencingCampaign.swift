@@ -163,7 +163,7 @@ private struct FencingCase {
 
   private func takeOver(_ note: LockNote) async throws -> Fence {
     if isTakenUp {
-      return try await lock(hearing: false).take(.takeUp(RunID("A"), host: "desk"), note: note).fence
+      return try await lock(hearing: false).take(.resume(RunID("A"), host: "desk"), note: note).fence
     }
     _ = try await lock(hearing: false).take(.unlock(force: false), note: note)
     return try await lock(hearing: false).take(.begin(RunID("B")), note: note).fence

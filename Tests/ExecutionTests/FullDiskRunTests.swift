@@ -45,7 +45,7 @@ struct FullDiskRunTests {
     let transport = bench.instant(printing: 64 << 10) { name in
       if name == "a49.0" { try disk.fill() }
     }
-    #expect(try await bench.start(transport) == .needsPerson)
+    #expect(try await bench.start(transport) == .needsOperator)
     let replay = try bench.replay()
     #expect(replay.machine.phase == .ended(exit: 6))
     let outcomes = replay.events.compactMap { entry in
@@ -54,7 +54,7 @@ struct FullDiskRunTests {
     let undone = outcomes.prefix { $0 == .undone }.count
     #expect(outcomes.count == 40 && (15..<25).contains(undone), "\(undone) of \(outcomes.count)")
     for outcome in outcomes.dropFirst(undone) {
-      guard case .owed(let reason) = outcome else {
+      guard case .stillToUndo(let reason) = outcome else {
         Issue.record("\(outcome)")
         continue
       }

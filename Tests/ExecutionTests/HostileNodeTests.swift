@@ -43,7 +43,7 @@ import Testing
     let plan = try await bench.survey(transport)
     #expect(plan.before?.membership?.members.count == 4)
     let exit = try await bench.start(transport, plan: plan)
-    #expect(exit == .needsPerson)
+    #expect(exit == .needsOperator)
     let paint = Paint(isOn: false)
     let run = try bench.replay()
     let texts = [
@@ -64,7 +64,7 @@ import Testing
   }
 
   /// An act's own limit may be a second. An undo that was stopped by it would leave the node half changed.
-  @Test(arguments: [("sleep 2", ExitCode.rolledBack), ("exit 124", .needsPerson)])
+  @Test(arguments: [("sleep 2", ExitCode.rolledBack), ("exit 124", .needsOperator)])
   func anUndoGetsMoreTimeThanItsAct(undo: String, exit: ExitCode) async throws {
     let bench = try Bench(
       """
@@ -78,8 +78,8 @@ import Testing
       """)
     #expect(try await bench.start(bench.transport()) == exit)
     let summary = try bench.replay().machine.summary(exit: exit, run: bench.run)
-    let wasStopped = summary.owed.contains { $0.contains("it took longer than 60 s and was stopped") }
-    #expect(wasStopped == (exit == .needsPerson), "\(summary)")
+    let wasStopped = summary.stillToUndo.contains { $0.contains("it took longer than 60 s and was stopped") }
+    #expect(wasStopped == (exit == .needsOperator), "\(summary)")
     #expect(summary.happened.contains(#"$cluster.leader is "n1""#), "\(summary)")
   }
 }

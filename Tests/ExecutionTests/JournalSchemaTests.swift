@@ -48,7 +48,7 @@ import Transport
         purpose: "x",
         observation: agree([
           NodeReport(node: NodeName("n1"), answer: .unreachable(why: "x", help: nil)),
-          NodeReport(node: NodeName("n2"), answer: .silent("x")),
+          NodeReport(node: NodeName("n2"), answer: .noView("x")),
         ])), .guarded(task: task, isUndo: true, verdict: verdict),
       .judged(
         task: task, isUndo: false,
@@ -63,7 +63,7 @@ import Transport
           allowedSigners: "x")), .awaiting(step: task.step),
       .answered(step: task.step, approved: true, by: "x", why: "y"),
       .locked(fence: Fence(cluster: ClusterName("c"), token: 7), after: "x"), .takenOver(by: "x"),
-      .ended(exit: 6, summary: RunSummary(happened: "x", undone: ["y"], owed: ["z"], next: nil)),
+      .ended(exit: 6, summary: RunSummary(happened: "x", undone: ["y"], stillToUndo: ["z"], next: nil)),
     ]
     events.append(.postponed(task: task, node: NodeName("n1"), why: "x"))
     events.append(.moved(from: "x", to: "y"))
@@ -78,7 +78,7 @@ import Transport
     ] {
       events.append(.settled(task: task, as: settlement))
     }
-    for outcome: UndoOutcome in [.undone, .nothingToUndo(why: "x"), .owed(reason: "x")] {
+    for outcome: UndoOutcome in [.undone, .nothingToUndo(why: "x"), .stillToUndo(reason: "x")] {
       events.append(.undoFinished(task: task, outcome: outcome, output: output))
     }
     for restoration: Restoration in [.restored, .differs(["x"]), .unknown(reason: "x")] {

@@ -80,7 +80,7 @@ import Transport
     _ = try await machine.run("touch broken")
     #expect(try await bench.resume(bench.transport()) == .interrupted)
     #expect(bench.acts(on: "n3") == ["stop"], "the data of a running member stays")
-    let wipe = try #require(try bench.replay().machine.lateDebts.last)
+    let wipe = try #require(try bench.replay().machine.deferredWork.last)
     #expect(wipe.why.contains("stop must run first"), "\(wipe)")
     _ = try await machine.run("rm broken")
     #expect(try await bench.resume(bench.transport()) == .done)
@@ -125,7 +125,7 @@ import Transport
   func verificationFails() async throws {
     let bench = try Bench(Self.steps.replacing("run: \"true\" }", with: "run: \"false\" }"))
     // The unreachable node was healthy before the run, so the cluster is not restored.
-    #expect(try await bench.start(off(bench)) == .needsPerson)
+    #expect(try await bench.start(off(bench)) == .needsOperator)
     #expect(bench.acts() == ["one", "undo-one"])
   }
 
@@ -144,7 +144,7 @@ import Transport
     #expect(bench.acts(on: "n3") == acts)
     if exit == .done { return }
     #expect(
-      try bench.replay().machine.lateDebts.first?.why.contains("is a member of the cluster again") == true)
+      try bench.replay().machine.deferredWork.first?.why.contains("is a member of the cluster again") == true)
     bench.lock = GrantedLock(fence: fence(token + 1))
     let word = OperatorRuling(ruling: .never, by: "ann", because: "it came back by itself")
     #expect(try await bench.settle(bench.transport(), [quiet: word]) == .done)
@@ -200,11 +200,11 @@ import Transport
       check: { verify: Check, at: n1, run: "false" }
       """)
     let away = bench.transport { $0.runs("forget.0.undo.1") ? .refuse("no route") : .none }
-    #expect(try await bench.start(away) == .needsPerson)
+    #expect(try await bench.start(away) == .needsOperator)
     let first = try bench.replay().machine
-    #expect(first.restoration == .restored && first.owed.count == 1)
+    #expect(first.restoration == .restored && first.stillToUndo.count == 1)
     // The summary must not contradict the comparison.
-    let ending = first.summary(exit: .needsPerson, run: bench.run).happened
+    let ending = first.summary(exit: .needsOperator, run: bench.run).happened
     #expect(ending.hasSuffix("; the cluster is as it was before the run"), "\(ending)")
     #expect(bench.acts() == ["drop"])
 

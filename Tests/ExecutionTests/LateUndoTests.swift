@@ -52,10 +52,10 @@ import Testing
     "a later rollback removes a copy, cannot restore the file that it replaced, and keeps newer files",
     arguments: [
       ("", "", ExitCode.rolledBack, nil, ""),
-      ("printf old > key", "", .needsPerson, "new", "the plan holds only the SHA-256"),
-      ("", "printf theirs > key", .needsPerson, "theirs", "was changed since the run"),
+      ("printf old > key", "", .needsOperator, "new", "the plan holds only the SHA-256"),
+      ("", "printf theirs > key", .needsOperator, "theirs", "was changed since the run"),
       ("", "rm key", .rolledBack, nil, ""), ("printf old > key", "printf old > key", .rolledBack, "old", ""),
-      ("", "rm key; ln -s view.json key", .needsPerson, nil, "symbolic link"),
+      ("", "rm key; ln -s view.json key", .needsOperator, nil, "symbolic link"),
     ] as [(String, String, ExitCode, String?, String)])
   func copies(_ before: String, _ since: String, _ exit: ExitCode, _ content: String?, _ why: String)
     async throws
@@ -69,7 +69,7 @@ import Testing
     if !since.isEmpty { _ = try await machine.run(since) }
     #expect(try await bench.rollBack(bench.transport()) == exit)
     if !why.contains("link") { #expect(machine.text("key") == content) }
-    let owed = try bench.owed()["copy"] ?? ""
+    let owed = try bench.stillToUndo()["copy"] ?? ""
     #expect(why.isEmpty ? owed.isEmpty : owed.contains(why), "\(owed)")
   }
 
@@ -82,9 +82,9 @@ import Testing
     let machine = try #require(bench.machines[NodeName("n2")])
     _ = try await machine.run("printf old > f")
     let away = bench.transport { $0.runs("file.0.undo.1") ? .refuse("no route") : .none }
-    #expect(try await bench.start(away, plan: try await bench.survey(away)) == .needsPerson)
+    #expect(try await bench.start(away, plan: try await bench.survey(away)) == .needsOperator)
     _ = try await machine.run("printf theirs > f")
-    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsOperator)
     #expect(machine.text("f") == "theirs")
     _ = try await machine.run("printf old > f")
     #expect(try await bench.rollBack(bench.transport()) == .rolledBack, "as before is as good as put back")
@@ -101,8 +101,8 @@ import Testing
       ("true", ExitCode.rolledBack, "x\ny\n", ""),
       // Files created since the run are kept under another name.
       ("echo z > data/z; mkdir log; echo w > log/w", .rolledBack, "x\ny\nz\nw\n", ""),
-      ("rm -r keep", .needsPerson, "y\n", "is no longer there"),
-      ("rm -r log.set-aside-run-1", .needsPerson, "x\n", "is no longer there"),
+      ("rm -r keep", .needsOperator, "y\n", "is no longer there"),
+      ("rm -r log.set-aside-run-1", .needsOperator, "x\n", "is no longer there"),
     ] as [(String, ExitCode, String, String)])
   func wipedAndMovedPaths(_ since: String, _ exit: ExitCode, _ left: String, _ why: String) async throws {
     let (bench, machine) = try await finished(Self.emptied, spare: NodeName("n4"), on: "n4") { machine in
@@ -114,7 +114,7 @@ import Testing
     #expect(try await bench.rollBack(bench.transport()) == exit)
     let files = "data/.x log/y data.made-since-run-1/z log.made-during-run-1/w"
     #expect(try await machine.run("cat \(files) 2>/dev/null").stdout.text == left)
-    let owed = try bench.owed().values.joined()
+    let owed = try bench.stillToUndo().values.joined()
     #expect(why.isEmpty ? owed.isEmpty : owed.contains(why), "\(owed)")
   }
 }

@@ -27,7 +27,7 @@ struct LockNode {
     before = nil
   }
 
-  mutating func letGo(_ token: Int, run: RunID) {
+  mutating func release(_ token: Int, run: RunID) {
     if isOf(token, run, record.note) { record.run = nil }
   }
 

@@ -75,7 +75,7 @@ private struct LockRace {
     let claim: LockClaim =
       switch (Int.random(in: 0..<6, using: &random), dead) {
       case (0, _): .unlock(force: true)
-      case (1, let run?): .takeUp(run, host: "here")
+      case (1, let run?): .resume(run, host: "here")
       default: .begin(RunID("R\(number)"))
       }
     controllers.append(
@@ -113,7 +113,7 @@ private struct LockRace {
         }
       }
     case .givingBack: there.giveBack(controller.ticket.token, run: controller.run, note: controller.note)
-    case .lettingGo: there.letGo(controller.ticket.token, run: controller.run)
+    case .lettingGo: there.release(controller.ticket.token, run: controller.run)
     case .reading, .holding, .over: break
     }
     nodes[node] = there

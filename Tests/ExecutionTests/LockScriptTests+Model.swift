@@ -31,8 +31,8 @@ extension LockScriptTests {
           model.giveBack(token, run: run, note: note)
           try await agree(one, LockScript.giveBack(fence, run: run, note: note), cluster, model)
         case 2:
-          model.letGo(token, run: run)
-          try await agree(one, LockScript.letGo(fence, run: run), cluster, model)
+          model.release(token, run: run)
+          try await agree(one, LockScript.release(fence, run: run), cluster, model)
         default:
           let receipt = Receipt(run: run, name: "act.\(step)")
           let answer = try await cluster.transport().run(

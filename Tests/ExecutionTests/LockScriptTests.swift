@@ -146,7 +146,7 @@ import Transport
         command: Receipt(run: RunID("x"), name: "a.0").runCommand("echo x >> acts", timeoutSeconds: 9)))
     #expect(Receipt.read(plain).state == .done(exit: 0))
 
-    let (fence, _) = try await lock.take(.takeUp(RunID("A"), host: "laptop"), note: Self.note("A"))
+    let (fence, _) = try await lock.take(.resume(RunID("A"), host: "laptop"), note: Self.note("A"))
     #expect(fence.token == 2)
     #expect(try await cluster.act(1, run: "A", on: "n2", "echo a >> acts") == .outranked(token: 2, run: "A"))
     #expect(cluster.text("n2", "acts") == "x\n")
@@ -252,7 +252,7 @@ import Transport
     await #expect(throws: LockRefusal.self) {
       try await cluster.lock().take(.begin(RunID("A")), note: Self.note("A"))
     }
-    #expect(await cluster.lock().read().silent[NodeName("n1")]?.contains("damaged") == true)
+    #expect(await cluster.lock().read().failures[NodeName("n1")]?.contains("damaged") == true)
     guard case .unknown(let reason) = try await cluster.act(9, run: "A", on: "n1", "echo x >> acts") else {
       Issue.record("an act passed")
       return

@@ -14,7 +14,7 @@ import Transport
     for (name, text) in zip(view.members, nodes) {
       let words = text.split(separator: " ").map(String.init)
       guard let token = Int(words[0]) else {
-        view.silent[name] = "off"
+        view.failures[name] = "off"
         continue
       }
       let run = words.count > 1 && words[1] != "-" ? RunID(words[1]) : nil
@@ -36,8 +36,8 @@ import Transport
 
   private static let note = LockNote(by: "ops", host: "laptop")
   private static let begin = LockClaim.begin(RunID("N"))
-  private static let again = LockClaim.takeUp(RunID("A"), host: "laptop")
-  private static let elsewhere = LockClaim.takeUp(RunID("A"), host: "desk")
+  private static let again = LockClaim.resume(RunID("A"), host: "laptop")
+  private static let elsewhere = LockClaim.resume(RunID("A"), host: "desk")
 
   static let rows = [
     Row(nodes: ["0", "0", "0"], claim: begin, answer: "take 1 over 0", why: "never held"),
@@ -100,7 +100,7 @@ import Transport
       case .tooFew: return "too few"
       case .held(let holding): return "held by \(holding.run)"
       case .alive(let holding): return "\(holding.run) may live"
-      case .outrun: return "outrun"
+      case .lostRace: return "lostRace"
       case .barred: return "barred"
       case .occupied: return "occupied"
       case .exhausted: return "exhausted"

@@ -93,7 +93,7 @@ private final class LeapingClock: RunClock {
     Self.sleeping(&bench, at: "undoIntended", "two") { bench in
       if isWorse { try? bench.show(on: NodeName("n2"), unhealthy: [NodeName("n2")]) }
     }
-    #expect(try await bench.start(bench.transport()) == (isWorse ? .needsPerson : .rolledBack))
+    #expect(try await bench.start(bench.transport()) == (isWorse ? .needsOperator : .rolledBack))
     #expect(bench.acts().contains("undo-two") == !isWorse)
   }
 
@@ -158,7 +158,9 @@ private final class LeapingClock: RunClock {
     #expect(exit == (comesBack ? end : .interrupted))
     if !comesBack {
       let machine = try bench.replay().machine
-      #expect(machine.owed.isEmpty && machine.undecided.isEmpty && machine.pause?.contains("no node") == true)
+      #expect(
+        machine.stillToUndo.isEmpty && machine.undecided.isEmpty && machine.pause?.contains("no node") == true
+      )
       #expect(outage == .inUndo || machine.firstFailure == nil)
       #expect(try await bench.resume(bench.transport()) == end)
     }

@@ -18,7 +18,7 @@ import Testing
       """)
     try bench.show(on: Bench.names[0], unhealthy: [Bench.names[0]])
     // A member that was healthy in the plan is not healthy now. No undo can repair that.
-    #expect(try await bench.start(bench.transport()) == .needsPerson)
+    #expect(try await bench.start(bench.transport()) == .needsOperator)
     #expect(bench.acts(on: "n2") == ["n2", "undo-n2"] && bench.acts(on: "n1") == [])
   }
 

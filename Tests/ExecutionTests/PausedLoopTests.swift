@@ -43,7 +43,7 @@ import Testing
     #expect(machine.openTurns.map(\.node.rawValue) == ["n2", "n3"])
     let summary = machine.summary(exit: .interrupted, run: bench.run)
     #expect(summary.happened.contains("finished: n1; still to do: n2, n3"), "\(summary)")
-    #expect(summary.undone == ["rolling.n2.act"] && summary.owed == [])
+    #expect(summary.undone == ["rolling.n2.act"] && summary.stillToUndo == [])
     #expect(summary.next?.contains("belay resume run-1 --skip n2") == true, "\(summary)")
 
     #expect(try await bench.resume(bench.transport()) == .interrupted, "it fails again")
@@ -78,7 +78,7 @@ import Testing
     try await bench.type("touch stuck")
     #expect(try await bench.start(bench.transport()) == .interrupted)
     let machine = try bench.replay().machine
-    #expect(machine.owed.map(\.task.step.rawValue) == ["rolling.n2.act"])
+    #expect(machine.stillToUndo.map(\.task.step.rawValue) == ["rolling.n2.act"])
     #expect(machine.mayBeHalfDone, "the run keeps the lock")
     try await bench.type("rm stuck bad-n2")
     #expect(try await bench.resume(bench.transport()) == .done)
@@ -125,7 +125,7 @@ import Testing
     let bench = try await bench(failingOn: "n2")
     #expect(try await bench.start(bench.transport()) == .interrupted)
     let machine = try bench.replay().machine
-    var now = try #require(machine.lastSeen)
+    var now = try #require(machine.lastMembership)
     #expect(machine.replacedNodes(in: now) == [])
     for index in now.members.indices { now.members[index].id = MemberID("new-\(index)") }
     #expect(machine.replacedNodes(in: now).map(\.rawValue) == ["n2", "n3"], "n1 is finished")
@@ -190,7 +190,7 @@ import Testing
         try machine.apply(.settled(task: task, as: settlement))
       case .undo(let task):
         try machine.apply(.undoIntended(task: task, node: NodeName("n1"), command: "u", attempt: 1))
-        let outcome = pick(UndoOutcome.undone, [.owed(reason: "o")], isLucky)
+        let outcome = pick(UndoOutcome.undone, [.stillToUndo(reason: "o")], isLucky)
         if outcome == .undone { inPlace.remove(task) }
         try machine.apply(.undoFinished(task: task, outcome: outcome, output: TaskOutput()))
       case .rollBack(let reason): try machine.apply(.unwinding(reason: reason))

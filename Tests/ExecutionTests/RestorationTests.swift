@@ -8,7 +8,7 @@ import Testing
   private enum State: Sendable {
     /// The node gives a view with this health and these facts.
     case answers(Bool, Value.Object)
-    case silent, unreachable
+    case noView, unreachable
   }
 
   private static func cluster(_ third: State) -> Observation {
@@ -22,7 +22,7 @@ import Testing
         if name == "n3" { state = third }
         let answer: NodeReport.Answer =
           switch state {
-          case .silent: .silent("connection refused")
+          case .noView: .noView("connection refused")
           case .unreachable: .unreachable(why: "no route", help: nil)
           case .answers(let isHealthy, let own):
             .view(
@@ -41,9 +41,9 @@ import Testing
       (State.answers(true, [:]), State.answers(true, [:]), nil, [String]()),
       (.answers(true, [:]), .answers(false, [:]), nil, ["n3 was healthy and is unhealthy"]),
       // A replica that lagged but answered reads now refuses connections.
-      (.answers(false, [:]), .silent, nil, ["n3 answered, and does not answer now"]),
+      (.answers(false, [:]), .noView, nil, ["n3 answered, and does not answer now"]),
       (.answers(false, [:]), .unreachable, nil, ["n3 answered, and does not answer now"]),
-      (.silent, .silent, nil, []), (.silent, .answers(true, ["state": "running"]), nil, []),
+      (.noView, .noView, nil, []), (.noView, .answers(true, ["state": "running"]), nil, []),
       // If the view has a `state`, it is compared.
       (
         .answers(false, ["state": "running"]), .answers(false, ["state": "stopped"]), nil,
@@ -84,11 +84,11 @@ import Testing
     "guarantee 6: where no members were agreed on before the run, each node must answer as it did",
     arguments: [
       (remains(view(false)), remains(view(false)), Restoration.restored),
-      (remains(view(false)), remains(.silent("refused")), .differs(["n1 answered, and does not answer now"])),
+      (remains(view(false)), remains(.noView("refused")), .differs(["n1 answered, and does not answer now"])),
       (remains(view(false)), remains(view(false, ["n1"])), .differs(["n1 lists other members than before"])),
-      (remains(.silent("refused")), remains(.silent("refused")), .restored),
+      (remains(.noView("refused")), remains(.noView("refused")), .restored),
       (
-        remains(.silent("refused")), remains(view(true)),
+        remains(.noView("refused")), remains(view(true)),
         .differs(["n1 gave no answer before the run, and gives one now"])
       ),
     ])

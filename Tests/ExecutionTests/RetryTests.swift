@@ -88,7 +88,9 @@ import Transport
   }
 
   /// The process that writes the receipt is killed, so the outcome stays unknown.
-  @Test(arguments: [("retries: 2", ExitCode.done, ["one", "one"]), ("", .needsPerson, ["one", "undo-one"])])
+  @Test(arguments: [
+    ("retries: 2", ExitCode.done, ["one", "one"]), ("", .needsOperator, ["one", "undo-one"]),
+  ])
   func anIdempotentActIsRetriedAfterAnUnknownOutcome(
     retries: String, exit: ExitCode, acts: [String]
   ) async throws {

@@ -50,7 +50,7 @@ extension RunMachine {
     try run.start("check")
     try run.apply(.finished(task: key("check"), outcome: .failed(reason: "no"), output: TaskOutput()))
     try run.apply(.unwinding(reason: "no"))
-    try run.undo(("third", .owed(reason: "unreachable")), ("first", .undone))
+    try run.undo(("third", .stillToUndo(reason: "unreachable")), ("first", .undone))
     try run.apply(.compared(restoration: .differs(["left over: n4"])))
     try run.end(6)
     return run
@@ -97,7 +97,7 @@ extension RunMachine {
     try run.undo(("third", .undone))
     try run.apply(.compared(restoration: .restored))
     try run.end(5)
-    #expect(run.owed.isEmpty && !run.hasPendingWork)
+    #expect(run.stillToUndo.isEmpty && !run.hasPendingWork)
   }
 
   @Test func anUndoThatFailedTwiceCanBeRetried() throws {
@@ -105,14 +105,15 @@ extension RunMachine {
     for attempt in 2...3 {
       try run.reopen()
       try run.apply(.unwinding(reason: "again"))
-      try run.undo(("third", .owed(reason: "still unreachable")))
+      try run.undo(("third", .stillToUndo(reason: "still unreachable")))
       try run.apply(.compared(restoration: .unknown(reason: "no member is reachable")))
       try run.end(6)
       #expect(run.undoAttempts[key("third")] == attempt)
     }
-    let summary = run.summary(exit: .needsPerson, run: RunID("r"))
-    #expect(summary.owed.contains("undo of third: still unreachable"))
-    #expect(summary.owed.contains("the cluster could not be compared with before: no member is reachable"))
+    let summary = run.summary(exit: .needsOperator, run: RunID("r"))
+    #expect(summary.stillToUndo.contains("undo of third: still unreachable"))
+    #expect(
+      summary.stillToUndo.contains("the cluster could not be compared with before: no member is reachable"))
     #expect(summary.next == "belay rollback r")
   }
 
@@ -147,7 +148,7 @@ extension RunMachine {
     try run.apply(.interrupted(reason: "Ctrl-C"))
     try run.apply(.unwinding(reason: "Ctrl-C"))
     let refused = RunEvent.undoFinished(
-      task: key("start"), outcome: .owed(reason: "quorum"), output: TaskOutput())
+      task: key("start"), outcome: .stillToUndo(reason: "quorum"), output: TaskOutput())
     try run.apply(refused)
     #expect(run.undoBefore(key("write")) == key("start") && run.undoBefore(key("join")) == nil)
     try run.undo(("join", .undone))
@@ -160,7 +161,7 @@ extension RunMachine {
   @Test func anUnknownOutcomeIsCheckedAgain() throws {
     var run = try RunMachine.undecidable()
     try run.apply(.unwinding(reason: "third"))
-    try run.undo(("third", .owed(reason: "x")), ("first", .undone))
+    try run.undo(("third", .stillToUndo(reason: "x")), ("first", .undone))
     try run.apply(.compared(restoration: .restored))
     try run.end(6)
     try run.reopen()

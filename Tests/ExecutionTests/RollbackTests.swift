@@ -43,7 +43,7 @@ import Transport
     #expect(try await machine.run("cat f; stat -c %a f").stdout.text == "old600\n")
     let replay = try bench.replay()
     #expect(replay.machine.phase == .ended(exit: 5) && replay.machine.restoration == .restored)
-    #expect(RollbackPlan.needlessness(of: replay.machine) != nil)
+    #expect(RollbackPlan.reasonForNoRollback(of: replay.machine) != nil)
     // The rollback continues the same journal, and keeps all earlier records.
     let records = try JournalReader.read(bench.journalPath).records
     #expect(records.contains { $0.head == head })
@@ -63,10 +63,10 @@ import Transport
     _ = try await machine.run("printf theirs > f")
     let plan = try await bench.rollback(bench.transport())
     #expect(plan.undos.first?.obstacle?.contains("was changed since the run") == true)
-    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsOperator)
     #expect(machine.text("f") == "theirs")
     #expect(bench.acts() == ["one", "two", "undo-two", "undo-one"], "the others are undone all the same")
-    #expect(try bench.owed()["file"]?.contains("was changed since the run") == true)
+    #expect(try bench.stillToUndo()["file"]?.contains("was changed since the run") == true)
 
     _ = try await machine.run("printf new > f")
     #expect(try await bench.rollBack(bench.transport()) == .rolledBack)
@@ -80,7 +80,7 @@ import Transport
     let away = bench.transport {
       $0.node == NodeName("n2") && $0.runs("file.0.undo.1") ? .refuse("no route") : .none
     }
-    #expect(try await bench.start(away) == .needsPerson)
+    #expect(try await bench.start(away) == .needsOperator)
     let pendingWork = try bench.replay().machine.pendingWork
     #expect(pendingWork.map(\.kind) == [.undo] && pendingWork[0].node == NodeName("n2"))
     #expect(
@@ -142,8 +142,8 @@ import Transport
   @Test("guarantee 6: a member that is gone, or another one by that name, is not removed by an old run")
   func membersOfOthers() async throws {
     for (now, exit, text) in [
-      ([("n1", "n1"), ("n2", "n2")], ExitCode.needsPerson, "the cluster does not show its effect"),
-      ([("n1", "n1"), ("n2", "n2"), ("n3", "other")], .needsPerson, "has been replaced"),
+      ([("n1", "n1"), ("n2", "n2")], ExitCode.needsOperator, "the cluster does not show its effect"),
+      ([("n1", "n1"), ("n2", "n2"), ("n3", "other")], .needsOperator, "has been replaced"),
     ] {
       let bench = try await finished(Self.removal)
       try bench.show(members: now)
@@ -169,7 +169,7 @@ import Transport
       return .none
     }
     let began = ContinuousClock.now
-    #expect(try await bench.start(transport, plan: try await bench.survey(transport)) == .needsPerson)
+    #expect(try await bench.start(transport, plan: try await bench.survey(transport)) == .needsOperator)
     #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
     #expect(began.duration(to: .now) < .seconds(20), "it was waited for")
   }
@@ -179,12 +179,12 @@ import Transport
     var bench = try await finished()
     bench.offline = .zero
     try bench.show(members: [("n1", "n1"), ("n2", "n2")])
-    #expect(try await bench.rollBack(bench.transport()) == .needsPerson)
+    #expect(try await bench.rollBack(bench.transport()) == .needsOperator)
     #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
     let minority = bench.transport {
       $0.isObservation && $0.node != NodeName("n1") ? .refuse("no route") : .none
     }
-    #expect(try await bench.rollBack(minority) == .needsPerson)
+    #expect(try await bench.rollBack(minority) == .needsOperator)
     guard case .unknown? = try bench.replay().machine.restoration else {
       Issue.record("a minority answered, yet it is known")
       return

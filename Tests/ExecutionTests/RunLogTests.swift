@@ -34,7 +34,7 @@ import Testing
     let verdict = GuardVerdict(
       decision: .transferFirst, reason: "r", voters: 3, healthy: 2, quorumBefore: 2, quorumAfter: 2,
       margin: -1)
-    let summary = RunSummary(happened: "h", undone: ["a"], owed: ["b"], next: "belay show r")
+    let summary = RunSummary(happened: "h", undone: ["a"], stillToUndo: ["b"], next: "belay show r")
     let events: [RunEvent] = [
       .observed(purpose: "when of late", observation: Bench.observation),
       .guarded(task: task, isUndo: false, verdict: verdict),
@@ -47,7 +47,7 @@ import Testing
       .unwinding(reason: "f"),
       .undoIntended(task: task, node: NodeName("n2"), command: "true", attempt: 1),
       .resumed(by: "me"),
-      .undoFinished(task: task, outcome: .owed(reason: "o"), output: output),
+      .undoFinished(task: task, outcome: .stillToUndo(reason: "o"), output: output),
       .compared(restoration: .differs(["missing: n3"])),
       .ended(exit: 6, summary: summary),
     ]

@@ -50,7 +50,7 @@ import Testing
         .finished(task: $0, outcome: outcome(), output: TaskOutput(exit: 0, stdout: "o"))
       }
       choices += machine.runningUndos.map {
-        .undoFinished(task: $0, outcome: pick([.undone, .owed(reason: "o")]), output: TaskOutput())
+        .undoFinished(task: $0, outcome: pick([.undone, .stillToUndo(reason: "o")]), output: TaskOutput())
       }
       for action in machine.actions {
         switch action {
@@ -149,7 +149,7 @@ import Testing
         #expect(!open.contains(where: later.contains), "\(task) before what was built on it: seed \(seed)")
       case .ended(let exit, _):
         #expect(machine.running.isEmpty && machine.runningUndos.isEmpty, "seed \(seed)")
-        let isClean = machine.owed.isEmpty && machine.undecided.isEmpty
+        let isClean = machine.stillToUndo.isEmpty && machine.undecided.isEmpty
         switch exit {
         case 0:
           #expect(machine.plan.steps.allSatisfy { machine.isPassed($0) }, "seed \(seed)")

@@ -111,7 +111,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
   @Test(
     "guarantee 6: a pending undo, or a cluster that differs, needs an operator",
     arguments: [
-      (UndoOutcome.owed(reason: "unreachable"), Restoration.restored, 6),
+      (UndoOutcome.stillToUndo(reason: "unreachable"), Restoration.restored, 6),
       (.undone, .differs(["missing: n3"]), 6), (.undone, .unknown(reason: "no member is reachable"), 6),
       (.nothingToUndo(why: "it never came"), .restored, 5),
     ])
@@ -123,8 +123,8 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.undoes("first", outcome)
     try run.apply(.compared(restoration: restoration))
     try run.ends(exit)
-    let summary = run.summary(exit: exit == 5 ? .rolledBack : .needsPerson, run: RunID("r"))
-    #expect(summary.owed.isEmpty == (exit == 5))
+    let summary = run.summary(exit: exit == 5 ? .rolledBack : .needsOperator, run: RunID("r"))
+    #expect(summary.stillToUndo.isEmpty == (exit == 5))
   }
 
   @Test func aFailedUndoDoesNotStopTheOthers() throws {
@@ -133,7 +133,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.start("check")
     try run.finish("check", .failed(reason: "no"))
     try run.apply(.unwinding(reason: "no"))
-    try run.undoes("third", .owed(reason: "unreachable"))
+    try run.undoes("third", .stillToUndo(reason: "unreachable"))
     try run.undoes("first")
   }
 

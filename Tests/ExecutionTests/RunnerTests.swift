@@ -152,9 +152,9 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
       }
       return .none
     }
-    #expect(try await bench.start(transport) == (isBackSoon ? .rolledBack : .needsPerson))
+    #expect(try await bench.start(transport) == (isBackSoon ? .rolledBack : .needsOperator))
     #expect(bench.acts(on: "n2") == (isBackSoon ? ["undo-one"] : []))
-    let owed = try bench.replay().machine.owed
+    let owed = try bench.replay().machine.stillToUndo
     #expect(owed.map(\.task.step) == (isBackSoon ? [] : [StepID("one")]))
     #expect(owed.allSatisfy { $0.reason.contains("restart n2 is unsafe") })
     #expect(looks.withLock { $0 } < 40, "it is not waited for without end")
@@ -166,13 +166,13 @@ private func failed(_ status: Int = 1) -> FakeTransport.Interference {
     let transport = bench.transport { request in
       request.runs("two.0.undo.1") ? .refuse("no route to n1") : .none
     }
-    #expect(try await bench.start(transport) == .needsPerson)
+    #expect(try await bench.start(transport) == .needsOperator)
     // The other acts are undone anyway.
     #expect(bench.acts() == ["one", "two", "undo-one"])
     let replay = try bench.replay()
-    #expect(replay.machine.owed.map(\.task.step) == [StepID("two")])
-    let summary = replay.machine.summary(exit: .needsPerson, run: bench.run)
-    #expect(summary.owed == ["undo of two: n1: no route to n1"])
+    #expect(replay.machine.stillToUndo.map(\.task.step) == [StepID("two")])
+    let summary = replay.machine.summary(exit: .needsOperator, run: bench.run)
+    #expect(summary.stillToUndo == ["undo of two: n1: no route to n1"])
   }
 
   @Test("guarantee 4: a lost answer is settled by the receipt, and the act is not run again")

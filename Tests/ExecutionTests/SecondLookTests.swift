@@ -61,6 +61,6 @@ import Testing
     let end = try await bench.start(transport, plan: try await bench.survey(transport))
     #expect(bench.acts(on: "n4") == (comes ? ["remove id-n4"] : []))
     // The fake cluster does not remove the member, so it stays there if it has come.
-    #expect(end == (comes ? .needsPerson : .rolledBack))
+    #expect(end == (comes ? .needsOperator : .rolledBack))
   }
 }

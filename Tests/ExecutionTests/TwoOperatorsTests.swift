@@ -124,7 +124,7 @@ struct TwoOperatorsTests {
     } catch {
       guard case .tooFew(let view) = error else { throw error }
       #expect(view.barred.count == 3)
-      let said = try #require(view.silent[NodeName("n1")])
+      let said = try #require(view.failures[NodeName("n1")])
       #expect(
         said.contains("sudo install -d -m 2775 -g GROUP \(scratch.path(of: "n1"))/belay/locks "), "\(said)")
       // The operator can type the command as it is, and it works.
@@ -148,7 +148,7 @@ struct TwoOperatorsTests {
     }
     let view = await Self.lock(scratch, Logins.alice).read()
     #expect(view.answered == 0 && view.barred.count == 3)
-    #expect(view.silent[NodeName("n1")]?.contains("sudo chmod a+x") == true)
+    #expect(view.failures[NodeName("n1")]?.contains("sudo chmod a+x") == true)
     #expect(fence.token == 1)
   }
 
@@ -175,7 +175,7 @@ struct TwoOperatorsTests {
       CommandRequest(node: NodeName("n1"), command: act))
     #expect(Receipt.read(done).state == .done(exit: 0), "\(done)")
     let bob = Self.lock(scratch, Logins.bob)
-    let taken = try await bob.take(.takeUp(RunID("A"), host: "laptop"), note: Self.note("A")).fence
+    let taken = try await bob.take(.resume(RunID("A"), host: "laptop"), note: Self.note("A")).fence
     let held = HeldLock(bob, fence: taken, run: RunID("A"), note: Self.note("A"))
     do {
       try await held.prepare(for: [NodeName("n1")])
@@ -203,7 +203,7 @@ struct TwoOperatorsTests {
     await #expect(throws: LockRefusal.self) { try await bob.take(.begin(RunID("B")), note: Self.note("B")) }
     // This run took the lock with another membership. Once it observes the current one, it must not act.
     let late = Self.lock(scratch, Logins.bob, members: ["n4", "n5"])
-    _ = await alice.letGo(Fence(cluster: ClusterName("c"), token: 1), run: RunID("A"))
+    _ = await alice.release(Fence(cluster: ClusterName("c"), token: 1), run: RunID("A"))
     let (fence, _) = try await late.take(.begin(RunID("L")), note: Self.note("L"))
     _ = try await Self.lock(scratch, Logins.alice, members: ["n1", "n2", "n3"]).take(
       .begin(RunID("A2")), note: Self.note("A2"))

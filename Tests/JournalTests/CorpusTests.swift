@@ -60,7 +60,7 @@ import Testing
     let summary = replay.events.compactMap { entry -> RunSummary? in
       if case .ended(_, let summary) = entry.event { summary } else { nil }
     }.last
-    #expect((summary?.owed.count ?? 0) == sample.owed)
+    #expect((summary?.stillToUndo.count ?? 0) == sample.stillToUndo)
   }
 
   /// A journal that no test reads could become unreadable without notice.

@@ -25,7 +25,7 @@ private func unreachable(_ node: String) -> NodeReport {
 }
 
 private func silent(_ node: String) -> NodeReport {
-  NodeReport(node: NodeName(node), answer: .silent("exit status 1"))
+  NodeReport(node: NodeName(node), answer: .noView("exit status 1"))
 }
 
 extension Observation {

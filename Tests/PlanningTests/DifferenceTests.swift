@@ -53,10 +53,10 @@ import Testing
     Change("bastion", "ssh.jump was [\"gate\"] and is absent") { $0.nodes[0].ssh.jump = ["gate"] },
     Change("another host", "ssh.host was \"h\"") { $0.nodes[0].ssh.host = "h" },
     Change("danger", "what will be lost was all of it and is nothing") { $0.danger = "all of it" },
-    Change("approval", "it was to be approved by 2 of s and is by nobody") {
+    Change("approval", "it needed approval by 2 of s, and now needs no approval") {
       $0.approval = PlanApproval(required: 2, allowedSigners: "s")
     },
-    Change("author", "it was to be approved by") {
+    Change("author", "it needed approval by") {
       $0.approval = PlanApproval(required: 2, allowedSigners: "s", author: "a")
     },
     Change("step gone", "step more (") { plan in

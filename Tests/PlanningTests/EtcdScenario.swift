@@ -77,7 +77,7 @@ struct EtcdScenario {
         if unreachable.contains(name) {
           return NodeReport(node: node, answer: .unreachable(why: "no route", help: nil))
         }
-        if stopped.contains(name) { return NodeReport(node: node, answer: .silent("connection refused")) }
+        if stopped.contains(name) { return NodeReport(node: node, answer: .noView("connection refused")) }
         return NodeReport(
           node: node,
           answer: .view(

@@ -72,7 +72,7 @@ import Testing
 
   @Test func afterTheEndControlCPromisesNothing() throws {
     var live = try progress(before: "no step, so all are done")
-    let summary = RunSummary(happened: "x", undone: [], owed: [], next: nil)
+    let summary = RunSummary(happened: "x", undone: [], stillToUndo: [], next: nil)
     _ = live.take(.ended(exit: 0, summary: summary), at: 2)
     #expect(promise(live) == "  the run has ended")
   }

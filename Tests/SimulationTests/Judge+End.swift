@@ -16,7 +16,7 @@ extension Judge {
       if identity(before) != identity(world.cluster.members) {
         object("guarantee 6: exit 5, and the members are \(world.cluster.members)")
       }
-    case .needsPerson: checkDebts()
+    case .needsOperator: checkDebts()
     // All other acts must be done.
     case .interrupted where isOnlyWaiting: checkDone(besides: waiting)
     case .interrupted where runbook.steps.contains { $0.turn != nil }: checkPause()
@@ -31,7 +31,7 @@ extension Judge {
     for event in events {
       switch event {
       case .finished(let task, .unnecessary, _): needless.insert("\(task.step)")
-      case .undoFinished(let task, .owed, _): owed.insert("\(task.step)")
+      case .undoFinished(let task, .stillToUndo, _): owed.insert("\(task.step)")
       default: break
       }
     }
@@ -118,7 +118,7 @@ extension Judge {
   /// Whether an undo is pending because a guard refused it.
   var isBlockedByAGuard: Bool {
     guard case .ended(_, let summary)? = events.last else { return false }
-    return summary.owed.contains { $0.contains(" is unsafe: ") }
+    return summary.stillToUndo.contains { $0.contains(" is unsafe: ") }
   }
 
   /// Every effect that is still there must be listed as pending, and the list must not be empty.
@@ -127,11 +127,13 @@ extension Judge {
     for key in inPlace.sorted() {
       guard let step = runbook.step(ofKey: key), step.undo != .none else { continue }
       let owner = step.coveredBy ?? step.id
-      if !summary.owed.contains(where: { names($0, owner) || names($0, step.id) }) {
-        object("guarantee 6: exit 6, and \(key) is still there but not owed: \(summary.owed)")
+      if !summary.stillToUndo.contains(where: { names($0, owner) || names($0, step.id) }) {
+        object(
+          "guarantee 6: exit 6, and \(key) is still there but not listed as still to undo: \(summary.stillToUndo)"
+        )
       }
     }
-    if summary.owed.isEmpty { object("exit 6, and nothing is pending") }
+    if summary.stillToUndo.isEmpty { object("exit 6, and nothing is pending") }
   }
 
   private func names(_ text: String, _ step: String) -> Bool {

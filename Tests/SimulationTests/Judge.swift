@@ -170,9 +170,9 @@ final class Judge {
   }
 
   /// The events on the disk count, even if the controller died before reporting them.
-  func takeUp(_ found: [RunEvent], _ machine: RunMachine) {
+  func resume(_ found: [RunEvent], _ machine: RunMachine) {
     events = found
-    owedSteps.formUnion(machine.owed.map { "\($0.task.step)" })
+    owedSteps.formUnion(machine.stillToUndo.map { "\($0.task.step)" })
   }
 
   func heard(_ event: RunEvent, from controller: Controller) {
@@ -192,7 +192,7 @@ final class Judge {
     case .unwinding: turnedBackAt = world.moments
     // Pending undos are tried again.
     case .reopened: owedSteps = []
-    case .undoFinished(let task, .owed, _): owedSteps.insert("\(task.step)")
+    case .undoFinished(let task, .stillToUndo, _): owedSteps.insert("\(task.step)")
     default: break
     }
   }

@@ -135,7 +135,7 @@ final class Simulation {
   }
 
   /// `rollsBack`: roll the run back, even if it has ended.
-  private func takeUp(
+  private func resume(
     _ death: Controller.Death? = nil, fault: MountedDisk.Fault? = nil, rollsBack: Bool = false
   ) throws -> End {
     world.controller?.die()
@@ -147,15 +147,15 @@ final class Simulation {
       _ = try JournalRepair.repair(path, storage: controller.storage)
       let (journal, contents) = try JournalWriter.open(path, storage: controller.storage)
       let replay = try RunLog.replay(contents.records)
-      controller.world.judge.takeUp(replay.events.map(\.event), replay.machine)
+      controller.world.judge.resume(replay.events.map(\.event), replay.machine)
       if case .ended(let exit) = replay.machine.phase,
-        !rollsBack || RollbackPlan.needlessness(of: replay.machine) != nil
+        !rollsBack || RollbackPlan.reasonForNoRollback(of: replay.machine) != nil
       {
         throw HasEnded(exit: exit)
       }
       let runner = Runner(
         world: try scenario.world(controller), machine: replay.machine, journal: journal)
-      if rollsBack, RollbackPlan.needlessness(of: replay.machine) == nil {
+      if rollsBack, RollbackPlan.reasonForNoRollback(of: replay.machine) == nil {
         await runner.reopen(by: "tester", why: "it was not wanted after all")
       } else {
         await runner.resumed(by: "tester")
@@ -221,7 +221,7 @@ final class Simulation {
 
   /// Whether to roll back a finished run. At most once, and only after the judge has checked its end.
   private func isWantedBack(_ exit: ExitCode) -> Bool {
-    guard [.done, .needsPerson].contains(exit) || exit == .interrupted && world.judge.isOnlyWaiting,
+    guard [.done, .needsOperator].contains(exit) || exit == .interrupted && world.judge.isOnlyWaiting,
       !wasWantedBack, world.happens(world.weather.rollbacks)
     else { return false }
     wasWantedBack = true

@@ -160,7 +160,7 @@ final class World: @unchecked Sendable {
 
   func answerQuestion() -> ApprovalAnswer {
     if !happens(weather.absences) { return .approved(by: "a person") }
-    return pick(0...1) == 0 ? .denied(by: "a person", why: "no") : .nobody
+    return pick(0...1) == 0 ? .denied(by: "a person", why: "no") : .unanswered
   }
 
   /// Simulates Ctrl-C.

@@ -56,11 +56,11 @@ extension Workspace {
     let now = reviewed.changesSomething ? planner.approval : nil
     guard now != reviewed.approval else { return }
     func told(_ approval: PlanApproval?) -> String {
-      approval.map { "\($0.people) of \($0.allowedSigners)" } ?? "nobody"
+      approval.map { "\($0.people) of \($0.allowedSigners)" } ?? "no approval"
     }
     throw Stop(
       .changed,
-      "the plan was to be approved by \(told(reviewed.approval)), and now needs \(told(now)); nothing was changed",
+      "the plan needed \(told(reviewed.approval)), and now needs \(told(now)); nothing was changed",
       help: "make and review a new plan")
   }
 }

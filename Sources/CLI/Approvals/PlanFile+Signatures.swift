@@ -57,7 +57,7 @@ extension PlanFile {
     }
     try await take(authorSignature, .author, from: "the author's signature")
     guard let author = signatures.first, author.principals.contains(approval.author ?? "") else {
-      let why = unusable.first?.why ?? "it is of \(signatures.first?.person ?? "nobody")"
+      let why = unusable.first?.why ?? "it is of \(signatures.first?.person ?? "an unknown signer")"
       throw Stop(
         .refused,
         "the author's signature does not prove that \(approval.author ?? "somebody") made \(path): \(why); "
@@ -146,7 +146,7 @@ extension Plan {
       throw Stop(
         .refused,
         "this plan can never be applied: it needs \(approval.people) besides \(key.person), and \(path) names "
-          + (others.isEmpty ? "nobody else" : "only \(others.sorted().commaList)"),
+          + (others.isEmpty ? "no other signer" : "only \(others.sorted().commaList)"),
         help: "ask for fewer, or have more people added to \(path)")
     }
     return key

@@ -56,7 +56,7 @@ extension LockView {
             + (lastNote.unlocking ?? "last held by run \(lastNote.run), \(lastNote.by) on \(lastNote.host)"))
       }
     }
-    lines += silence.map { "  no answer: \($0)" }
+    lines += failureTexts.map { "  no answer: \($0)" }
     return lines.map(visible).joined(separator: "\n")
   }
 
@@ -72,7 +72,7 @@ extension LockView {
       "format": 1, "cluster": cluster, "state": state, "token": token, "run": holding?.run,
       "by": holding?.note.by, "host": holding?.note.host, "pid": holding?.note.processID,
       "since": holding?.note.since, "lease_seconds": holding?.leaseSeconds,
-      "nodes": Value.object(.init(nodes)), "silent": silence,
+      "nodes": Value.object(.init(nodes)), "silent": failureTexts,
     ])
   }
 }
@@ -84,7 +84,7 @@ extension Stop {
     case .tooFew(let view) where !view.barred.isEmpty:
       self.init(
         .refused, "this login may not write the lock files on the nodes; nothing was changed",
-        details: view.silence
+        details: view.failureTexts
       )
     case .barred(let obstacles):
       self.init(
@@ -98,7 +98,7 @@ extension Stop {
         view.answered == 0
           ? "no node could be reached; nothing was changed"
           : "\(view.answered) of \(view.members.count) members of \(cluster) answered, and its lock needs \(view.majority); nothing was changed",
-        details: view.silence,
+        details: view.failureTexts,
         help: view.helps.min { $0.key < $1.key }?.value
           ?? "start more members, or remove lost members from the inventory")
     case .held(let holding):
@@ -114,7 +114,7 @@ extension Stop {
       self.init(
         .busy, "run \(holding.run) may still be running", details: holding.details,
         help: "stop it there, or wait until its last heartbeat is \(ClusterLock.leaseSeconds) s old")
-    case .outrun(let holding):
+    case .lostRace(let holding):
       self.init(
         .busy,
         (holding.map { "run \($0.run)" } ?? "another run") + " locked \(cluster) first",

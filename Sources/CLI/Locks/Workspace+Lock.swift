@@ -56,7 +56,7 @@ extension Workspace {
   func holdingNodes(again replay: RunLog.Replay, _ body: (Hold) async throws -> ExitCode) async throws
     -> ExitCode
   {
-    let claim = LockClaim.takeUp(replay.start.run, host: Host.name)
+    let claim = LockClaim.resume(replay.start.run, host: Host.name)
     return try await holdingNodes(
       claim, acts: replay.machine.plan.changesNodes, keeping: replay.machine.mayBeHalfDone, body)
   }
@@ -99,7 +99,7 @@ extension Workspace {
         // The operator who unlocked the cluster has given this run up, and may have changed the cluster since.
         if keeping, session.assignment != nil, before.holding?.run != hold.run {
           await held.prepareEnd(keeping: false, touched: [])
-          throw Stop(.needsPerson, "\(next.name) was unlocked during the run, so no worker continues it")
+          throw Stop(.needsOperator, "\(next.name) was unlocked during the run, so no worker continues it")
         }
         hold.lock = held
         hold.after = before.lastNote?.unlocking
@@ -175,7 +175,7 @@ extension ClusterLock {
       return try await take(claim, note: note, early: early)
     } catch {
       guard case .held(let holding) = error, hasEnded(holding) else { throw error }
-      await letGo(Fence(cluster: cluster, token: holding.token), run: holding.run)
+      await release(Fence(cluster: cluster, token: holding.token), run: holding.run)
       return try await take(claim, note: note)
     }
   }
@@ -183,11 +183,11 @@ extension ClusterLock {
 
 extension HeldLock {
   fileprivate func end(saying session: Session) async {
-    let silence = await end()
-    if silence.isEmpty { return }
+    let failureTexts = await end()
+    if failureTexts.isEmpty { return }
     session.say(
       """
-      too few members could be told that run \(run) has ended: \(silence.joined(separator: "; "))
+      too few members could be told that run \(run) has ended: \(failureTexts.joined(separator: "; "))
         the next run from this directory knows; for others: belay unlock \(fence.cluster) --because "it has ended"
       """)
   }

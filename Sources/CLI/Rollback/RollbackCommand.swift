@@ -22,7 +22,7 @@ extension Command {
     let store = RunStore()
     let path = try store.find(name)
     let seen = try store.replay(path)
-    if let why = RollbackPlan.needlessness(of: seen.machine) {
+    if let why = RollbackPlan.reasonForNoRollback(of: seen.machine) {
       session.say("nothing to do: run \(seen.start.run) \(why)")
       if arguments.has(.json) { session.print(seen.json()) }
       return .done
@@ -179,7 +179,7 @@ extension RollbackPlan {
 
   /// Throws if the rollback differs from the one that the operator reviewed.
   fileprivate func refuseUnless(_ reviewed: RollbackPlan) throws {
-    let (then, now) = (reviewed.substance, substance)
+    let (then, now) = (reviewed.confirmedLines, confirmedLines)
     guard then != now else { return }
     throw Stop(
       .changed, "the rollback is no longer the one that you reviewed; nothing was changed",

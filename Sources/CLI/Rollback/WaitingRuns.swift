@@ -17,7 +17,7 @@ extension Plan {
       if machine.isBetweenTurns, let next = machine.openTurns.first {
         paused.append("run \(run) has paused before \(next.node); it goes on with: \(resume)")
       }
-      for pending in machine.isOnlyWaiting ? machine.lateDebts : [] {
+      for pending in machine.isOnlyWaiting ? machine.deferredWork : [] {
         deferred.append("run \(run) has not done \(pending.text); continue it with: \(resume)")
         guard let node = pending.node, joining.contains(node) else { continue }
         refuse(

@@ -110,7 +110,7 @@ extension Sample {
     let view = system.observe.view.location
     let source = "with the answers in \(directory)"
     let failures = seen.reports.compactMap { report in
-      if case .silent(let why) = report.answer { (node: report.node, why: why) } else { nil }
+      if case .noView(let why) = report.answer { (node: report.node, why: why) } else { nil }
     }
     guard let membership = seen.membership else {
       return [

@@ -60,7 +60,7 @@ struct Worker: Sendable {
   private func attempt(_ entry: QueuedRun, on cluster: Cluster) async throws -> Outcome {
     guard entry.hasPlainNames else { return .gaveUp("belay did not write this entry of the queue", .invalid) }
     guard entry.tries <= Self.triesMax else {
-      return .gaveUp("workers tried it \(Self.triesMax) times: \(entry.note)", .needsPerson)
+      return .gaveUp("workers tried it \(Self.triesMax) times: \(entry.note)", .needsOperator)
     }
     var session = session
     session.assignment = try Assignment(entry, lease)
@@ -83,7 +83,7 @@ struct Worker: Sendable {
         return .retry(why)
       }
       guard store.queued(entry.run)?.hasBegun ?? entry.hasBegun else { return .gaveUp(why, code) }
-      return code == .needsPerson ? .gaveUp("not finished: \(why)", code) : .stuck(why, code)
+      return code == .needsOperator ? .gaveUp("not finished: \(why)", code) : .stuck(why, code)
     }
   }
 
@@ -104,9 +104,9 @@ struct Worker: Sendable {
     let path = RunStore().path(of: entry.run)
     let replay = try RunStore().replay(path)
     if case .ended = replay.machine.phase { return }
-    if replay.machine.needsOperator { throw Stop(.needsPerson, replay.machine.stateText) }
+    if replay.machine.needsOperator { throw Stop(.needsOperator, replay.machine.stateText) }
     guard replay.start.run == entry.run else {
-      throw Stop(.needsPerson, "\(path) is the journal of another run")
+      throw Stop(.needsOperator, "\(path) is the journal of another run")
     }
     try refuseForeign(replay.machine.plan, on: cluster)
     arguments.positionals = [path]

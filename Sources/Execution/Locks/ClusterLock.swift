@@ -60,20 +60,20 @@ package struct ClusterLock: Sendable {
       LockScript.take(fence, run: claim.run, over: ticket.over, leaseSeconds: leaseSeconds, note: note),
       to: nodes)
     if after.occupied.isEmpty, after.isWon(ticket, by: claim, note) {
-      if case .unlock = claim { await letGo(fence, run: claim.run, on: Set(others)) }
+      if case .unlock = claim { await release(fence, run: claim.run, on: Set(others)) }
       return (fence, before)
     }
     _ = await send(LockScript.giveBack(fence, run: claim.run, note: note), to: nodes)
     if !after.occupied.isEmpty { throw .occupied(after.occupied) }
     guard after.answered >= after.majority else { throw .tooFew(after) }
     let rival = after.holding.flatMap { $0.note == note ? nil : $0 }
-    throw .outrun(by: rival)
+    throw .lostRace(by: rival)
   }
 
   /// A new run asks only the members. A resume or unlock tells all nodes, since the old run may still be alive.
   private func nodes(for claim: LockClaim) -> [NodeName] {
     switch claim {
-    case .takeUp, .unlock: members + others
+    case .resume, .unlock: members + others
     case .begin: members + lost.sorted()
     }
   }
@@ -88,8 +88,8 @@ package struct ClusterLock: Sendable {
   }
 
   @discardableResult
-  package func letGo(_ fence: Fence, run: RunID, on touched: Set<NodeName> = []) async -> LockView {
-    await send(LockScript.letGo(fence, run: run), to: members + touched.subtracting(members).sorted())
+  package func release(_ fence: Fence, run: RunID, on touched: Set<NodeName> = []) async -> LockView {
+    await send(LockScript.release(fence, run: run), to: members + touched.subtracting(members).sorted())
   }
 
   private func send(_ command: String, to nodes: [NodeName]) async -> LockView {
@@ -107,7 +107,7 @@ package struct ClusterLock: Sendable {
       switch answer {
       case .success(let record): view.records[node] = record
       case .failure(let failure):
-        view.silent[node] = failure.reason
+        view.failures[node] = failure.reason
         view.helps[node] = failure.help
         if failure.isBarred { view.barred.insert(node) }
         if failure.isOccupied { view.occupied.append("\(node): \(failure.reason)") }

@@ -86,7 +86,7 @@ package actor HeldLock: RunLock {
     }
     return .unconfirmed(
       "the lock could not be confirmed on a majority of the members: "
-        + (view.silent.isEmpty ? "they no longer know of it" : view.silence.joined(separator: "; ")))
+        + (view.failures.isEmpty ? "they no longer know of it" : view.failureTexts.joined(separator: "; ")))
   }
 
   /// Says what `end` does. `keeping`: leave the lock in place, for a resume. `touched`: nodes besides the members that
@@ -106,10 +106,10 @@ package actor HeldLock: RunLock {
     let end = ContinuousClock.now + limit
     var released: Set<NodeName> = []
     while true {
-      let view = await lock.letGo(fence, run: run, on: touched.union(told))
+      let view = await lock.release(fence, run: run, on: touched.union(told))
       released.formUnion(view.records.keys)
       if lock.members.count(where: released.contains) >= view.majority { return [] }
-      if ContinuousClock.now >= end { return view.silence }
+      if ContinuousClock.now >= end { return view.failureTexts }
       try? await Task.sleep(for: .seconds(1))
     }
   }

@@ -22,7 +22,7 @@ package enum LockScript {
   }
 
   /// Releases the lock. The token stays.
-  package static func letGo(_ fence: Fence, run: RunID) -> String {
+  package static func release(_ fence: Fence, run: RunID) -> String {
     shell(["let-go", "\(fence.cluster)", "\(fence.token)", "\(run)"])
   }
 

@@ -6,10 +6,10 @@ package struct LockView: Sendable, Equatable {
   package var members: [NodeName]
   package var records: [NodeName: LockRecord] = [:]
   /// Nodes that gave no record, and why.
-  package var silent: [NodeName: String] = [:]
+  package var failures: [NodeName: String] = [:]
   /// Advice for the operator about these nodes.
   package var helps: [NodeName: String] = [:]
-  /// Those of `silent` that can be reached, but do not let this login write the lock.
+  /// Those of `failures` that can be reached, but do not let this login write the lock.
   package var barred: Set<NodeName> = []
   /// The runs that change another cluster on one of these nodes now, as texts.
   package var occupied: [String] = []
@@ -25,7 +25,7 @@ package struct LockView: Sendable, Equatable {
   }
 
   /// One line for each node that gave no record, with the reason.
-  package var silence: [String] { silent.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" } }
+  package var failureTexts: [String] { failures.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" } }
 
   package var majority: Int { members.count / 2 + 1 }
   package var answered: Int { memberRecords.count }
@@ -73,7 +73,7 @@ package enum LockClaim: Sendable, Equatable {
   /// A new run.
   case begin(RunID)
   /// A resume of a run that has the lock. `host`: this machine, where belay has found the run's process dead.
-  case takeUp(RunID, host: String)
+  case resume(RunID, host: String)
   /// `belay unlock`. `force`: even if the heartbeat has not expired.
   case unlock(force: Bool)
 
@@ -81,7 +81,7 @@ package enum LockClaim: Sendable, Equatable {
   /// its holder has released.
   package var run: RunID {
     switch self {
-    case .begin(let run), .takeUp(let run, _): run
+    case .begin(let run), .resume(let run, _): run
     case .unlock: RunID("unlock")
     }
   }
@@ -99,7 +99,7 @@ package enum LockRefusal: Error, Sendable, Equatable {
   /// Another run changes another cluster on the same machines.
   case occupied([String])
   /// Another run took the lock at the same moment.
-  case outrun(by: LockView.Holding?)
+  case lostRace(by: LockView.Holding?)
   /// A node has the highest possible token.
   case exhausted
 }
@@ -121,7 +121,7 @@ extension LockView {
     if let holding {
       switch claim {
       case .begin: throw .held(holding)
-      case .takeUp(let run, let host):
+      case .resume(let run, let host):
         guard holding.run == run else { throw .held(holding) }
         // Only this machine can tell whether the process lives. Runs elsewhere count as alive until the heartbeat
         // expires.
@@ -146,7 +146,7 @@ extension LockView {
   /// Why these nodes would refuse the acts of a run that has this token.
   func obstacles(to fence: Fence, of run: RunID, on nodes: Set<NodeName>) -> [String] {
     nodes.sorted().compactMap { node in
-      if barred.contains(node) { return "\(node): \(silent[node] ?? "")" }
+      if barred.contains(node) { return "\(node): \(failures[node] ?? "")" }
       guard let record = records[node], record.token >= fence.token,
         record.run != run || record.token > fence.token
       else { return nil }

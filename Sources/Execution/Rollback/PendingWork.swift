@@ -39,8 +39,8 @@ package struct PendingWork: Hashable, Sendable {
 extension RunMachine {
   /// Everything that is still to do after a rollback, or during one.
   package var pendingWork: [PendingWork] {
-    if isOnlyWaiting { return lateDebts }
-    var pendingWork = owed.map { task, reason in
+    if isOnlyWaiting { return deferredWork }
+    var pendingWork = stillToUndo.map { task, reason in
       PendingWork(
         kind: .undo, task: task, node: undoSentTo[task] ?? sentTo[task], command: undoCommand(of: task),
         why: reason)
@@ -71,7 +71,7 @@ extension RunMachine {
   }
 
   /// Deferred acts. `belay resume` does them once their nodes answer.
-  package var lateDebts: [PendingWork] {
+  package var deferredWork: [PendingWork] {
     waiting.compactMap { task in
       guard let step = plan.step(task.step) else { return nil }
       var why = step.title
@@ -84,7 +84,7 @@ extension RunMachine {
 
   /// The irreversible acts that the run has done.
   package var irreversible: [(task: TaskKey, because: String)] {
-    plan.pointsOfNoReturn.compactMap { step in
+    plan.irreversibleSteps.compactMap { step in
       guard case .none(let because) = step.undo else { return nil }
       return step.taskKeys.first { tasks[$0] == .done }.map { ($0, because) }
     }
@@ -92,7 +92,7 @@ extension RunMachine {
 
   /// Whether the run has left anything to do.
   package var hasPendingWork: Bool {
-    phase == .ended(exit: 6) || !owed.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
+    phase == .ended(exit: 6) || !stillToUndo.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
   }
 
   private func undoCommand(of task: TaskKey) -> String? {

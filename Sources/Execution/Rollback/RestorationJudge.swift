@@ -36,7 +36,7 @@ package struct RestorationJudge: Sendable {
       let (node, view) = (report.node, now.reports.first { $0.node == report.node }?.view)
       switch report.answer {
       case .unreachable: return nil
-      case .silent: return view == nil ? nil : "\(node) gave no answer before the run, and gives one now"
+      case .noView: return view == nil ? nil : "\(node) gave no answer before the run, and gives one now"
       case .view(let old):
         guard let view else { return "\(node) answered, and does not answer now" }
         if old.identities != view.identities { return "\(node) lists other members than before" }

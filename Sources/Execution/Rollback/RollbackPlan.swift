@@ -48,7 +48,7 @@ package struct RollbackPlan: Sendable {
   package var changes: [String] = []
 
   /// Why the run needs no rollback; nil if it may need one.
-  package static func needlessness(of machine: RunMachine) -> String? {
+  package static func reasonForNoRollback(of machine: RunMachine) -> String? {
     if case .ended(exit: 5) = machine.phase {
       return "is rolled back already"
     }
@@ -180,7 +180,7 @@ package struct RollbackPlan: Sendable {
 
   /// The undos that the operator confirmed, line by line. If the lines differ once belay has the lock, the confirmation
   /// is void.
-  package var substance: [String] {
+  package var confirmedLines: [String] {
     undos.map { undo in
       "undo of \(undo.task)\(undo.node.map { " @\($0)" } ?? ""): \(undo.command)"
         + (undo.obstacle.map { " (cannot be done: \($0))" } ?? "")
@@ -190,7 +190,7 @@ package struct RollbackPlan: Sendable {
 
 extension RunMachine {
   fileprivate func note(on key: TaskKey, _ earlier: RunMachine) -> String? {
-    if case .owed(let reason)? = earlier.undos[key] {
+    if case .stillToUndo(let reason)? = earlier.undos[key] {
       return "still pending since the last rollback: \(reason)"
     }
     switch tasks[key] {

@@ -59,7 +59,12 @@ package struct NodeReport: Hashable, Codable, Sendable {
     /// The node could not be reached, so its health is unknown.
     case unreachable(why: String, help: String?)
     /// The node was reached but gave no view, so it is unhealthy.
-    case silent(String)
+    case noView(String)
+
+    private enum CodingKeys: String, CodingKey {
+      case view, unreachable
+      case noView = "silent"
+    }
 
     package static let caseNames = ["view", "unreachable", "silent"]
   }
@@ -220,7 +225,7 @@ private func merged(
   let health: Health
   if let own {
     health = own.isHealthy ? .healthy : .unhealthy
-  } else if let report = reports.first(where: { $0.node == reported.node }), case .silent = report.answer {
+  } else if let report = reports.first(where: { $0.node == reported.node }), case .noView = report.answer {
     health = .unhealthy
   } else {
     health = .unknown

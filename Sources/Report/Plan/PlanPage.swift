@@ -139,16 +139,16 @@ extension PlanPage.Fact {
 
   /// The nodes that gave no view, and other contradictions; nil if there are none.
   fileprivate static func reported(_ observation: Observation) -> Self? {
-    let silent = observation.reports.compactMap { report -> String? in
+    let failures = observation.reports.compactMap { report -> String? in
       switch report.answer {
       case .view: nil
       case .unreachable(let why, _): "\(report.node) is unreachable: \(why)"
-      case .silent(let why): "\(report.node) gave no answer: \(why)"
+      case .noView(let why): "\(report.node) gave no answer: \(why)"
       }
     }
     // Without a membership, `observed` already shows the disagreements.
     let problems = observation.membership == nil ? [] : observation.disagreements
-    let evidence = silent + problems
+    let evidence = failures + problems
     return evidence.isEmpty
       ? nil : Self(label: "evidence", text: evidence.joined(separator: "; "), tone: .warning)
   }

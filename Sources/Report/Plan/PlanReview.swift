@@ -67,7 +67,7 @@ extension PlanReview {
   package init(_ plan: Plan, digest: String, past: [[StepID: Double]] = []) {
     self.digest = digest
     rollbacks = plan.rollbacks
-    pointsOfNoReturn = plan.pointsOfNoReturn.compactMap { step in
+    pointsOfNoReturn = plan.irreversibleSteps.compactMap { step in
       guard case .none(let because) = step.undo else { return nil }
       return NoReturn(step: step.id, because: because)
     }

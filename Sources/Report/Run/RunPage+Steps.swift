@@ -101,7 +101,7 @@ extension RunMachine {
     let keys = step.tasks.indices.map { TaskKey(step.id, $0) }
     let states = keys.compactMap { tasks[$0] }
     let undone = keys.count { undos[$0] == .undone }
-    let owed = keys.contains { if case .owed? = undos[$0] { true } else { false } }
+    let stillToUndo = keys.contains { if case .stillToUndo? = undos[$0] { true } else { false } }
     let (text, tone, style): (String, Paint.Tone?, String) =
       if states.contains(where: \.hasFailed) {
         ("failed", .error, "failed")
@@ -112,7 +112,7 @@ extension RunMachine {
       } else {
         ("done", .good, "ok")
       }
-    if owed { return ("\(text), still to undo", .error, "failed") }
+    if stillToUndo { return ("\(text), still to undo", .error, "failed") }
     guard undone > 0 else { return (text, tone, style) }
     return style == "failed" ? ("\(text), undone", tone, style) : ("undone", .warning, "undone")
   }

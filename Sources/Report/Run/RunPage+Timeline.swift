@@ -73,7 +73,7 @@ struct Attempt: Sendable {
     switch outcome {
     case .undone: (result, text) = (.done, "undone")
     case .nothingToUndo(let why): (result, text) = (.done, "nothing to undo: \(why)")
-    case .owed(let reason): (result, text) = (.failed, "still to undo: \(reason)")
+    case .stillToUndo(let reason): (result, text) = (.failed, "still to undo: \(reason)")
     }
   }
 

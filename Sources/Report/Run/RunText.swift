@@ -15,7 +15,7 @@ extension RunMachine {
       if reopening != nil { return "rollback not finished" }
       if takenOver != nil { return "taken over" }
       if isOnlyWaiting {
-        let nodes = Set(lateDebts.compactMap(\.node?.rawValue)).sorted()
+        let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted()
         return "waits for \(nodes.commaList)"
       }
       if halt != nil {
@@ -27,7 +27,7 @@ extension RunMachine {
     case .done: return "done"
     case .refused: return "refused"
     case .rolledBack: return "rolled back"
-    case .needsPerson: return "not rolled back"
+    case .needsOperator: return "not rolled back"
     default: return "exit \(exit)"
     }
   }
@@ -65,7 +65,7 @@ extension RunLog.Replay {
       text +=
         "undone         \(summary.undone.isEmpty ? "nothing" : summary.undone.joined(separator: ", then "))\n"
       text +=
-        "still to undo  \(summary.owed.isEmpty ? "nothing" : visibleLines(summary.owed.joined(separator: "; "), indent: 15))\n"
+        "still to undo  \(summary.stillToUndo.isEmpty ? "nothing" : visibleLines(summary.stillToUndo.joined(separator: "; "), indent: 15))\n"
     }
     for todo in summary.todo ?? [] { text += paint("to do          ", .warning) + visible(todo) + "\n" }
     if exit == .interrupted, machine.waitingFor == nil, machine.pause == nil, !machine.isOnlyWaiting,
@@ -117,7 +117,7 @@ extension RunLog.Replay {
       "plan_digest": start.planDigest, "state": machine.stateText,
       "started": events.first?.time.description, "seconds": seconds,
       "by": start.operatorName, "exit": exit?.rawValue, "happened": summary.happened,
-      "approvals": approvals, "undone": summary.undone, "owed": summary.owed,
+      "approvals": approvals, "undone": summary.undone, "owed": summary.stillToUndo,
       "todo": summary.todo ?? [String](),
     ])
   }
