@@ -3,22 +3,15 @@ internal import Glibc
 /// Runs `body` on its own thread with a large stack and waits for it. Only deep queries need this, and the system
 /// allocates the memory only as it is used.
 /// Throws `unavailable` if the system cannot start a thread.
-func onStack<Failure>(
-  ofBytes bytes: Int, unavailable: Failure, _ body: () throws(Failure) -> Void
-) throws(Failure) {
-  var outcome: Result<Void, Failure> = .failure(unavailable)
+func onStack<Success, Failure>(
+  ofBytes bytes: Int, unavailable: Failure, _ body: () throws(Failure) -> Success
+) throws(Failure) -> Success {
+  var outcome: Result<Success, Failure> = .failure(unavailable)
   withoutActuallyEscaping(body) { body in
-    let job = Job {
-      do throws(Failure) {
-        try body()
-        outcome = .success(())
-      } catch {
-        outcome = .failure(error)
-      }
-    }
+    let job = Job { outcome = Result(catching: body) }
     job.runOnOwnThread(stackBytes: bytes)
   }
-  try outcome.get()
+  return try outcome.get()
 }
 
 private final class Job {

@@ -1,29 +1,13 @@
 internal import Model
 
 extension Evaluator {
-  func apply(_ operation: BinaryOperator, _ a: Value, _ b: Value) throws(Interrupt) -> Value {
-    switch operation {
-    case .add: return try add(a, b)
-    case .subtract: return try subtract(a, b)
-    case .multiply: return try multiply(a, b)
-    case .divide: return try divide(a, b)
-    case .remainder: return try remainder(a, b)
-    case .equal: return .bool(try order(a, b) == .equal)
-    case .notEqual: return .bool(try order(a, b) != .equal)
-    case .less: return .bool(try order(a, b) == .less)
-    case .lessOrEqual: return .bool(try order(a, b) != .greater)
-    case .greater: return .bool(try order(a, b) == .greater)
-    case .greaterOrEqual: return .bool(try order(a, b) != .less)
-    }
-  }
-
   /// Comparing two values takes at most as long as walking one of them.
-  func order(_ a: Value, _ b: Value) throws(Interrupt) -> Order {
+  func order(_ a: Value, _ b: Value) throws -> Order {
     try chargeForSize(of: a)
     return Value.order(a, b)
   }
 
-  func add(_ a: Value, _ b: Value) throws(Interrupt) -> Value {
+  func add(_ a: Value, _ b: Value) throws -> Value {
     switch (a.rounded, b.rounded) {
     case (.null, _): return b
     case (_, .null): return a
@@ -38,41 +22,35 @@ extension Evaluator {
       try charge(a.count >> 4 + b.count)
       for (key, value) in b.entries { a[key] = value }
       return .object(a)
-    default: throw .message("\(described(a)) and \(described(b)) cannot be added")
+    default: throw failure("\(described(a)) and \(described(b)) cannot be added")
     }
   }
 
-  private func subtract(_ a: Value, _ b: Value) throws(Interrupt) -> Value {
+  func subtract(_ a: Value, _ b: Value) throws -> Value {
     switch (a.rounded, b.rounded) {
     case (.number(let a), .number(let b)): return .number(a - b)
     case (.array(let elements), .array(let unwanted)):
       try charge(elements.count &* unwanted.count)
-      var kept: [Value] = []
-      for element in elements {
-        var isUnwanted = false
-        for other in unwanted where !isUnwanted { isUnwanted = try order(element, other) == .equal }
-        if !isUnwanted { kept.append(element) }
-      }
-      return .array(kept)
-    default: throw .message("\(described(a)) and \(described(b)) cannot be subtracted")
+      return .array(try elements.filter { a in try !unwanted.contains { try order(a, $0) == .equal } })
+    default: throw failure("\(described(a)) and \(described(b)) cannot be subtracted")
     }
   }
 
-  private func multiply(_ a: Value, _ b: Value) throws(Interrupt) -> Value {
+  func multiply(_ a: Value, _ b: Value) throws -> Value {
     switch (a.rounded, b.rounded) {
     case (.number(let a), .number(let b)): return .number(a * b)
     case (.string(let text), .number(let times)), (.number(let times), .string(let text)):
       guard times > 0 else { return .null }
       let count = max(1, wholeIndex(times))
-      guard count <= limits.stringBytes else { throw .exceeded("the query repeats a string too often") }
+      guard count <= limits.stringBytes else { throw exceeded("the query repeats a string too often") }
       try chargeString(bytes: text.utf8.count.multipliedReportingOverflow(by: count).partialValue)
       return .string(String(repeating: text, count: count))
     case (.object(let a), .object(let b)): return .object(try merge(a, b))
-    default: throw .message("\(described(a)) and \(described(b)) cannot be multiplied")
+    default: throw failure("\(described(a)) and \(described(b)) cannot be multiplied")
     }
   }
 
-  private func merge(_ a: Value.Object, _ b: Value.Object) throws(Interrupt) -> Value.Object {
+  private func merge(_ a: Value.Object, _ b: Value.Object) throws -> Value.Object {
     var merged = a
     for (key, new) in b.entries {
       try charge()
@@ -85,45 +63,38 @@ extension Evaluator {
     return merged
   }
 
-  private func divide(_ a: Value, _ b: Value) throws(Interrupt) -> Value {
+  func divide(_ a: Value, _ b: Value) throws -> Value {
     switch (a.rounded, b.rounded) {
     case (.number(let dividend), .number(let divisor)):
       guard divisor != 0 else {
-        throw .message("\(described(a)) and \(described(b)) cannot be divided because the divisor is zero")
+        throw failure("\(described(a)) and \(described(b)) cannot be divided because the divisor is zero")
       }
       return .number(dividend / divisor)
     case (.string(let text), .string(let separator)): return try split(text, separator)
-    default: throw .message("\(described(a)) and \(described(b)) cannot be divided")
+    default: throw failure("\(described(a)) and \(described(b)) cannot be divided")
     }
   }
 
-  private func remainder(_ a: Value, _ b: Value) throws(Interrupt) -> Value {
+  func remainder(_ a: Value, _ b: Value) throws -> Value {
     guard case (.number(let dividend), .number(let divisor)) = (a.rounded, b.rounded) else {
-      throw .message("\(described(a)) and \(described(b)) cannot be divided (remainder)")
+      throw failure("\(described(a)) and \(described(b)) cannot be divided (remainder)")
     }
     let whole = machineInteger(divisor)
     guard whole != 0 else {
-      throw .message(
+      throw failure(
         "\(described(a)) and \(described(b)) cannot be divided (remainder) because the divisor is zero")
     }
     return .number(Double(whole == -1 ? 0 : machineInteger(dividend) % whole))
   }
 
-  func split(_ text: String, _ separator: String) throws(Interrupt) -> Value {
+  func split(_ text: String, _ separator: String) throws -> Value {
     try chargeString(bytes: text.utf8.count)
     if text.isEmpty { return .array([]) }
     if separator.isEmpty {
       try charge(text.utf8.count >> 3)
       return .array(text.unicodeScalars.map { .string(String($0)) })
     }
-    let bytes = Array(text.utf8)
-    var parts: [Value] = []
-    var start = 0
-    for offset in byteOffsets(of: separator, in: text) {
-      parts.append(.string(String(decoding: bytes[start..<offset], as: UTF8.self)))
-      start = offset + separator.utf8.count
-    }
-    parts.append(.string(String(decoding: bytes[start...], as: UTF8.self)))
+    let parts = pieces(of: text, between: byteRanges(of: separator, in: text))
     try charge(parts.count)
     return .array(parts)
   }
@@ -131,7 +102,7 @@ extension Evaluator {
   // MARK: Sizes
 
   /// Charges for walking the whole value.
-  func chargeForSize(of value: Value) throws(Interrupt) {
+  func chargeForSize(of value: Value) throws {
     switch value {
     case .null, .bool, .number, .exact: break
     case .string(let text): try charge(text.utf8.count >> 6)
@@ -145,9 +116,9 @@ extension Evaluator {
   }
 
   /// Refuses values that would nest too deeply, because values are walked and released by recursion.
-  func checkDepth(of value: Value, under levels: Int) throws(Interrupt) {
+  func checkDepth(of value: Value, under levels: Int) throws {
     guard levels <= limits.valueDepth else {
-      throw .exceeded("the query builds a value nested more than \(limits.valueDepth) levels deep")
+      throw exceeded("the query builds a value nested more than \(limits.valueDepth) levels deep")
     }
     switch value {
     case .null, .bool, .number, .exact, .string: break

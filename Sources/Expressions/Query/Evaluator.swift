@@ -1,6 +1,6 @@
 internal import Model
 
-typealias Emit = (Value) throws(Interrupt) -> Void
+typealias Emit = (Value) throws -> Void
 
 /// Evaluates a query and passes each result to a closure. So it computes no unneeded results, and backtracking is a
 /// simple return. Use a new evaluator for each evaluation.
@@ -10,7 +10,7 @@ final class Evaluator {
   private var steps = 0
   private var depth = 0
   private var lastStop = Evaluator.wholeQuery
-  var expressions: [PatternKey: RegularExpression] = [:]
+  var expressions: [Value: RegularExpression] = [:]
 
   static let wholeQuery = 0
   /// Deeper evaluations continue on a larger stack, because a thread of Swift's pool has only 512 KB.
@@ -28,131 +28,102 @@ final class Evaluator {
   }
 
   /// Counts a step. Every loop and every walk over data calls this, so that no query runs too long.
-  func charge(_ count: Int = 1) throws(Interrupt) {
+  func charge(_ count: Int = 1) throws {
     steps &+= count
-    guard steps <= limits.steps else { throw .exceeded("the query takes more than \(limits.steps) steps") }
+    guard steps <= limits.steps else { throw exceeded("the query takes more than \(limits.steps) steps") }
   }
 
-  func chargeString(bytes: Int) throws(Interrupt) {
+  func chargeString(bytes: Int) throws {
     guard bytes <= limits.stringBytes else {
-      throw .exceeded("the query builds a string of more than \(limits.stringBytes) bytes")
+      throw exceeded("the query builds a string of more than \(limits.stringBytes) bytes")
     }
     try charge(bytes >> 6)
   }
 
-  /// A new id for each use of `first` and similar functions, so that each stops only itself.
-  func freshStop() -> Int {
+  /// Runs `body`, which can end early by throwing the given interrupt. Each use stops only itself.
+  func stoppable(_ body: (Interrupt) throws -> Void) throws {
     lastStop += 1
-    return lastStop
+    let id = lastStop
+    do {
+      try body(.stop(id))
+    } catch Interrupt.stop(id) {}
   }
 
-  func evaluate(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws(Interrupt) {
+  func evaluate(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     try charge()
     depth += 1
     defer { depth -= 1 }
     guard depth <= limits.depth else {
-      throw Interrupt.exceeded("the query nests more than \(limits.depth) evaluations").placed(at: node.span)
+      throw Interrupt.limit("the query nests more than \(limits.depth) evaluations", node.span)
     }
-    if depth == Self.shallowDepth {
-      let unavailable = Interrupt.exceeded("belay cannot start a thread for a deep query")
-      try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(Interrupt) in
-        try dispatch(node, item, scope, emit)
-      }
-    } else {
+    guard depth == Self.shallowDepth else { return try dispatch(node, item, scope, emit) }
+    let unavailable: any Error = exceeded("belay cannot start a thread for a deep query")
+    try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) {
       try dispatch(node, item, scope, emit)
     }
   }
 
-  private func dispatch(
-    _ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
+  private func dispatch(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     switch node.kind {
     case .identity: try emit(item)
     case .literal(let value): try emit(value)
-    case .variable, .global: try emit(variable(node, scope))
-    case .text(let format, let pieces):
-      try text(format, pieces[...], "", item, scope, emit)
-    case .format(let format): try emit(.string(try formatted(item, format, node)))
+    case .global(let name): try emit(globals[name] ?? .null)
     case .index(let target, let key, let optional):
-      try index(node, target, key, optional, item, scope, emit)
-    case .slice(let target, let from, let to, let optional):
-      try slice(node, target, from, to, optional, item, scope, emit)
-    case .iterate(let target, let optional):
-      try evaluate(target, item, scope) { (target) throws(Interrupt) in
-        try self.iterate(target, optional, node.span, emit)
-      }
-    case .pipe(let stages): try pipe(stages, 0, item, scope, emit)
-    case .comma(let parts):
-      for part in parts { try evaluate(part, item, scope, emit) }
-    default: try dispatchForm(node, item, scope, emit)
-    }
-  }
-
-  private func dispatchForm(
-    _ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    switch node.kind {
-    case .negate(let inner):
-      try values(inner, item, scope) { (value) throws(Interrupt) in
-        try emit(try negated(value, node))
-      }
-    case .binary(let operation, let left, let right):
-      try binary(node, operation, left, right, item, scope, emit)
-    case .and(let left, let right):
-      try logical(left, right, decidedBy: false, item, scope, emit)
-    case .or(let left, let right):
-      try logical(left, right, decidedBy: true, item, scope, emit)
-    case .alternative(let left, let right): try alternative(left, right, item, scope, emit)
-    case .condition(let test, let then, let otherwise):
-      try values(test, item, scope) { (value) throws(Interrupt) in
-        try self.evaluate(value.isTruthy ? then : otherwise, item, scope, emit)
-      }
-    case .attempt(let body, let handler): try attempt(body, handler, item, scope, emit)
-    case .reduce(let source, let pattern, let initial, let update):
-      try reduce(source, pattern, initial, update, item, scope, emit)
-    case .foreach(let source, let pattern, let initial, let update, let extract):
-      try foreach(source, pattern, initial, (update, extract), item, scope, emit)
-    case .bind(let source, let pattern, let body):
-      try values(source, item, scope) { (value) throws(Interrupt) in
-        try self.match(pattern, value, item, scope) { (scope) throws(Interrupt) in
-          try self.evaluate(body, item, scope, emit)
+      // The key is the outer loop, as in jq.
+      try values(key, item, scope) { key in
+        try evaluate(target, item, scope) { target in
+          guard optional else { return try emit(placingErrors(at: node.span) { try target.member(key) }) }
+          if let value = try? target.member(key) { try emit(value) }
         }
       }
-    case .array(let inner):
-      try emit(try array(inner, item, scope, at: node.span))
-    case .object(let members): try object(members[...], .init(), node.span, item, scope, emit)
-    default: try dispatchCall(node, item, scope, emit)
+    case .iterate(let target, let optional):
+      try evaluate(target, item, scope) { try iterate($0, optional: optional, at: node.span, emit) }
+    case .pipe(let stages): try pipe(stages[...], item, scope, emit)
+    case .comma(let parts):
+      for part in parts { try evaluate(part, item, scope, emit) }
+    case .binary(let operation, let left, let right):
+      try binary(operation, left, right, at: node.span, item, scope, emit)
+    case .condition(let test, let then, let otherwise):
+      try values(test, item, scope) { try evaluate($0.isTruthy ? then : otherwise, item, scope, emit) }
+    case .attempt(let body, let handler): try attempt(body, handler, item, scope, emit)
+    case .reduce(let pattern, let initial, let update):
+      try values(initial, item, scope) { try emit(reduce(pattern, from: $0, update, item, scope)) }
+    case .foreach(let pattern, let initial, let update, let extract):
+      try values(initial, item, scope) { try foreach(pattern, from: $0, update, extract, item, scope, emit) }
+    case .bind(let pattern, let body):
+      try bind(pattern[...], item, scope) { try evaluate(body, item, $0, emit) }
+    case .define(let definition, let body):
+      try evaluate(body, item, Environment(definition.id, .definition(definition), scope), emit)
+    case .array(let inner): try emit(array(inner, item, scope))
+    case .object(let members): try object(members[...], .init(), item, scope, emit)
+    case .local(let id, let arguments):
+      guard let name = scope?.find(id) else { return }
+      try Call(evaluator: self, arguments: arguments, item: item, scope: scope).run(name, emit)
+    case .builtIn(let function, let arguments):
+      let call = Call(evaluator: self, arguments: arguments, item: item, scope: scope)
+      try placingErrors(at: node.span) { try function(call, emit) }
     }
   }
 
-  private func pipe(
-    _ stages: [Node], _ index: Int, _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    guard index < stages.count - 1 else { return try evaluate(stages[index], item, scope, emit) }
-    try deferringLast(stages[index], item, scope) { (next) throws(Interrupt) in
-      try self.pipe(stages, index + 1, next, scope, emit)
-    }
+  private func pipe(_ stages: ArraySlice<Node>, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+    let first = stages[stages.startIndex]
+    guard stages.count > 1 else { return try evaluate(first, item, scope, emit) }
+    try deferringLast(first, item, scope) { try pipe(stages.dropFirst(), $0, scope, emit) }
   }
 
   /// The same as `evaluate`, but it may pass on the last value late.
-  func values(
-    _ node: Node, _ item: Value, _ scope: Environment?, _ emit: (Value) throws(Interrupt) -> Void
-  ) throws(Interrupt) {
+  func values(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     if case .literal(let value) = node.kind { return try emit(value) }
-    try deferringLast(node, item, scope) { (item) throws(Interrupt) in try emit(item) }
+    try deferringLast(node, item, scope, emit)
   }
 
   /// Passes on each value when the next one arrives, and the last one after the node has returned.
-  private func deferringLast(
-    _ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
+  private func deferringLast(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     guard defersLast, node.height > 1 else { return try evaluate(node, item, scope, emit) }
     var waiting: Value?
-    do throws(Interrupt) {
-      try evaluate(node, item, scope) { (next) throws(Interrupt) in
-        let ready = waiting
-        waiting = nil
-        if let ready { try emit(ready) }
+    do {
+      try evaluate(node, item, scope) { next in
+        if let ready = waiting.take() { try emit(ready) }
         waiting = next
       }
     } catch {
@@ -161,15 +132,5 @@ final class Evaluator {
       throw error
     }
     if let ready = waiting { try emit(ready) }
-  }
-
-  private func variable(_ node: Node, _ scope: Environment?) -> Value {
-    switch node.kind {
-    case .variable(let id):
-      if case .value(let value) = scope?.find(id)?.binding { return value }
-      return .null
-    case .global(let name): return globals[name] ?? .null
-    default: return .null
-    }
   }
 }

@@ -8,31 +8,20 @@ enum Interrupt: Error {
   case limit(String, Span)
   /// `first`, `limit` or a similar function has enough values. The number is its id.
   case stop(Int)
+}
 
-  static func message(_ text: String) -> Interrupt { .failure(.string(text), .hidden) }
-  static func exceeded(_ text: String) -> Interrupt { .limit(text, .hidden) }
+/// An error that `try` can catch.
+func failure(_ text: String) -> Interrupt { .failure(.string(text), .hidden) }
+func exceeded(_ text: String) -> Interrupt { .limit(text, .hidden) }
 
-  /// Moves an error inside belay's own definitions to the call in the query.
-  func placed(at span: Span) -> Interrupt {
-    switch self {
-    case .failure(let value, let known) where known.isHidden: .failure(value, span)
-    case .limit(let text, let known) where known.isHidden: .limit(text, span)
-    default: self
-    }
-  }
-
-  func queryError(textLength: Int) -> QueryError {
-    let whole = Span(start: 0, end: textLength)
-    switch self {
-    case .failure(let value, let span):
-      let message = value.stringValue ?? "\(value.json()) (not a string)"
-      return QueryError(message, at: span.isHidden ? whole : span)
-    case .limit(let text, let span):
-      return QueryError(
-        text, at: span.isHidden ? whole : span, help: "queries are bounded so that none can hang a run")
-    case .stop:
-      return QueryError("the query stopped outside of what it belongs to", at: whole)
-    }
+/// Gives a position to errors that have none, such as those of built-in functions.
+func placingErrors<Result>(at span: Span, _ body: () throws -> Result) throws -> Result {
+  do {
+    return try body()
+  } catch Interrupt.failure(let value, .hidden) {
+    throw Interrupt.failure(value, span)
+  } catch Interrupt.limit(let text, .hidden) {
+    throw Interrupt.limit(text, span)
   }
 }
 

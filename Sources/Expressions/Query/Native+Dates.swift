@@ -3,24 +3,20 @@ internal import Model
 
 extension Native {
   static let dateFunctions: [String: ValueFunction] = [
-    "todateiso8601/0": { (value, _, _) throws(Interrupt) in
-      guard let seconds = value.numberValue else {
-        throw .message("strftime/1 requires parsed datetime inputs")
-      }
+    "todateiso8601/0": { value, _, _ in
+      let seconds = try value.number(or: "strftime/1 requires parsed datetime inputs")
       guard let text = formatted(seconds) else {
-        throw .message("error converting number of seconds since epoch to datetime")
+        throw failure("error converting number of seconds since epoch to datetime")
       }
       return .string(text)
     },
-    "fromdateiso8601/0": { (value, _, _) throws(Interrupt) in
-      guard case .string(let text) = value else {
-        throw .message("strptime/1 requires string inputs and arguments")
-      }
+    "fromdateiso8601/0": { value, _, _ in
+      let text = try value.string(or: "strptime/1 requires string inputs and arguments")
       guard let seconds = parsed(text) else {
-        throw .message("date \"\(text)\" does not match format \"\(dateFormat)\"")
+        throw failure("date \"\(text)\" does not match format \"\(dateFormat)\"")
       }
       // The C library returns -1 for this second and for an error, and jq treats both as an error.
-      if seconds == -1 { throw .message("invalid gmtime representation") }
+      if seconds == -1 { throw failure("invalid gmtime representation") }
       return .number(Double(seconds))
     },
   ]

@@ -5,67 +5,27 @@ private enum Pending {
   case emit(Value)
   case visit(Value)
   case grow(Value)
-  case raise(Interrupt)
+  case raise(any Error)
 }
 
 extension Native {
-  static let iterationFunctions: [String: ControlFunction] = [
-    "range/1": { (call, emit) throws(Interrupt) in
-      try call.values(0) { (upper) throws(Interrupt) in try range(.number(0), upper, call, emit) }
+  static let iterationFunctions: [String: Function] = [
+    "range/1": range, "range/2": range, "range/3": range,
+    "recurse/0": { call, emit in
+      try unfold(call, emit, grow: { try call.evaluator.iterate($0, optional: true, $1) })
     },
-    "range/2": { (call, emit) throws(Interrupt) in
-      try call.values(0) { (lower) throws(Interrupt) in
-        try call.values(1) { (upper) throws(Interrupt) in try range(lower, upper, call, emit) }
-      }
-    },
-    "range/3": { (call, emit) throws(Interrupt) in
-      try call.values(0) { (lower) throws(Interrupt) in
-        try call.values(1) { (upper) throws(Interrupt) in
-          try call.values(2) { (step) throws(Interrupt) in try range(lower, upper, by: step, call, emit) }
+    "recurse/1": { call, emit in try unfold(call, emit, grow: { try call.apply(0, $0, $1) }) },
+    "recurse/2": { call, emit in
+      try unfold(call, emit) { item, visit in
+        try call.apply(0, item) { next in
+          try call.apply(1, next) { if $0.isTruthy { try visit(next) } }
         }
       }
     },
-    "recurse/0": { (call, emit) throws(Interrupt) in
-      try unfold(call, emit) { (item) in
-        [.emit(item), .grow(item)]
-      } grow: { (item, visit) throws(Interrupt) in
-        try call.evaluator.iterate(item, true, .hidden, visit)
-      }
-    },
-    "recurse/1": { (call, emit) throws(Interrupt) in
-      try unfold(call, emit) { (item) in
-        [.emit(item), .grow(item)]
-      } grow: { (item, visit) throws(Interrupt) in
-        try call.apply(0, item, visit)
-      }
-    },
-    "recurse/2": { (call, emit) throws(Interrupt) in
-      try unfold(call, emit) { (item) in
-        [.emit(item), .grow(item)]
-      } grow: { (item, visit) throws(Interrupt) in
-        try call.apply(0, item) { (next) throws(Interrupt) in
-          try call.apply(1, next) { (verdict) throws(Interrupt) in
-            if verdict.isTruthy { try visit(next) }
-          }
-        }
-      }
-    },
-    "while/2": { (call, emit) throws(Interrupt) in
-      try unfold(call, emit) { (item) throws(Interrupt) in
-        try branches(call, item) { $0 ? [.emit(item), .grow(item)] : [] }
-      } grow: { (item, visit) throws(Interrupt) in
-        try call.apply(1, item, visit)
-      }
-    },
-    "until/2": { (call, emit) throws(Interrupt) in
-      try unfold(call, emit) { (item) throws(Interrupt) in
-        try branches(call, item) { $0 ? [.emit(item)] : [.grow(item)] }
-      } grow: { (item, visit) throws(Interrupt) in
-        try call.apply(1, item, visit)
-      }
-    },
+    "while/2": loop { item, holds in holds ? [.emit(item), .grow(item)] : [] },
+    "until/2": loop { item, holds in holds ? [.emit(item)] : [.grow(item)] },
     // As in Debian's jq 1.6, `repeat` evaluates its argument for the same input again and again.
-    "repeat/1": { (call, emit) throws(Interrupt) in
+    "repeat/1": { call, emit in
       while true {
         try call.evaluator.charge()
         try call.apply(0, call.item, emit)
@@ -73,18 +33,19 @@ extension Native {
     },
   ]
 
-  private static func branches(
-    _ call: Call, _ item: Value, _ choose: (Bool) -> [Pending]
-  ) throws(Interrupt) -> [Pending] {
-    var pending: [Pending] = []
-    try call.apply(0, item) { (verdict) in pending += choose(verdict.isTruthy) }
-    return pending
+  /// A function with the arguments `condition; next`.
+  private static func loop(_ choose: @escaping @Sendable (Value, Bool) -> [Pending]) -> Function {
+    { call, emit in
+      try unfold(
+        call, emit, visit: { item in try call.results(0, item).flatMap { choose(item, $0.isTruthy) } },
+        grow: { try call.apply(1, $0, $1) })
+    }
   }
 
   private static func unfold(
-    _ call: Call, _ emit: Emit, visit: (Value) throws(Interrupt) -> [Pending],
-    grow: (Value, Emit) throws(Interrupt) -> Void
-  ) throws(Interrupt) {
+    _ call: Call, _ emit: Emit, visit: (Value) throws -> [Pending] = { [.emit($0), .grow($0)] },
+    grow: (Value, Emit) throws -> Void
+  ) throws {
     var pending: [Pending] = [.visit(call.item)]
     while let next = pending.popLast() {
       try call.evaluator.charge()
@@ -93,8 +54,8 @@ extension Native {
       case .visit(let item): pending += try visit(item).reversed()
       case .grow(let item):
         var grown: [Pending] = []
-        do throws(Interrupt) {
-          try grow(item) { (child) in grown.append(.visit(child)) }
+        do {
+          try grow(item) { child in grown.append(.visit(child)) }
         } catch {
           // Pass on the earlier values before the error.
           grown.append(.raise(error))
@@ -105,16 +66,17 @@ extension Native {
     }
   }
 
-  private static func range(
-    _ lower: Value, _ upper: Value, by step: Value? = nil, _ call: Call, _ emit: Emit
-  ) throws(Interrupt) {
-    guard var current = lower.numberValue, let end = upper.numberValue,
-      let step = (step ?? .number(1)).numberValue
-    else { throw .message("Range bounds must be numeric") }
-    while (step > 0 && current < end) || (step < 0 && current > end) {
-      try call.evaluator.charge()
-      try emit(.number(current))
-      current += step
+  private static func range(_ call: Call, _ emit: Emit) throws {
+    try call.combinations(of: Array(call.arguments.indices)) { values in
+      let numbers = try values.map { try $0.number(or: "Range bounds must be numeric") }
+      let (start, end) = numbers.count == 1 ? (0, numbers[0]) : (numbers[0], numbers[1])
+      let step = numbers.count == 3 ? numbers[2] : 1
+      var current = start
+      while (step > 0 && current < end) || (step < 0 && current > end) {
+        try call.evaluator.charge()
+        try emit(.number(current))
+        current += step
+      }
     }
   }
 }

@@ -1,135 +1,78 @@
 internal import Model
 
 extension Native {
-  static let orderFunctions: [String: ValueFunction] = [
-    "sort/0": { (value, _, evaluator) throws(Interrupt) in
-      .array(try sorted(try array(value, "sorted"), evaluator).map(\.value))
+  static let orderFunctions: [String: Function] = [
+    "sort/0": { call, emit in
+      let elements = try ownKeys(call.item) { "\($0) cannot be sorted, as it is not an array" }
+      try emit(.array(sorted(elements, call.evaluator).map(\.value)))
     },
-    "min/0": { (value, _, evaluator) throws(Interrupt) in
-      try extreme(try iterable(value), evaluator, seeking: .less)
-    },
-    "max/0": { (value, _, evaluator) throws(Interrupt) in
-      try extreme(try iterable(value), evaluator, seeking: .greater)
-    },
-    "unique/0": { (value, _, evaluator) throws(Interrupt) in
-      .array(try groups(try keyed(value, evaluator), evaluator).compactMap(\.first))
-    },
+    "sort_by/1": { call, emit in try emit(.array(sorted(keyed(call), call.evaluator).map(\.value))) },
+    "group_by/1": { call, emit in try emit(.array(groups(call).map(Value.array))) },
+    "unique/0": unique, "unique_by/1": unique,
+    "min/0": extreme(.less), "min_by/1": extreme(.less),
+    "max/0": extreme(.greater), "max_by/1": extreme(.greater),
   ]
 
-  private struct Keyed {
-    var key: Value
-    var value: Value
+  private typealias Keyed = (key: Value, value: Value)
+
+  /// Each element is its own key. `message` gets the description of a value that is not an array.
+  private static func ownKeys(_ value: Value, or message: (String) -> String) throws -> [Keyed] {
+    guard case .array(let elements) = value else { throw failure(message(described(value))) }
+    return elements.map { ($0, $0) }
   }
 
-  /// Functions with a key argument. The key of an element is the array of all values that the argument gives.
-  static let keyedFunctions: [String: ControlFunction] = [
-    "sort_by/1": { (call, emit) throws(Interrupt) in
-      let sorted = try sorted(try keyed(call, "sorted, as they are not both arrays"), call.evaluator)
-      try emit(.array(sorted.map(\.value)))
-    },
-    "group_by/1": { (call, emit) throws(Interrupt) in
-      let groups = try groups(
-        try keyed(call, "sorted, as they are not both arrays"), call.evaluator)
-      try emit(.array(groups.map { .array($0) }))
-    },
-    "unique_by/1": { (call, emit) throws(Interrupt) in
-      let groups = try groups(
-        try keyed(call, "sorted, as they are not both arrays"), call.evaluator)
-      try emit(.array(groups.compactMap(\.first)))
-    },
-    "min_by/1": { (call, emit) throws(Interrupt) in
-      let elements = try keyed(call, "iterated over")
-      try emit(try extreme(elements, call.evaluator, seeking: .less))
-    },
-    "max_by/1": { (call, emit) throws(Interrupt) in
-      let elements = try keyed(call, "iterated over")
-      try emit(try extreme(elements, call.evaluator, seeking: .greater))
-    },
-  ]
-
-  private static func array(_ value: Value, _ what: String) throws(Interrupt) -> [Keyed] {
-    guard case .array(let elements) = value else {
-      throw .message("\(described(value)) cannot be \(what), as it is not an array")
+  /// The key of an element is the array of all values that the argument gives. A missing argument is `.`.
+  private static func keyed(
+    _ call: Call, toBe what: String = "sorted, as they are not both arrays"
+  ) throws -> [Keyed] {
+    let keys = try call.evaluator.elements(of: call.item).map {
+      Value.array(call.arguments.isEmpty ? [$0] : try call.results(0, $0))
     }
-    return elements.map { Keyed(key: $0, value: $0) }
-  }
-
-  private static func iterable(_ value: Value) throws(Interrupt) -> [Keyed] {
-    guard case .array(let elements) = value else {
-      throw .message("\(described(value)) and \(described(value)) cannot be iterated over")
+    guard case .array(let elements) = call.item else {
+      throw failure("\(described(call.item)) and \(described(.array(keys))) cannot be \(what)")
     }
-    return elements.map { Keyed(key: $0, value: $0) }
-  }
-
-  private static func keyed(_ value: Value, _ evaluator: Evaluator) throws(Interrupt) -> [Keyed] {
-    var keys: [Value] = []
-    try evaluator.iterate(value, false, .hidden) { (element) throws(Interrupt) in
-      keys.append(.array([element]))
-    }
-    return try pair(keys, with: value, "sorted, as they are not both arrays")
-  }
-
-  private static func keyed(_ call: Call, _ what: String) throws(Interrupt) -> [Keyed] {
-    var keys: [Value] = []
-    try call.evaluator.iterate(call.item, false, .hidden) { (element) throws(Interrupt) in
-      var key: [Value] = []
-      try call.apply(0, element) { (part) in key.append(part) }
-      keys.append(.array(key))
-    }
-    return try pair(keys, with: call.item, what)
-  }
-
-  private static func pair(
-    _ keys: [Value], with value: Value, _ what: String
-  ) throws(Interrupt) -> [Keyed] {
-    guard case .array(let elements) = value else {
-      throw .message("\(described(value)) and \(described(.array(keys))) cannot be \(what)")
-    }
-    return zip(keys, elements).map { Keyed(key: $0, value: $1) }
+    return zip(keys, elements).map { ($0, $1) }
   }
 
   /// Charges for every comparison, because comparing long values takes time.
-  private static func sorted(_ elements: [Keyed], _ evaluator: Evaluator) throws(Interrupt) -> [Keyed] {
+  private static func sorted(_ elements: [Keyed], _ evaluator: Evaluator) throws -> [Keyed] {
     for element in elements { try evaluator.chargeForSize(of: element.key) }
-    var stopped: Interrupt?
-    let result = elements.sorted { a, b in
-      guard stopped == nil else { return false }
-      do throws(Interrupt) {
-        try evaluator.charge()
-        return try evaluator.order(a.key, b.key) == .less
-      } catch {
-        stopped = error
-        return false
-      }
+    return try elements.sorted { a, b in
+      try evaluator.charge()
+      return try evaluator.order(a.key, b.key) == .less
     }
-    if let stopped { throw stopped }
-    return result
   }
 
-  private static func groups(_ elements: [Keyed], _ evaluator: Evaluator) throws(Interrupt) -> [[Value]] {
+  private static func groups(_ call: Call) throws -> [[Value]] {
     var groups: [[Value]] = []
     var previous: Value?
-    for element in try sorted(elements, evaluator) {
-      if let previous, try evaluator.order(previous, element.key) == .equal {
-        groups[groups.count - 1].append(element.value)
-      } else {
-        groups.append([element.value])
-      }
+    for element in try sorted(keyed(call), call.evaluator) {
+      let order = try previous.map { try call.evaluator.order($0, element.key) }
+      if order != .equal { groups.append([]) }
+      groups[groups.count - 1].append(element.value)
       previous = element.key
     }
     return groups
   }
 
+  private static func unique(_ call: Call, _ emit: Emit) throws {
+    try emit(.array(groups(call).compactMap(\.first)))
+  }
+
   /// Among equal elements, `min` takes the first and `max` the last, as in jq.
-  private static func extreme(
-    _ elements: [Keyed], _ evaluator: Evaluator, seeking: Order
-  ) throws(Interrupt) -> Value {
-    guard var best = elements.first else { return .null }
-    for element in elements.dropFirst() {
-      try evaluator.charge()
-      let order = try evaluator.order(element.key, best.key)
-      if (order == .less) == (seeking == .less) { best = element }
+  private static func extreme(_ sought: Order) -> Function {
+    { call, emit in
+      let elements =
+        call.arguments.isEmpty
+        ? try ownKeys(call.item) { "\($0) and \($0) cannot be iterated over" }
+        : try keyed(call, toBe: "iterated over")
+      guard var best = elements.first else { return try emit(.null) }
+      for element in elements.dropFirst() {
+        try call.evaluator.charge()
+        let order = try call.evaluator.order(element.key, best.key)
+        if (order == .less) == (sought == .less) { best = element }
+      }
+      try emit(best.value)
     }
-    return best.value
   }
 }

@@ -1,40 +1,54 @@
 internal import Model
 
-/// A built-in function, written in Swift.
-struct Native: Sendable {
-  enum Body: Sendable {
-    /// Computes one value from the input and one value of each argument.
-    case value(ValueFunction)
-    /// Evaluates its arguments itself, as often as it needs.
-    case control(ControlFunction)
-  }
-
-  typealias ValueFunction = @Sendable (Value, [Value], Evaluator) throws(Interrupt) -> Value
-  typealias ControlFunction = @Sendable (Call, Emit) throws(Interrupt) -> Void
-
-  let body: Body
+/// The built-in functions that are written in Swift.
+enum Native {
+  /// Evaluates its arguments itself, as often as it needs.
+  typealias Function = @Sendable (Call, Emit) throws -> Void
+  /// Computes one value from the input and one value of each argument.
+  typealias ValueFunction = @Sendable (Value, [Value], Evaluator) throws -> Value
 
   /// All functions by `name/arity`.
-  static let table: [String: Native] = {
-    var table: [String: Native] = [:]
-    for functions in [
-      typeFunctions, mathFunctions, textFunctions, jsonFunctions, arrayFunctions, entryFunctions,
-      orderFunctions,
-      dateFunctions,
-    ] {
-      for (signature, function) in functions { table[signature] = Native(body: .value(function)) }
-    }
-    for functions in [
-      flowFunctions, iterationFunctions, keyedFunctions, patternFunctions,
-      substitutionFunctions,
-    ] {
-      for (signature, function) in functions { table[signature] = Native(body: .control(function)) }
-    }
-    return table
+  static let table: [String: Function] = {
+    let simple = [typeFunctions, mathFunctions, textFunctions, arrayFunctions, entryFunctions, dateFunctions]
+    let others = [flowFunctions, iterationFunctions, orderFunctions, patternFunctions]
+    return (simple.map { $0.mapValues(function) } + others).reduce([:]) { $0.merging($1) { $1 } }
   }()
+
+  /// The last argument is the outer loop, as in jq.
+  static func function(_ compute: @escaping ValueFunction) -> Function {
+    { call, emit in
+      try call.combinations(of: call.arguments.indices.reversed()) {
+        try emit(compute(call.item, $0, call.evaluator))
+      }
+    }
+  }
+
+  // MARK: Functions behind the syntax
+
+  /// `-a`
+  static let negation = function { _, arguments, _ in
+    guard let negated = arguments[0].negated else {
+      throw failure("\(described(arguments[0])) cannot be negated")
+    }
+    return negated
+  }
+
+  /// `"a\(b)c"`, after each piece has become a string.
+  static let interpolation = function { _, pieces, evaluator in
+    let texts = pieces.compactMap(\.stringValue)
+    try evaluator.chargeString(bytes: texts.reduce(0) { $0 + $1.utf8.count })
+    return .string(texts.joined())
+  }
+
+  /// `a as {(key): …}`, which is `a[key]` for strings only.
+  static let field = function { _, arguments, _ in
+    let (whole, key) = (arguments[0], arguments[1])
+    guard case .string = key else { throw failure("Cannot index \(whole.typeName) with \(key.typeName)") }
+    return try whole.member(key)
+  }
 }
 
-/// One call of a control function.
+/// One call of a function.
 struct Call {
   let evaluator: Evaluator
   let arguments: [Node]
@@ -42,102 +56,55 @@ struct Call {
   let scope: Environment?
 
   /// The values of an argument for the call's own input.
-  func values(_ index: Int, _ emit: (Value) throws(Interrupt) -> Void) throws(Interrupt) {
-    try evaluator.values(arguments[index], item, scope, emit)
-  }
+  func values(_ index: Int, _ emit: Emit) throws { try evaluator.values(arguments[index], item, scope, emit) }
 
   /// Evaluates an argument for another input.
-  func apply(_ index: Int, _ item: Value, _ emit: Emit) throws(Interrupt) {
+  func apply(_ index: Int, _ item: Value, _ emit: Emit) throws {
     try evaluator.evaluate(arguments[index], item, scope, emit)
   }
-}
 
-extension Evaluator {
-  func dispatchCall(
-    _ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    switch node.kind {
-    case .callDefinition(let id, let arguments):
-      guard let frame = scope?.find(id), case .definition(let definition) = frame.binding else { return }
-      try call(definition, arguments, within: frame, item, scope, emit)
-    case .callParameter(let id):
-      guard let frame = scope?.find(id), case .closure(let body, let closed) = frame.binding else { return }
-      try evaluate(body, item, closed, emit)
-    case .define(let definition, let body):
-      try evaluate(body, item, Environment(definition.id, .definition(definition), scope), emit)
-    case .callPrelude(let signature, let arguments):
-      guard let definition = Prelude.compiled[signature] else { return }
-      do throws(Interrupt) {
-        let frame = Environment(definition.id, .definition(definition), nil)
-        try call(definition, arguments, within: frame, item, scope, emit)
-      } catch {
-        throw error.placed(at: node.span)
-      }
-    case .callNative(let native, let arguments):
-      do throws(Interrupt) {
-        try call(native, arguments, item, scope, emit)
-      } catch {
-        throw error.placed(at: node.span)
-      }
-    default: break
-    }
+  /// All values of an argument for another input.
+  func results(_ index: Int, _ item: Value) throws -> [Value] {
+    var results: [Value] = []
+    try apply(index, item) { results.append($0) }
+    return results
   }
 
-  private func call(
-    _ native: Native, _ arguments: [Node], _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    switch native.body {
-    case .value(let function):
-      try product(of: arguments[...], [], item, scope) { (values) throws(Interrupt) in
-        try emit(try function(item, values, self))
+  /// Every combination of the values of these arguments. The first index is the outer loop. `body` gets one value for
+  /// each argument of the call, and null for those that are not listed.
+  func combinations(of indices: [Int], _ body: ([Value]) throws -> Void) throws {
+    var chosen = [Value](repeating: .null, count: arguments.count)
+    func choose(_ rest: ArraySlice<Int>) throws {
+      guard let index = rest.first else { return try body(chosen) }
+      try values(index) { value in
+        chosen[index] = value
+        try choose(rest.dropFirst())
       }
-    case .control(let function):
-      try function(Call(evaluator: self, arguments: arguments, item: item, scope: scope), emit)
     }
+    try choose(indices[...])
   }
 
-  /// Every combination of the arguments' values. The first argument is the inner loop, as in jq.
-  private func product(
-    of arguments: ArraySlice<Node>, _ chosen: [Value], _ item: Value, _ scope: Environment?,
-    _ emit: ([Value]) throws(Interrupt) -> Void
-  ) throws(Interrupt) {
-    guard let last = arguments.last else { return try emit(chosen) }
-    try values(last, item, scope) { (value) throws(Interrupt) in
-      try self.product(of: arguments.dropLast(), [value] + chosen, item, scope, emit)
+  /// Evaluates the variable, parameter or function at the head of an environment.
+  func run(_ name: Environment, _ emit: Emit) throws {
+    switch name.binding {
+    case .value(let value): try emit(value)
+    case .closure(let body, let scope): try evaluator.evaluate(body, item, scope, emit)
+    case .definition(let definition):
+      try combinations(of: arguments.indices.filter { definition.parameters[$0].variable != nil }) { values in
+        var inner = name
+        for (index, parameter) in definition.parameters.enumerated() {
+          inner = Environment(parameter.id, closure(arguments[index]), inner)
+          if let variable = parameter.variable { inner = Environment(variable, .value(values[index]), inner) }
+        }
+        try evaluator.evaluate(definition.body, item, inner, emit)
+      }
     }
-  }
-
-  private func call(
-    _ definition: Definition, _ arguments: [Node], within frame: Environment?, _ item: Value,
-    _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    var inner = frame
-    for (parameter, argument) in zip(definition.parameters, arguments) {
-      inner = Environment(parameter.id, closure(argument, scope), inner)
-    }
-    try bindVariables(
-      definition, zip(definition.parameters, arguments).map { ($0, $1) }[...], inner, item, scope, emit)
   }
 
   /// Reuses the binding of a parameter that is passed on. Otherwise recursion would build an ever longer chain.
-  private func closure(_ argument: Node, _ scope: Environment?) -> Environment.Binding {
-    if case .callParameter(let id) = argument.kind, let binding = scope?.find(id)?.binding { return binding }
-    return .closure(argument, scope)
-  }
-
-  private func bindVariables(
-    _ definition: Definition, _ parameters: ArraySlice<(Definition.Parameter, Node)>, _ inner: Environment?,
-    _ item: Value, _ scope: Environment?, _ emit: Emit
-  ) throws(Interrupt) {
-    guard let (parameter, argument) = parameters.first else {
-      return try evaluate(definition.body, item, inner, emit)
-    }
-    guard let variable = parameter.variable else {
-      return try bindVariables(definition, parameters.dropFirst(), inner, item, scope, emit)
-    }
-    try values(argument, item, scope) { (value) throws(Interrupt) in
-      let bound = Environment(variable, .value(value), inner)
-      try self.bindVariables(definition, parameters.dropFirst(), bound, item, scope, emit)
-    }
+  private func closure(_ argument: Node) -> Environment.Binding {
+    guard case .local(let id, _) = argument.kind, let known = scope?.find(id)?.binding, case .closure = known
+    else { return .closure(argument, scope) }
+    return known
   }
 }

@@ -10,72 +10,44 @@ final class Node: Sendable {
   init(_ kind: Kind, _ span: Span) {
     self.kind = kind
     self.span = span
-    self.height = 1 + (kind.children.map(\.height).max() ?? 0)
+    self.height = 1 + (kind.children.compactMap { $0?.height }.max() ?? 0)
   }
 
   enum Kind: Sendable {
     case identity
     case literal(Value)
-    case text(format: String, pieces: [Piece])
-    case format(String)
     case index(Node, key: Node, optional: Bool)
-    case slice(Node, from: Node?, to: Node?, optional: Bool)
     case iterate(Node, optional: Bool)
     case pipe([Node])
     case comma([Node])
-    case negate(Node)
     case binary(BinaryOperator, Node, Node)
-    case and(Node, Node)
-    case or(Node, Node)
-    case alternative(Node, Node)
     case condition(Node, then: Node, otherwise: Node)
     case attempt(Node, handler: Node?)
-    case reduce(source: Node, Pattern, initial: Node, update: Node)
-    case foreach(source: Node, Pattern, initial: Node, update: Node, extract: Node?)
-    case bind(Node, Pattern, body: Node)
+    case reduce(Pattern, initial: Node, update: Node)
+    case foreach(Pattern, initial: Node, update: Node, extract: Node?)
+    case bind(Pattern, body: Node)
     case define(Definition, body: Node)
     case array(Node?)
-    /// A member without a value takes the field of the same name from the input.
-    case object([(key: Node, value: Node?)])
-    case variable(Int)
+    case object([Member])
     case global(String)
-    case callDefinition(Int, [Node])
-    case callParameter(Int)
-    case callPrelude(String, [Node])
-    case callNative(Native, [Node])
+    /// A variable, function or parameter that the query defines itself.
+    case local(id: Int, arguments: [Node] = [])
+    case builtIn(Native.Function, arguments: [Node])
   }
 
-  enum Piece: Sendable {
-    case text(String)
-    case query(Node)
-  }
+  /// A member without a value takes the field of the same name from the input.
+  typealias Member = (key: Node, value: Node?)
 }
 
-/// The pattern after `as`.
-indirect enum Pattern: Sendable {
-  case variable(Int)
-  case array([Pattern])
-  /// `{$name: …}` also binds the whole member.
-  case object([(key: Node, variable: Int?, pattern: Pattern?)])
-}
+/// The variables that `as` binds, in order. `. as [$a, $b]` becomes `$all = .`, `$a = $all[0]` and `$b = $all[1]`.
+typealias Pattern = [(id: Int, value: Node)]
 
 /// `def name(parameters): body;`
-final class Definition: Sendable {
+struct Definition: Sendable {
   let id: Int
-  let parameters: [Parameter]
+  /// A parameter `$name` also has a variable, which holds each value of the argument in turn.
+  let parameters: [(id: Int, variable: Int?)]
   let body: Node
-
-  struct Parameter: Sendable {
-    let id: Int
-    /// For `$name`: the variable that holds each value of the argument in turn.
-    let variable: Int?
-  }
-
-  init(id: Int, parameters: [Parameter], body: Node) {
-    self.id = id
-    self.parameters = parameters
-    self.body = body
-  }
 }
 
 enum BinaryOperator: String, Sendable {
@@ -90,42 +62,39 @@ enum BinaryOperator: String, Sendable {
   case lessOrEqual = "<="
   case greater = ">"
   case greaterOrEqual = ">="
+  case alternative = "//"
+  case and, or
+
+  var precedence: Int {
+    switch self {
+    case .alternative: 1
+    case .or: 2
+    case .and: 3
+    case .equal, .notEqual, .less, .lessOrEqual, .greater, .greaterOrEqual: 4
+    case .add, .subtract: 5
+    case .multiply, .divide, .remainder: 6
+    }
+  }
+
+  var compares: Bool { precedence == Self.equal.precedence }
 }
 
 extension Node.Kind {
-  var children: [Node] {
+  fileprivate var children: [Node?] {
     switch self {
-    case .identity, .literal, .format, .variable, .global, .callParameter: []
-    case .text(_, let pieces):
-      pieces.compactMap { if case .query(let node) = $0 { node } else { nil } }
-    case .index(let target, let key, _): [target, key]
-    case .slice(let target, let from, let to, _): [target] + [from, to].compactMap { $0 }
-    case .iterate(let node, _), .negate(let node): [node]
-    case .pipe(let nodes), .comma(let nodes), .callDefinition(_, let nodes), .callPrelude(_, let nodes),
-      .callNative(_, let nodes):
-      nodes
-    case .binary(_, let a, let b), .and(let a, let b), .or(let a, let b), .alternative(let a, let b):
-      [a, b]
+    case .identity, .literal, .global: []
+    case .index(let a, let b, _), .binary(_, let a, let b): [a, b]
+    case .iterate(let node, _): [node]
+    case .pipe(let nodes), .comma(let nodes), .local(_, let nodes), .builtIn(_, let nodes): nodes
     case .condition(let test, let then, let otherwise): [test, then, otherwise]
-    case .attempt(let body, let handler): [body] + [handler].compactMap { $0 }
-    case .reduce(let source, let pattern, let initial, let update):
-      [source, initial, update] + pattern.nodes
-    case .foreach(let source, let pattern, let initial, let update, let extract):
-      [source, initial, update] + [extract].compactMap { $0 } + pattern.nodes
-    case .bind(let source, let pattern, let body): [source, body] + pattern.nodes
+    case .attempt(let body, let handler): [body, handler]
+    case .reduce(let pattern, let initial, let update): pattern.map(\.value) + [initial, update]
+    case .foreach(let pattern, let initial, let update, let extract):
+      pattern.map(\.value) + [initial, update, extract]
+    case .bind(let pattern, let body): pattern.map(\.value) + [body]
     case .define(let definition, let body): [definition.body, body]
-    case .array(let node): [node].compactMap { $0 }
-    case .object(let members): members.flatMap { [$0.key] + [$0.value].compactMap { $0 } }
-    }
-  }
-}
-
-extension Pattern {
-  fileprivate var nodes: [Node] {
-    switch self {
-    case .variable: []
-    case .array(let patterns): patterns.flatMap(\.nodes)
-    case .object(let members): members.flatMap { [$0.key] + ($0.pattern?.nodes ?? []) }
+    case .array(let node): [node]
+    case .object(let members): members.flatMap { [$0.key, $0.value] }
     }
   }
 }

@@ -1,10 +1,16 @@
-/// Functions written in the query language itself. Each is parsed when a query first calls it.
+/// Functions written in the query language itself. They are parsed when a query first calls one of them.
 enum Prelude {
-  static let compiled = definitions.compactMapValues { try? compile($0) }
+  private static let compiled = definitions.compactMapValues { text in
+    var parser = try? QueryParser(text, isPrelude: true)
+    return try? parser?.definitionHead()
+  }
 
-  static func compile(_ text: String) throws(QueryError) -> Definition {
-    var parser = try QueryParser(text, isPrelude: true)
-    return try parser.definitionHead()
+  static func function(_ signature: String) -> Native.Function? {
+    guard definitions[signature] != nil else { return nil }
+    return { call, emit in
+      guard let definition = compiled[signature] else { return }
+      try call.run(Environment(definition.id, .definition(definition), nil), emit)
+    }
   }
 
   static let definitions: [String: String] = [

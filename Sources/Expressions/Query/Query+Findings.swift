@@ -30,8 +30,9 @@ private struct Explanation {
 
   func findings(of node: Node, _ subject: Subject) -> [(text: String, value: Value)] {
     switch node.kind {
-    case .and(let a, let b): return findings(of: value(of: a, subject)?.isTruthy == true ? b : a, subject)
-    case .or(let a, let b): return findings(of: a, subject) + findings(of: b, subject)
+    case .binary(.and, let a, let b):
+      return findings(of: value(of: a, subject)?.isTruthy == true ? b : a, subject)
+    case .binary(.or, let a, let b): return findings(of: a, subject) + findings(of: b, subject)
     case .binary(let operation, let a, let b) where operation.compares:
       return [a, b].flatMap { shown($0, subject) }
     case .pipe(let stages):
@@ -74,14 +75,9 @@ private struct Explanation {
   private func value(of node: Node, _ subject: Subject) -> Value? {
     var first: Value?
     let evaluator = Evaluator(globals: bindings, limits: .standard, defersLast: false)
-    do throws(Interrupt) {
-      try evaluator.evaluate(node, subject.value, nil) { (item) throws(Interrupt) in
-        first = item
-        throw .stop(Evaluator.wholeQuery)
-      }
-    } catch {
-      if case .stop = error { return first }
-      return nil
+    try? evaluator.evaluate(node, subject.value, nil) { item in
+      first = item
+      throw Interrupt.stop(Evaluator.wholeQuery)
     }
     return first
   }
@@ -90,18 +86,9 @@ private struct Explanation {
 extension Node.Kind {
   fileprivate var isComparison: Bool {
     switch self {
-    case .and, .or, .pipe: true
+    case .binary(.and, _, _), .binary(.or, _, _), .pipe: true
     case .binary(let operation, _, _): operation.compares
     default: false
-    }
-  }
-}
-
-extension BinaryOperator {
-  fileprivate var compares: Bool {
-    switch self {
-    case .equal, .notEqual, .less, .lessOrEqual, .greater, .greaterOrEqual: true
-    case .add, .subtract, .multiply, .divide, .remainder: false
     }
   }
 }

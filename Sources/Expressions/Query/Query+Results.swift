@@ -16,9 +16,9 @@ extension Node {
   fileprivate var writtenResults: [[Query.WrittenKey]] {
     switch kind {
     case .pipe(let stages): return stages.last?.writtenResults ?? []
-    case .bind(_, _, let body), .define(_, let body): return body.writtenResults
-    case .condition(_, let then, let otherwise): return then.writtenResults + otherwise.writtenResults
-    case .alternative(let first, let second): return first.writtenResults + second.writtenResults
+    case .bind(_, let body), .define(_, let body): return body.writtenResults
+    case .condition(_, let a, let b), .binary(.alternative, let a, let b):
+      return a.writtenResults + b.writtenResults
     case .object(let members):
       let keys = members.compactMap { member -> Query.WrittenKey? in
         guard case .literal(.string(let name)) = member.key.kind else { return nil }

@@ -1,4 +1,5 @@
 package import Model
+internal import Synchronization
 
 /// A query in `expect`, `when`, `landed` or `out`. belay evaluates a documented part of jq itself, with the same
 /// results and messages as jq 1.6. Steps, depth and sizes are limited.
@@ -21,17 +22,23 @@ package struct Query: Sendable, Hashable {
 
   /// Compiles a query. The result is cached, because a run evaluates the same queries many times.
   package static func compile(_ text: String) throws(QueryError) -> Query {
-    if let known = QueryCache.shared.query(text) { return known }
-    let query = try compiled(text)
-    QueryCache.shared.keep(query)
+    // Swift treats some strings with different bytes as equal, so compare the bytes too.
+    if let known = cache.withLock({ $0[text] }), sameBytes(known.text, text) { return known }
+    var parser = try QueryParser(text)
+    let root = try parser.query()
+    let query = Query(
+      text: text, variables: parser.variables, root: root, catchesErrors: parser.catchesErrors)
+    guard text.utf8.count <= cacheLimit.textBytes else { return query }
+    cache.withLock { known in
+      if known.count >= cacheLimit.queries { known = [:] }
+      known[text] = query
+    }
     return query
   }
 
-  private static func compiled(_ text: String) throws(QueryError) -> Query {
-    var parser = try QueryParser(text)
-    let root = try parser.query()
-    return Query(text: text, variables: parser.variables, root: root, catchesErrors: parser.catchesErrors)
-  }
+  private static let cache = Mutex<[String: Query]>([:])
+  /// The cache is limited, because queries may come from anywhere.
+  private static let cacheLimit = (queries: 512, textBytes: 4096)
 
   package static func == (a: Query, b: Query) -> Bool { sameBytes(a.text, b.text) }
   package func hash(into hasher: inout Hasher) { hasher.combine(text) }
@@ -41,9 +48,9 @@ package struct Query: Sendable, Hashable {
     _ input: Value, _ bindings: [String: Value] = [:], limits: QueryLimits = .standard
   ) throws(QueryError) -> [Value] {
     var outputs: [Value] = []
-    try run(input, bindings, limits) { (value) throws(Interrupt) in
+    try run(input, bindings, limits) { value in
       guard outputs.count < limits.outputs else {
-        throw .exceeded("the query gives more than \(limits.outputs) values")
+        throw exceeded("the query gives more than \(limits.outputs) values")
       }
       outputs.append(value)
     }
@@ -55,9 +62,9 @@ package struct Query: Sendable, Hashable {
     _ input: Value, _ bindings: [String: Value] = [:], limits: QueryLimits = .standard
   ) throws(QueryError) -> Value {
     var first: Value?
-    try run(input, bindings, limits) { (value) throws(Interrupt) in
+    try run(input, bindings, limits) { value in
       first = value
-      throw .stop(Evaluator.wholeQuery)
+      throw Interrupt.stop(Evaluator.wholeQuery)
     }
     return first ?? .null
   }
@@ -70,15 +77,19 @@ package struct Query: Sendable, Hashable {
   }
 
   private func run(
-    _ input: Value, _ bindings: [String: Value], _ limits: QueryLimits,
-    _ emit: (Value) throws(Interrupt) -> Void
+    _ input: Value, _ bindings: [String: Value], _ limits: QueryLimits, _ emit: Emit
   ) throws(QueryError) {
     let evaluator = Evaluator(globals: bindings, limits: limits, defersLast: !catchesErrors)
     do {
-      try evaluator.evaluate(root, input, nil) { (item) throws(Interrupt) in try emit(item) }
+      try placingErrors(at: Span(start: 0, end: text.utf8.count)) {
+        try evaluator.evaluate(root, input, nil, emit)
+      }
+    } catch Interrupt.failure(let value, let span) {
+      throw QueryError(value.stringValue ?? "\(value.json()) (not a string)", at: span)
+    } catch Interrupt.limit(let text, let span) {
+      throw QueryError(text, at: span, help: "queries are bounded so that none can hang a run")
     } catch {
-      if case .stop = error { return }
-      throw error.queryError(textLength: text.utf8.count)
+      // Only `Interrupt.stop` is left: the caller has enough values.
     }
   }
 }

@@ -16,6 +16,10 @@ package struct QueryError: Error, Sendable, Equatable {
   init(_ message: String, at span: Span, help: String? = nil) {
     self.init(message, offset: span.start, length: max(1, span.end - span.start), help: help)
   }
+
+  static func unsupported(_ text: String, at span: Span, help: String?) -> QueryError {
+    QueryError("`\(text)` is outside the part of jq that belay evaluates", at: span, help: help)
+  }
 }
 
 /// A byte range in a query's text. `hidden` means a built-in definition.
@@ -24,9 +28,6 @@ struct Span: Sendable, Hashable {
   var end: Int
 
   static let hidden = Span(start: -1, end: -1)
-  var isHidden: Bool { start < 0 }
-
-  func through(_ other: Span) -> Span { Span(start: start, end: max(end, other.end)) }
 }
 
 /// Limits for a query. Normal queries need a few hundred steps; the limits only stop queries that would hang.

@@ -6,7 +6,7 @@ extension QueryParser {
   mutating func object() throws(QueryError) -> Node {
     let start = current.span.start
     advance()
-    var members: [(key: Node, value: Node?)] = []
+    var members: [Node.Member] = []
     while current.kind != .symbol("}") {
       members.append(try member())
       if !take(",") { break }
@@ -18,30 +18,27 @@ extension QueryParser {
     return try node(.object(members), from: start)
   }
 
-  private mutating func member() throws(QueryError) -> (key: Node, value: Node?) {
-    let start = current.span.start
-    switch current.kind {
-    case .variable(let name):
-      let value = try variable(name)
-      return (try node(.literal(.string(name)), from: start), value)
-    case .name(let name):
-      advance()
-      let key = try node(.literal(.string(name)), from: start)
-      if take(":") { return (key, try memberValue()) }
-      guard !Self.reservedWords.contains(name) else { throw unexpected(expected: "':' after the key") }
-      return (key, nil)
-    case .string, .format:
-      let key = try string()
-      if case .format = key.kind { throw unexpected(expected: "a string") }
-      return (key, take(":") ? try memberValue() : nil)
-    case .symbol("("):
-      advance()
-      let key = try pipe()
-      try expect(")", "after the key")
-      try expect(":", "after the key")
-      return (key, try memberValue())
-    default:
+  private mutating func member() throws(QueryError) -> Node.Member {
+    let token = current
+    guard let key = try objectKey() else {
       throw unexpected(expected: "a key", help: "put a key that is not a plain name in quotes or parentheses")
+    }
+    switch token.kind {
+    case .variable(let name): return (key, try node(variable(name, at: token.span), from: token.span.start))
+    case .format where previousEnd == token.span.end: throw unexpected(expected: "a string")
+    case .name(let name) where Self.reservedWords.contains(name): try expect(":", "after the key")
+    case .symbol("("): try expect(":", "after the key")
+    default: guard take(":") else { return (key, nil) }
+    }
+    return (key, try memberValue())
+  }
+
+  /// The key of a member in an object or a pattern; nil if none stands here.
+  mutating func objectKey() throws(QueryError) -> Node? {
+    switch current.kind {
+    case .variable(let name), .name(let name): try literal(.string(name))
+    case .string, .format: try string()
+    default: take("(") ? try pipe(until: ")", "after the key") : nil
     }
   }
 
@@ -55,7 +52,9 @@ extension QueryParser {
         var negations = 0
         while parser.take("-") { negations += 1 }
         var stage = try parser.term()
-        for _ in 0..<negations { stage = try parser.node(.negate(stage), from: stageStart) }
+        for _ in 0..<negations {
+          stage = try parser.node(.builtIn(Native.negation, arguments: [stage]), from: stageStart)
+        }
         stages.append(stage)
       } while parser.take("|")
       return stages.count == 1 ? stages[0] : try parser.node(.pipe(stages), from: start)
@@ -72,29 +71,18 @@ extension QueryParser {
       repeat { arguments.append(try pipe()) } while take(";")
       try expect(")", "after the arguments of `\(name)`")
     }
-    return try resolvedCall(name, arguments, at: nameSpan)
+    return try node(function(name, arguments, at: nameSpan), from: nameSpan.start)
   }
 
-  mutating func resolvedCall(
-    _ name: String, _ arguments: [Node], at nameSpan: Span
-  ) throws(QueryError) -> Node {
-    let start = nameSpan.start
-    switch scope.function(name, arity: arguments.count) {
-    case .definition(let id): return try node(.callDefinition(id, arguments), from: start)
-    case .parameter(let id): return try node(.callParameter(id), from: start)
-    case nil: break
-    }
-    if arguments.isEmpty, let constant = Self.constants[name] {
-      return try node(.literal(constant), from: start)
-    }
+  func function(_ name: String, _ arguments: [Node], at span: Span) throws(QueryError) -> Node.Kind {
     let signature = "\(name)/\(arguments.count)"
-    if let native = Native.table[signature] {
-      return try node(.callNative(native, arguments), from: start)
+    if let id = scope.lastIndex(of: signature) { return .local(id: id, arguments: arguments) }
+    if arguments.isEmpty, let constant = Self.constants[name] { return .literal(constant) }
+    guard let function = Native.table[signature] ?? Prelude.function(signature) else {
+      let local = scope.filter { !$0.hasPrefix("$") }
+      throw UnknownFunction(name: name, arity: arguments.count, local: local).error(at: span)
     }
-    if Prelude.definitions[signature] != nil {
-      return try node(.callPrelude(signature, arguments), from: start)
-    }
-    throw UnknownFunction(name, arity: arguments.count, local: scope.functionNames).error(at: nameSpan)
+    return .builtIn(function, arguments: arguments)
   }
 
   private static let constants: [String: Value] = [

@@ -14,134 +14,90 @@ extension QueryParser {
   }
 
   private mutating func bareOperand() throws(QueryError) -> Node {
-    switch current.kind {
-    case .name("def"): try definition()
-    case .name("if"): try condition()
-    case .name("try"): try attempt()
-    case .name("reduce"): try reduce()
-    case .name("foreach"): try foreach()
-    case .name("label"), .name("break"), .name("import"), .name("include"), .name("module"):
-      throw outsideSubset()
-    case .symbol("-"): try negation()
-    default: try termOrBinding()
-    }
-  }
-
-  private func outsideSubset() -> QueryError {
-    guard case .name(let word) = current.kind else { return unexpected() }
-    return QueryError(
-      "`\(word)` is outside the part of jq that belay evaluates", at: current.span,
-      help: word == "label" || word == "break" ? "use first(…), limit(…) or until(…)" : nil)
-  }
-
-  private mutating func negation() throws(QueryError) -> Node {
     let start = current.span.start
-    advance()
-    let inner = try nested { (parser) throws(QueryError) in
-      try parser.binary(minimum: 7)
-    }
-    return try node(.negate(inner), from: start)
-  }
-
-  private mutating func termOrBinding() throws(QueryError) -> Node {
-    let start = current.span.start
+    let outerNames = scope.count
+    defer { scope.removeSubrange(outerNames...) }
+    if let form = try form() { return try node(form, from: start) }
     let source = try term()
-    guard takeWord("as") else { return source }
-    let mark = scope.mark
-    let pattern = try pattern(since: mark)
+    guard take("as") else { return source }
+    let pattern = try pattern(of: source)
     try expect("|", "before the query that uses the variable")
     let body = try pipe()
-    scope.close(to: mark)
-    return try node(.bind(source, pattern, body: body), from: start)
+    return try node(.bind(pattern, body: body), from: start)
   }
 
-  private mutating func condition() throws(QueryError) -> Node {
-    let start = current.span.start
+  /// Nil if no keyword or minus sign stands here.
+  private mutating func form() throws(QueryError) -> Node.Kind? {
+    switch current.kind {
+    case .name("def"): try .define(definitionHead(), body: pipe())
+    case .name("if"): try condition()
+    case .name("try"): try attempt()
+    case .name("reduce"), .name("foreach"): try fold()
+    case .name(let word) where ["label", "break"].contains(word):
+      throw .unsupported(word, at: current.span, help: "use first(…), limit(…) or until(…)")
+    case .name(let word) where ["import", "include", "module"].contains(word):
+      throw .unsupported(word, at: current.span, help: nil)
+    case .symbol("-"): try negation()
+    default: nil
+    }
+  }
+
+  private mutating func negation() throws(QueryError) -> Node.Kind {
+    advance()
+    let inner = try nested { (parser) throws(QueryError) in
+      try parser.binary(minimum: BinaryOperator.multiply.precedence)
+    }
+    return .builtIn(Native.negation, arguments: [inner])
+  }
+
+  private mutating func condition() throws(QueryError) -> Node.Kind {
     advance()
     let test = try pipe()
     try expectWord("then")
     let then = try pipe()
-    let otherwise: Node
     if current.kind == .name("elif") {
-      otherwise = try nested { (parser) throws(QueryError) in try parser.condition() }
-      return try node(.condition(test, then: then, otherwise: otherwise), from: start)
+      let start = current.span.start
+      let rest = try nested { (parser) throws(QueryError) in try parser.condition() }
+      return .condition(test, then: then, otherwise: try node(rest, from: start))
     }
     try expectWord("else", help: "jq 1.6 needs it: write `else . end`")
-    otherwise = try pipe()
+    let otherwise = try pipe()
     try expectWord("end")
-    return try node(.condition(test, then: then, otherwise: otherwise), from: start)
+    return .condition(test, then: then, otherwise: otherwise)
   }
 
-  private mutating func attempt() throws(QueryError) -> Node {
-    let start = current.span.start
+  private mutating func attempt() throws(QueryError) -> Node.Kind {
     advance()
     catchesErrors = true
     let body = try nested { (parser) throws(QueryError) in try parser.bareOperand() }
-    var handler: Node?
-    if takeWord("catch") {
-      handler = try nested { (parser) throws(QueryError) in try parser.bareOperand() }
-    }
-    return try node(.attempt(body, handler: handler), from: start)
+    guard take("catch") else { return .attempt(body, handler: nil) }
+    return .attempt(body, handler: try nested { (parser) throws(QueryError) in try parser.bareOperand() })
   }
 
-  private mutating func reduce() throws(QueryError) -> Node {
-    let fold = try fold()
-    try expect(")", "after the update")
-    scope.close(to: fold.mark)
-    return try node(
-      .reduce(source: fold.source, fold.pattern, initial: fold.initial, update: fold.update),
-      from: fold.start)
-  }
-
-  private mutating func foreach() throws(QueryError) -> Node {
-    let fold = try fold()
-    let extract = take(";") ? try pipe() : nil
-    try expect(")", "after the last part of foreach")
-    scope.close(to: fold.mark)
-    return try node(
-      .foreach(
-        source: fold.source, fold.pattern, initial: fold.initial, update: fold.update, extract: extract),
-      from: fold.start)
-  }
-
-  private typealias Fold = (
-    start: Int, mark: QueryScope.Mark, source: Node, pattern: Pattern, initial: Node, update: Node
-  )
-
-  /// The common part of `reduce` and `foreach`: `SOURCE as $x (INITIAL; UPDATE`. Its variables stay in scope.
-  private mutating func fold() throws(QueryError) -> Fold {
-    let start = current.span.start
+  /// `reduce SOURCE as $x (INITIAL; UPDATE)`, or `foreach`, which may have one more part.
+  private mutating func fold() throws(QueryError) -> Node.Kind {
+    let isReduce = current.kind == .name("reduce")
     advance()
     let source = try term()
     try expectWord("as")
-    let mark = scope.mark
-    let pattern = try pattern(since: mark)
+    let outer = scope
+    let pattern = try pattern(of: source)
+    let inner = scope
     try expect("(", "before the initial value")
-    let initial = try outside(mark) { (parser) throws(QueryError) in try parser.pipe() }
-    try expect(";", "between the initial value and the update")
-    return (start, mark, source, pattern, initial, try pipe())
-  }
-
-  /// Parses the initial value, which comes after the pattern but cannot use its variables.
-  private mutating func outside(
-    _ mark: QueryScope.Mark, _ body: (inout QueryParser) throws(QueryError) -> Node
-  ) throws(QueryError) -> Node {
-    let hidden = scope.hide(since: mark)
-    let node = try body(&self)
-    scope.reveal(hidden)
-    return node
+    // The initial value comes after the pattern, but cannot use its variables.
+    scope = outer
+    let initial = try pipe(until: ";", "between the initial value and the update")
+    scope = inner
+    if isReduce {
+      return .reduce(pattern, initial: initial, update: try pipe(until: ")", "after the update"))
+    }
+    let update = try pipe()
+    let extract = take(";") ? try pipe() : nil
+    try expect(")", "after the last part of foreach")
+    return .foreach(pattern, initial: initial, update: update, extract: extract)
   }
 
   // MARK: Definitions
-
-  private mutating func definition() throws(QueryError) -> Node {
-    let start = current.span.start
-    let mark = scope.mark
-    let definition = try definitionHead()
-    let body = try pipe()
-    scope.close(to: mark)
-    return try node(.define(definition, body: body), from: start)
-  }
 
   /// `def name(…): body;`. The name stays in scope afterwards.
   mutating func definitionHead() throws(QueryError) -> Definition {
@@ -152,13 +108,10 @@ extension QueryParser {
     advance()
     let names = try parameterNames()
     try expect(":", "before the body of `\(name)`")
-    let id = scope.freshID()
-    scope.declareFunction(name, arity: names.count, .definition(id))
-    let mark = scope.mark
-    let parameters = names.map { declareParameter($0.name, isVariable: $0.isVariable) }
-    let body = try pipe()
-    scope.close(to: mark)
-    try expect(";", "after the body of `\(name)`")
+    let id = declare("\(name)/\(names.count)")
+    defer { scope.removeSubrange((id + 1)...) }
+    let parameters = names.map { (declare("\($0.name)/0"), $0.isVariable ? declare("$\($0.name)") : nil) }
+    let body = try pipe(until: ";", "after the body of `\(name)`")
     return Definition(id: id, parameters: parameters, body: body)
   }
 
@@ -177,65 +130,50 @@ extension QueryParser {
     return names
   }
 
-  private mutating func declareParameter(_ name: String, isVariable: Bool) -> Definition.Parameter {
-    let id = scope.freshID()
-    scope.declareFunction(name, arity: 0, .parameter(id))
-    let variable = isVariable ? scope.declareVariable(name, since: scope.mark) : nil
-    return Definition.Parameter(id: id, variable: variable)
-  }
-
   // MARK: Patterns
 
-  private mutating func pattern(since mark: QueryScope.Mark) throws(QueryError) -> Pattern {
-    let pattern = try nested { (parser) throws(QueryError) in
+  /// Parses a pattern that takes `value` apart, and declares its variables.
+  private mutating func pattern(of value: Node) throws(QueryError) -> Pattern {
+    let pattern = try nested { (parser) throws(QueryError) -> Pattern in
       if case .variable(let name) = parser.current.kind {
         parser.advance()
-        return Pattern.variable(parser.scope.declareVariable(name, since: mark))
+        return [(parser.declare("$\(name)"), value)]
       }
-      if parser.take("[") { return try parser.arrayPattern(since: mark) }
-      if parser.take("{") { return try parser.objectPattern(since: mark) }
+      // The whole value gets a variable without a name.
+      let id = parser.declare("$")
+      let whole = Node(.local(id: id), .hidden)
+      if parser.take("[") { return try [(id, value)] + parser.arrayPattern(of: whole) }
+      if parser.take("{") { return try [(id, value)] + parser.objectPattern(of: whole) }
       throw parser.unexpected(expected: "a $variable or a pattern in [ ] or { }")
     }
     if current.kind == .symbol("?//") { throw unexpected() }
     return pattern
   }
 
-  private mutating func arrayPattern(since mark: QueryScope.Mark) throws(QueryError) -> Pattern {
-    var patterns: [Pattern] = []
-    repeat { patterns.append(try pattern(since: mark)) } while take(",")
+  private mutating func arrayPattern(of whole: Node) throws(QueryError) -> Pattern {
+    var elements: [Pattern] = []
+    repeat {
+      let key = Node(.literal(.integer(elements.count)), .hidden)
+      elements.append(try pattern(of: Node(.index(whole, key: key, optional: false), .hidden)))
+    } while take(",")
     try expect("]", "after the pattern")
-    return .array(patterns)
+    return Array(elements.joined())
   }
 
-  private mutating func objectPattern(since mark: QueryScope.Mark) throws(QueryError) -> Pattern {
-    var members: [(key: Node, variable: Int?, pattern: Pattern?)] = []
+  private mutating func objectPattern(of whole: Node) throws(QueryError) -> Pattern {
+    var variables: Pattern = []
     repeat {
-      let start = current.span.start
-      switch current.kind {
-      case .variable(let name):
-        advance()
-        let key = try node(.literal(.string(name)), from: start)
-        let variable = scope.declareVariable(name, since: mark)
-        members.append((key, variable, take(":") ? try pattern(since: mark) : nil))
-      case .name(let name):
-        advance()
-        let key = try node(.literal(.string(name)), from: start)
-        try expect(":", "after the key")
-        members.append((key, nil, try pattern(since: mark)))
-      case .string, .format:
-        let key = try string()
-        try expect(":", "after the key")
-        members.append((key, nil, try pattern(since: mark)))
-      case .symbol("("):
-        advance()
-        let key = try pipe()
-        try expect(")", "after the key")
-        try expect(":", "after the key")
-        members.append((key, nil, try pattern(since: mark)))
-      default: throw unexpected(expected: "a key of the pattern")
+      let token = current.kind
+      guard let key = try objectKey() else { throw unexpected(expected: "a key of the pattern") }
+      let member = Node(.builtIn(Native.field, arguments: [whole, key]), key.span)
+      if case .variable(let name) = token {
+        variables.append((declare("$\(name)"), member))
+        guard current.kind == .symbol(":") else { continue }
       }
+      try expect(":", "after the key")
+      variables += try pattern(of: member)
     } while take(",")
     try expect("}", "after the pattern")
-    return .object(members)
+    return variables
   }
 }

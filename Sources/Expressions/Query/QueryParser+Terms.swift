@@ -13,121 +13,91 @@ extension QueryParser {
     var result = try primary()
     var use: Int?
     if case .global = result.kind, variables.count == usesBefore + 1 { use = usesBefore }
-    while true {
-      if case .field(let name) = current.kind {
-        advance()
-        let key = try node(.literal(.string(name)), from: current.span.start)
-        if let use { extendUse(use, with: name) }
-        result = try node(.index(result, key: key, optional: take("?")), from: start)
-      } else if current.kind == .symbol("."), isString(following.kind) {
-        advance()
-        let key = try string()
-        if let name = literalText(key), let known = use {
-          extendUse(known, with: name)
-        } else {
-          use = nil
-        }
-        result = try node(.index(result, key: key, optional: take("?")), from: start)
-      } else if take("[") {
-        result = try bracket(after: result, from: start, use: &use)
+    while isAtField || current.kind == .symbol("[") {
+      let key = take("[") ? try bracket() : try field()
+      // Literal keys directly after a variable are part of its use: `$node.member`.
+      if let use, case .literal(.string(let name))? = key?.kind {
+        variables[use].path.append(name)
+        variables[use].length = previousEnd - variables[use].offset
       } else {
-        return result
+        use = nil
       }
+      let optional = take("?")
+      let index = key.map { Node.Kind.index(result, key: $0, optional: optional) }
+      result = try node(index ?? .iterate(result, optional: optional), from: start)
     }
+    return result
   }
 
-  private func isString(_ kind: Token.Kind) -> Bool {
-    switch kind {
-    case .string, .format: true
+  /// Whether `.name` or `."name"` stands here.
+  private var isAtField: Bool {
+    switch (current.kind, following.kind) {
+    case (.field, _), (.symbol("."), .string), (.symbol("."), .format): true
     default: false
     }
   }
 
-  private func literalText(_ node: Node) -> String? {
-    if case .literal(.string(let text)) = node.kind { text } else { nil }
+  private mutating func field() throws(QueryError) -> Node {
+    if case .field(let name) = current.kind { return try literal(.string(name)) }
+    advance()
+    return try string()
   }
 
-  /// The part after `target[`: `]`, `key]` or `from:to]`.
-  private mutating func bracket(
-    after target: Node, from start: Int, use: inout Int?
-  ) throws(QueryError) -> Node {
-    if take("]") {
-      use = nil
-      return try node(.iterate(target, optional: take("?")), from: start)
+  /// The key after `target[`; nil for `[]`. As in jq, the key of `[from:to]` is `{end: to, start: from}`.
+  private mutating func bracket() throws(QueryError) -> Node? {
+    if take("]") { return nil }
+    let from = current.kind == .symbol(":") ? nil : try pipe()
+    guard take(":") else {
+      try expect("]", "after the index")
+      return from
     }
-    if take(":") {
-      use = nil
-      let to = try pipe()
-      try expect("]", "after the slice")
-      return try node(.slice(target, from: nil, to: to, optional: take("?")), from: start)
-    }
-    let key = try pipe()
-    if take(":") {
-      use = nil
-      let to = current.kind == .symbol("]") ? nil : try pipe()
-      try expect("]", "after the slice")
-      return try node(.slice(target, from: key, to: to, optional: take("?")), from: start)
-    }
-    try expect("]", "after the index")
-    if let name = literalText(key), let known = use { extendUse(known, with: name) } else { use = nil }
-    return try node(.index(target, key: key, optional: take("?")), from: start)
+    let to = from != nil && current.kind == .symbol("]") ? nil : try pipe()
+    try expect("]", "after the slice")
+    let bounds = [("end", to), ("start", from)].filter { $1 != nil }
+    return Node(.object(bounds.map { (Node(.literal(.string($0)), .hidden), $1) }), .hidden)
+  }
+
+  /// Consumes the current token, which stands for this value.
+  mutating func literal(_ value: Value) throws(QueryError) -> Node {
+    let start = current.span.start
+    advance()
+    return try node(.literal(value), from: start)
   }
 
   private mutating func primary() throws(QueryError) -> Node {
-    let start = current.span.start
+    let span = current.span
+    // `term` reads the field as a suffix of the input.
+    if isAtField || take(".") { return try node(.identity, from: span.start) }
+    if take("..") { return try node(function("recurse", [], at: span), from: span.start) }
+    if take("(") { return try pipe(until: ")", "to close the parenthesis") }
+    if take("[") {
+      let inner = take("]") ? nil : try pipe(until: "]", "to close the array")
+      return try node(.array(inner), from: span.start)
+    }
     switch current.kind {
-    case .number(let number):
-      advance()
-      return try node(.literal(number), from: start)
+    case .number(let number): return try literal(number)
     case .string, .format: return try string()
-    case .field(let name):
+    case .variable(let name):
       advance()
-      let key = try node(.literal(.string(name)), from: start)
-      let input = try node(.identity, from: start)
-      return try node(.index(input, key: key, optional: take("?")), from: start)
-    case .variable(let name): return try variable(name)
+      return try node(variable(name, at: span), from: span.start)
     case .name(let name):
       guard !Self.reservedWords.contains(name) else { throw unexpected() }
       return try call(name)
-    case .symbol("."):
-      advance()
-      let input = try node(.identity, from: start)
-      guard isString(current.kind) else { return input }
-      let key = try string()
-      return try node(.index(input, key: key, optional: take("?")), from: start)
-    case .symbol(".."):
-      advance()
-      return try resolvedCall("recurse", [], at: Span(start: start, end: previousEnd))
-    case .symbol("("):
-      advance()
-      let inner = try pipe()
-      try expect(")", "to close the parenthesis")
-      return inner
-    case .symbol("["):
-      advance()
-      if take("]") { return try node(.array(nil), from: start) }
-      let inner = try pipe()
-      try expect("]", "to close the array")
-      return try node(.array(inner), from: start)
     case .symbol("{"): return try object()
     default: throw unexpected(expected: "a value")
     }
   }
 
-  mutating func variable(_ name: String) throws(QueryError) -> Node {
-    let span = current.span
-    advance()
-    if let id = scope.variable(name) { return try node(.variable(id), from: span.start) }
+  mutating func variable(_ name: String, at span: Span) throws(QueryError) -> Node.Kind {
+    if let id = scope.lastIndex(of: "$\(name)") { return .local(id: id) }
     if ["ENV", "__loc__", "__prog_args"].contains(name) || name.contains("::") {
-      throw QueryError(
-        "`$\(name)` is outside the part of jq that belay evaluates", at: span,
-        help: name == "ENV" ? "a query sees no environment: declare an input" : nil)
+      throw .unsupported("$\(name)", at: span, help: name == "ENV" ? UnknownFunction.outside["env"] : nil)
     }
     if Self.reservedWords.contains(name) {
       throw QueryError("`\(name)` is a word of the language and names no variable", at: span)
     }
-    recordUse(of: name, at: span)
-    return try node(.global(name), from: span.start)
+    variables.append(.init(name: name, offset: span.start, length: span.end - span.start, path: []))
+    return .global(name)
   }
 
   // MARK: Strings
@@ -135,31 +105,33 @@ extension QueryParser {
   /// `"…"`, `@format` or `@format "…"`.
   mutating func string() throws(QueryError) -> Node {
     let start = current.span.start
-    var format = "@text"
-    if case .format(let name) = current.kind {
-      guard TextFormat(rawValue: name) != nil else {
-        throw QueryError(
-          "`\(name)` is no format", at: current.span,
-          help: suggestion(for: name, among: TextFormat.allCases.map(\.rawValue)).map {
-            "did you mean `\($0)`?"
-          })
-      }
-      format = name
-      advance()
-      guard case .string = current.kind else { return try node(.format(format), from: start) }
+    let format = try format()
+    let formatting = Native.function { _, values, evaluator in .string(try format.apply(values[0], evaluator))
     }
-    guard case .string(let pieces) = current.kind else { throw unexpected(expected: "a string") }
+    guard case .string(let pieces) = current.kind else {
+      return try node(.builtIn(formatting, arguments: [Node(.identity, .hidden)]), from: start)
+    }
     advance()
-    if pieces.count == 1, case .text(let text) = pieces[0] {
-      return try node(.literal(.string(text)), from: start)
-    }
-    var parts: [Node.Piece] = []
-    for piece in pieces {
+    let parts = try pieces.map { (piece) throws(QueryError) in
       switch piece {
-      case .text(let text): parts.append(.text(text))
-      case .query(let range): parts.append(.query(try interpolated(range)))
+      case .text(let text): return try node(.literal(.string(text)), from: start)
+      case .query(let source):
+        let query = try interpolated(source)
+        return Node(.builtIn(formatting, arguments: [query]), query.span)
       }
     }
-    return try node(.text(format: format, pieces: parts), from: start)
+    // A text stands before and after each query, so a single piece is a text.
+    return parts.count == 1
+      ? parts[0] : try node(.builtIn(Native.interpolation, arguments: parts), from: start)
+  }
+
+  private mutating func format() throws(QueryError) -> TextFormat {
+    guard case .format(let name) = current.kind else { return .text }
+    guard let format = TextFormat(rawValue: name) else {
+      let help = didYouMean(name, among: TextFormat.allCases.map(\.rawValue)) { "`\($0)`" }
+      throw QueryError("`\(name)` is no format", at: current.span, help: help)
+    }
+    advance()
+    return format
   }
 }

@@ -6,9 +6,10 @@ struct QueryParser {
   private var tokens: [Token]
   private var index = 0
   private var nesting = 0
-  var scope: QueryScope
+  /// The query's own names that are visible here: `$variable` or `function/arity`. The index is the id of a name.
+  var scope: [String] = []
   var catchesErrors = false
-  private(set) var variables: [Query.VariableUse] = []
+  var variables: [Query.VariableUse] = []
   /// True while parsing built-in definitions. Their positions are not part of the query's text.
   private let isPrelude: Bool
 
@@ -19,7 +20,7 @@ struct QueryParser {
   private static let heightLimit = 250
   private static let textLimit = 64 << 10
 
-  init(_ text: String, isPrelude: Bool = false, scope: QueryScope = QueryScope()) throws(QueryError) {
+  init(_ text: String, isPrelude: Bool = false) throws(QueryError) {
     bytes = Array(text.utf8)
     guard bytes.count <= Self.textLimit else {
       throw QueryError("a query may have at most \(Self.textLimit) bytes", offset: 0, length: 1)
@@ -27,7 +28,6 @@ struct QueryParser {
     var lexer = QueryLexer(bytes, in: 0..<bytes.count)
     tokens = try lexer.tokens()
     self.isPrelude = isPrelude
-    self.scope = scope
   }
 
   mutating func query() throws(QueryError) -> Node {
@@ -47,14 +47,16 @@ struct QueryParser {
 
   mutating func advance() { index = min(index + 1, tokens.count - 1) }
 
-  mutating func take(_ symbol: String) -> Bool {
-    guard current.kind == .symbol(symbol) else { return false }
-    advance()
-    return true
+  /// The current token if it is a symbol or a word.
+  private var spelling: String? {
+    switch current.kind {
+    case .symbol(let text), .name(let text): text
+    default: nil
+    }
   }
 
-  mutating func takeWord(_ word: String) -> Bool {
-    guard current.kind == .name(word) else { return false }
+  mutating func take(_ text: String) -> Bool {
+    guard spelling == text else { return false }
     advance()
     return true
   }
@@ -64,7 +66,7 @@ struct QueryParser {
   }
 
   mutating func expectWord(_ word: String, help: String? = nil) throws(QueryError) {
-    guard takeWord(word) else { throw unexpected(expected: "`\(word)`", help: help) }
+    guard take(word) else { throw unexpected(expected: "`\(word)`", help: help) }
   }
 
   func unexpected(expected: String? = nil, help: String? = nil) -> QueryError {
@@ -72,9 +74,8 @@ struct QueryParser {
     switch current.kind {
     case .end: found = "the query ends too early"
     case .symbol("?//"):
-      return QueryError(
-        "`?//` is outside the part of jq that belay evaluates", at: current.span,
-        help: "write `? //` with a space for an alternative to an error")
+      return .unsupported(
+        "?//", at: current.span, help: "write `? //` with a space for an alternative to an error")
     case .symbol(let text) where Self.assignments.contains(text):
       return QueryError(
         "`\(text)` is outside the part of jq that belay evaluates: a query changes nothing", at: current.span,
@@ -108,12 +109,9 @@ struct QueryParser {
     }
     guard nesting == Self.shallowNesting else { return try body(&self) }
     let unavailable = QueryError("belay cannot start a thread for a query nested so deeply", at: current.span)
-    var result: Result?
-    try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(QueryError) in
-      result = try body(&self)
+    return try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(QueryError) in
+      try body(&self)
     }
-    guard let result else { throw unavailable }
-    return result
   }
 
   /// Parses an interpolated query, with its own tokens in place of the current ones.
@@ -127,14 +125,10 @@ struct QueryParser {
     return try nested { (parser) throws(QueryError) in try parser.query() }
   }
 
-  mutating func recordUse(of name: String, at span: Span) {
-    variables.append(.init(name: name, offset: span.start, length: span.end - span.start, path: []))
-  }
-
-  /// Adds a field to the last variable: `$node.member`.
-  mutating func extendUse(_ use: Int, with field: String) {
-    variables[use].path.append(field)
-    variables[use].length = previousEnd - variables[use].offset
+  /// Returns the id of the name.
+  mutating func declare(_ name: String) -> Int {
+    scope.append(name)
+    return scope.count - 1
   }
 
   // MARK: Operators
@@ -149,6 +143,13 @@ struct QueryParser {
     }
   }
 
+  /// A query and the symbol that ends it.
+  mutating func pipe(until symbol: String, _ purpose: String) throws(QueryError) -> Node {
+    let inner = try pipe()
+    try expect(symbol, purpose)
+    return inner
+  }
+
   private mutating func comma() throws(QueryError) -> Node {
     let start = current.span.start
     var parts = [try binary(minimum: 0)]
@@ -160,70 +161,24 @@ struct QueryParser {
   mutating func binary(minimum: Int) throws(QueryError) -> Node {
     let start = current.span.start
     var left = try operand()
-    while let found = InfixOperator(current.kind), found.precedence >= minimum {
+    while let found = infixOperator, found.precedence >= minimum {
       let operatorSpan = current.span
       advance()
       let right = try nested { (parser) throws(QueryError) in
-        try parser.binary(minimum: found.isRightAssociative ? found.precedence : found.precedence + 1)
+        // Only `//` groups to the right.
+        try parser.binary(minimum: found == .alternative ? found.precedence : found.precedence + 1)
       }
-      try refuseConstantDivisionByZero(found, left, right, at: operatorSpan)
-      left = try node(found.kind(left, right), from: start)
-      if found.isNonAssociative, let next = InfixOperator(current.kind),
-        next.precedence == found.precedence
-      {
+      // As in jq, this is a compile error even if the query never evaluates it.
+      if case (.literal(.number), .divide, .literal(.number(0))) = (left.kind, found, right.kind) {
+        throw QueryError("division by zero", at: operatorSpan)
+      }
+      left = try node(.binary(found, left, right), from: start)
+      if found.compares, infixOperator?.compares == true {
         throw unexpected(help: "put one of the two in parentheses")
       }
     }
     return left
   }
 
-  /// As in jq, this is a compile error even if the query never evaluates it.
-  private func refuseConstantDivisionByZero(
-    _ found: InfixOperator, _ left: Node, _ right: Node, at span: Span
-  ) throws(QueryError) {
-    guard case .binary(.divide) = found, case .literal(.number) = left.kind,
-      case .literal(.number(0)) = right.kind
-    else { return }
-    throw QueryError("division by zero", at: span)
-  }
-}
-
-private enum InfixOperator {
-  case alternative, or, and
-  case binary(BinaryOperator)
-
-  init?(_ token: Token.Kind) {
-    switch token {
-    case .name("or"): self = .or
-    case .name("and"): self = .and
-    case .symbol("//"): self = .alternative
-    case .symbol(let text):
-      guard let operation = BinaryOperator(rawValue: text) else { return nil }
-      self = .binary(operation)
-    default: return nil
-    }
-  }
-
-  var precedence: Int {
-    switch self {
-    case .alternative: 1
-    case .or: 3
-    case .and: 4
-    case .binary(.add), .binary(.subtract): 6
-    case .binary(.multiply), .binary(.divide), .binary(.remainder): 7
-    case .binary: 5
-    }
-  }
-
-  var isRightAssociative: Bool { precedence == 1 }
-  var isNonAssociative: Bool { precedence == 5 }
-
-  func kind(_ left: Node, _ right: Node) -> Node.Kind {
-    switch self {
-    case .alternative: .alternative(left, right)
-    case .or: .or(left, right)
-    case .and: .and(left, right)
-    case .binary(let operation): .binary(operation, left, right)
-    }
-  }
+  private var infixOperator: BinaryOperator? { spelling.flatMap(BinaryOperator.init) }
 }

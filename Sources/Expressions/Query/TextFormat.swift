@@ -12,16 +12,16 @@ enum TextFormat: String, CaseIterable, Sendable {
   case base64 = "@base64"
   case base64d = "@base64d"
 
-  func apply(_ value: Value, _ evaluator: Evaluator) throws(Interrupt) -> String {
+  func apply(_ value: Value, _ evaluator: Evaluator) throws -> String {
     let text: String
     switch self {
     case .text: text = try evaluator.text(value)
     case .json: text = try evaluator.json(value)
-    case .csv: text = try row(value, evaluator, separator: ",", quote: Self.csvField)
-    case .tsv: text = try row(value, evaluator, separator: "\t", quote: Self.tsvField)
+    case .csv: text = try joined(row(value), by: ",", evaluator)
+    case .tsv: text = try joined(row(value), by: "\t", evaluator)
+    case .sh: text = try joined(value.arrayValue ?? [value], by: " ", evaluator)
     case .html: text = escaped(try evaluator.text(value)) { Self.htmlEntities[$0] }
-    case .uri: text = Self.percentEncoded(try evaluator.text(value))
-    case .sh: text = try shellWords(value, evaluator)
+    case .uri: text = escaped(try evaluator.text(value), Self.percentEncoded)
     case .base64: text = base64Encoded(Array(try evaluator.text(value).utf8))
     case .base64d: text = try Self.decoded(try evaluator.text(value))
     }
@@ -31,99 +31,69 @@ enum TextFormat: String, CaseIterable, Sendable {
 
   // MARK: Rows
 
-  private func row(
-    _ value: Value, _ evaluator: Evaluator, separator: String, quote: (String) -> String
-  ) throws(Interrupt) -> String {
+  private func row(_ value: Value) throws -> [Value] {
     guard case .array(let fields) = value else {
-      throw .message("\(described(value)) cannot be \(rawValue.dropFirst())-formatted, only array")
+      throw failure("\(described(value)) cannot be \(rawValue.dropFirst())-formatted, only array")
     }
-    var texts: [String] = []
+    return fields
+  }
+
+  private func joined(_ fields: [Value], by separator: String, _ evaluator: Evaluator) throws -> String {
     var bytes = 0
-    for field in fields {
-      switch field {
-      case .null: texts.append("")
-      case .number(let number): texts.append(number.isNaN ? "" : jsonNumber(number))
-      case .exact(let number): texts.append(number.text)
-      case .bool(let flag): texts.append(flag ? "true" : "false")
-      case .string(let text): texts.append(quote(text))
-      default: throw .message("\(described(field)) is not valid in a csv row")
-      }
-      bytes += texts.last?.utf8.count ?? 0
+    let texts = try fields.map { field in
+      let text = try written(field)
+      bytes += text.utf8.count
       try evaluator.chargeString(bytes: bytes)
+      return text
     }
     return texts.joined(separator: separator)
   }
 
-  private static func csvField(_ text: String) -> String {
-    "\"" + escaped(text) { $0 == UInt8(ascii: "\"") ? "\"\"" : nil } + "\""
-  }
-
-  private static func tsvField(_ text: String) -> String {
-    escaped(text) { byte in
-      switch byte {
-      case UInt8(ascii: "\t"): "\\t"
-      case UInt8(ascii: "\n"): "\\n"
-      case UInt8(ascii: "\r"): "\\r"
-      case UInt8(ascii: "\\"): "\\\\"
-      default: nil
-      }
+  private func written(_ field: Value) throws -> String {
+    switch (self, field) {
+    case (.sh, .string(let text)): shellQuoted(text)
+    case (.sh, .array), (.sh, .object): throw failure("\(described(field)) can not be escaped for shell")
+    case (.sh, _): field.json()
+    case (.csv, .string(let text)): "\"" + escaped(text) { $0 == "\"" ? "\"\"" : nil } + "\""
+    case (_, .string(let text)): escaped(text) { Self.tsvEscapes[$0] }
+    case (_, .array), (_, .object): throw failure("\(described(field)) is not valid in a csv row")
+    default: field == .null || field.numberValue?.isNaN == true ? "" : field.json()
     }
-  }
-
-  private func shellWords(_ value: Value, _ evaluator: Evaluator) throws(Interrupt) -> String {
-    let words: [Value] = if case .array(let elements) = value { elements } else { [value] }
-    var texts: [String] = []
-    var bytes = 0
-    for word in words {
-      switch word {
-      case .string(let text):
-        texts.append(shellQuoted(text))
-      case .array, .object: throw .message("\(described(word)) can not be escaped for shell")
-      default: texts.append(try evaluator.json(word))
-      }
-      bytes += texts.last?.utf8.count ?? 0
-      try evaluator.chargeString(bytes: bytes)
-    }
-    return texts.joined(separator: " ")
   }
 
   // MARK: Bytes
 
-  private static let htmlEntities: [UInt8: String] = [
-    UInt8(ascii: "<"): "&lt;", UInt8(ascii: ">"): "&gt;", UInt8(ascii: "&"): "&amp;",
-    UInt8(ascii: "'"): "&apos;", UInt8(ascii: "\""): "&quot;",
+  private static let tsvEscapes: [Unicode.Scalar: String] = [
+    "\t": "\\t", "\n": "\\n", "\r": "\\r", "\\": "\\\\",
+  ]
+  private static let htmlEntities: [Unicode.Scalar: String] = [
+    "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&apos;", "\"": "&quot;",
   ]
 
-  private static func percentEncoded(_ text: String) -> String {
-    let hex = Array("0123456789ABCDEF".utf8)
-    let kept = Set("-_.!~*'()".utf8)
-    var bytes: [UInt8] = []
-    for byte in text.utf8 {
-      if isNameStart(byte) || isDigit(byte) || kept.contains(byte) {
-        bytes.append(byte)
-      } else {
-        bytes += [UInt8(ascii: "%"), hex[Int(byte >> 4)], hex[Int(byte & 15)]]
-      }
+  private static func percentEncoded(_ scalar: Unicode.Scalar) -> String? {
+    if scalar.utf8.allSatisfy({ isNameStart($0) || isDigit($0) || "-.!~*'()".utf8.contains($0) }) {
+      return nil
     }
-    return String(decoding: bytes, as: UTF8.self)
+    return scalar.utf8.map { ($0 < 16 ? "%0" : "%") + String($0, radix: 16, uppercase: true) }.joined()
   }
 
-  private static func decoded(_ text: String) throws(Interrupt) -> String {
+  private static func decoded(_ text: String) throws -> String {
     let digits = text.utf8.filter { $0 != UInt8(ascii: "=") }
     guard digits.allSatisfy({ base64Value($0) != nil }) else {
-      throw .message("\(described(.string(text))) is not valid base64 data")
+      throw failure("\(described(.string(text))) is not valid base64 data")
     }
     guard digits.count % 4 != 1 else {
-      throw .message("\(described(.string(text))) trailing base64 byte found")
+      throw failure("\(described(.string(text))) trailing base64 byte found")
     }
     return String(decoding: base64Decoded(digits), as: UTF8.self)
   }
 }
 
-private func escaped(_ text: String, _ replacement: (UInt8) -> String?) -> String {
+/// Characters without a replacement stay as they are.
+func escaped(_ text: String, _ replacement: (Unicode.Scalar) -> String?) -> String {
   var bytes: [UInt8] = []
-  for byte in text.utf8 {
-    if let replacement = replacement(byte) { bytes += replacement.utf8 } else { bytes.append(byte) }
+  for scalar in text.unicodeScalars {
+    if let replacement = replacement(scalar) { bytes += replacement.utf8 } else { bytes += scalar.utf8 }
   }
   return String(decoding: bytes, as: UTF8.self)
 }

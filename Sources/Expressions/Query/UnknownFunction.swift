@@ -2,21 +2,14 @@ internal import Model
 
 /// An unknown function in a query, with advice for the author.
 struct UnknownFunction {
-  private let name: String
-  private let arity: Int
-  private let local: [String]
-
-  init(_ name: String, arity: Int, local: [String]) {
-    self.name = name
-    self.arity = arity
-    self.local = local
-  }
+  let name: String
+  let arity: Int
+  /// The query's own functions, as `name/arity`.
+  let local: [String]
 
   func error(at span: Span) -> QueryError {
     if let reason = Self.outside[name] {
-      return QueryError(
-        "`\(name)` is outside the part of jq that belay evaluates", at: span,
-        help: reason.isEmpty ? nil : reason)
+      return .unsupported(name, at: span, help: reason.isEmpty ? nil : reason)
     }
     let arities = knownArities
     if !arities.isEmpty {
@@ -25,11 +18,9 @@ struct UnknownFunction {
         "`\(name)` does not take \(arity) argument\(arity == 1 ? "" : "s")", at: span,
         help: "it takes \(known.joined(separator: " or "))")
     }
-    let names = (Native.table.keys.map { $0 } + Prelude.definitions.keys).map {
-      String($0.prefix { $0 != "/" })
-    }
-    let near = suggestion(for: name, among: (names + local).sorted())
-    return QueryError("there is no function `\(name)`", at: span, help: near.map { "did you mean `\($0)`?" })
+    let names = (local + Native.table.keys + Prelude.definitions.keys).map { String($0.prefix { $0 != "/" }) }
+    let help = didYouMean(name, among: names) { "`\($0)`" }
+    return QueryError("there is no function `\(name)`", at: span, help: help)
   }
 
   private var knownArities: [Int] {

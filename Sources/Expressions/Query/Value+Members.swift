@@ -3,27 +3,40 @@ internal import Model
 /// Reads members, with jq's rules and messages.
 extension Value {
   /// `value[key]`: a field, an element, a slice, or the positions of one array in another.
-  func member(_ key: Value) throws(Interrupt) -> Value {
+  func member(_ key: Value) throws -> Value {
     switch (self, key.rounded) {
     case (.object(let object), .string(let name)): return object[name] ?? .null
     case (.array(let elements), .number(let index)):
-      guard let position = elementIndex(index, count: elements.count) else { return .null }
+      guard let whole = Int(exactly: index) else { return .null }
+      let position = whole < 0 ? whole + elements.count : whole
       return elements.indices.contains(position) ? elements[position] : .null
     case (.array(let elements), .object(let bounds)):
       return .array(Array(elements[try sliceRange(bounds, count: elements.count)]))
     case (.string(let text), .object(let bounds)):
       let scalars = Array(text.unicodeScalars)
       let range = try sliceRange(bounds, count: scalars.count)
-      return .string(joined(scalars[range]))
+      return .string(String(String.UnicodeScalarView(scalars[range])))
     case (.array(let elements), .array(let wanted)): return .array(occurrences(of: wanted, in: elements))
     case (.null, .string), (.null, .number), (.null, .object): return .null
-    default: throw cannotIndex(key)
+    case (_, .string(let name)): throw failure("Cannot index \(typeName) with string \"\(name)\"")
+    default: throw failure("Cannot index \(typeName) with \(key.typeName)")
     }
   }
 
-  private func cannotIndex(_ key: Value) -> Interrupt {
-    if case .string(let name) = key { return .message("Cannot index \(typeName) with string \"\(name)\"") }
-    return .message("Cannot index \(typeName) with \(key.typeName)")
+  var objectKey: String {
+    get throws { try string(or: "Cannot use \(described(self)) as object key") }
+  }
+
+  /// Throws the message if the value has another type.
+  func string(or message: @autoclosure () -> String) throws -> String {
+    guard let stringValue else { throw failure(message()) }
+    return stringValue
+  }
+
+  /// Throws the message if the value has another type.
+  func number(or message: @autoclosure () -> String) throws -> Double {
+    guard let numberValue else { throw failure(message()) }
+    return numberValue
   }
 }
 
@@ -33,20 +46,13 @@ func wholeIndex(_ number: Double) -> Int {
   return Int(max(-1e15, min(1e15, number.rounded(.towardZero))))
 }
 
-/// The index of an element; negative numbers count from the end. Nil if the number is not whole.
-private func elementIndex(_ number: Double, count: Int) -> Int? {
-  guard number == number.rounded(.towardZero) else { return nil }
-  let index = wholeIndex(number)
-  return index < 0 ? index + count : index
-}
-
 /// The range that `{"start":…,"end":…}` selects from `count` elements.
-private func sliceRange(_ bounds: Value.Object, count: Int) throws(Interrupt) -> Range<Int> {
-  func bound(_ name: String, or missing: Double) throws(Interrupt) -> Double {
+private func sliceRange(_ bounds: Value.Object, count: Int) throws -> Range<Int> {
+  func bound(_ name: String, or missing: Double) throws -> Double {
     switch (bounds[name] ?? .null).rounded {
     case .null: missing
     case .number(let number): number < 0 ? number + Double(count) : number
-    default: throw .message("Start and end indices of an array slice must be numbers")
+    default: throw failure("Start and end indices of an array slice must be numbers")
     }
   }
   let size = Double(count)
@@ -65,10 +71,4 @@ private func occurrences(of wanted: [Value], in elements: [Value]) -> [Value] {
       wanted.indices.allSatisfy { Value.order(elements[start + $0], wanted[$0]) == .equal }
     }
     .map { .number(Double($0)) }
-}
-
-func joined(_ scalars: some Sequence<Unicode.Scalar>) -> String {
-  var text = String.UnicodeScalarView()
-  text.append(contentsOf: scalars)
-  return String(text)
 }

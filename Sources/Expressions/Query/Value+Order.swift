@@ -19,7 +19,7 @@ extension Value {
     }
   }
 
-  private var rank: Int {
+  var rank: Int {
     switch self {
     case .null: 0
     case .bool(false): 1
@@ -48,61 +48,41 @@ extension Value {
     let keys = a.sortedKeys
     let byKeys = order(keys.map(Value.string), b.sortedKeys.map(Value.string))
     if byKeys != .equal { return byKeys }
-    for key in keys {
-      let order = order(a[key] ?? .null, b[key] ?? .null)
-      if order != .equal { return order }
-    }
-    return .equal
+    return order(keys.map { a[$0] ?? .null }, keys.map { b[$0] ?? .null })
   }
 
   /// jq's `contains`.
-  func contains(_ part: Value) throws(Interrupt) -> Bool {
+  func contains(_ part: Value) -> Bool {
     switch (self, part) {
     case (.object(let whole), .object(let part)):
-      for (key, wanted) in part.entries {
-        guard let own = whole[key], try own.containsOrEquals(wanted) else { return false }
-      }
-      return true
+      part.entries.allSatisfy { whole[$0.key]?.contains($0.value) ?? false }
     case (.array(let whole), .array(let part)):
-      for wanted in part {
-        var found = false
-        for element in whole where !found { found = try element.containsOrEquals(wanted) }
-        if !found { return false }
-      }
-      return true
+      part.allSatisfy { wanted in whole.contains { $0.contains(wanted) } }
     case (.string(let whole), .string(let part)):
-      return part.isEmpty || !byteOffsets(of: part, in: whole, firstOnly: true).isEmpty
-    default:
-      guard rank == part.rank else {
-        throw .message("\(described(self)) and \(described(part)) cannot have their containment checked")
-      }
-      return Value.order(self, part) == .equal
-    }
-  }
-
-  private func containsOrEquals(_ part: Value) throws(Interrupt) -> Bool {
-    switch (self, part) {
-    case (.object, .object), (.array, .array), (.string, .string): try contains(part)
+      part.isEmpty || !byteRanges(of: part, in: whole, limit: 1).isEmpty
     default: Value.order(self, part) == .equal
     }
   }
 }
 
-/// The byte offsets of `part` in `whole`. The search continues after each match.
-func byteOffsets(of part: String, in whole: String, firstOnly: Bool = false) -> [Int] {
+/// Where `part` stands in `whole`. The search continues after each match.
+func byteRanges(of part: String, in whole: String, limit: Int = .max) -> [Range<Int>] {
   let part = Array(part.utf8)
   let whole = Array(whole.utf8)
-  guard let first = part.first, part.count <= whole.count else { return [] }
-  var offsets: [Int] = []
+  var ranges: [Range<Int>] = []
   var start = 0
-  while start <= whole.count - part.count {
-    if whole[start] == first, whole[start..<start + part.count].elementsEqual(part) {
-      offsets.append(start)
-      if firstOnly { break }
-      start += part.count
-    } else {
-      start += 1
-    }
+  while start + part.count <= whole.count, ranges.count < limit, let first = part.first {
+    let isMatch = whole[start] == first && whole[start...].starts(with: part)
+    if isMatch { ranges.append(start..<start + part.count) }
+    start += isMatch ? part.count : 1
   }
-  return offsets
+  return ranges
+}
+
+/// The strings before, between and after the byte ranges.
+func pieces(of whole: String, between ranges: [Range<Int>]) -> [Value] {
+  let bytes = Array(whole.utf8)
+  let starts = [0] + ranges.map(\.upperBound)
+  let ends = ranges.map(\.lowerBound) + [bytes.count]
+  return zip(starts, ends).map { .string(text(bytes[$0..<max($0, $1)])) }
 }
