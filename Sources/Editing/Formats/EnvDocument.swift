@@ -19,7 +19,7 @@ struct EnvDocument: SettingsDocument {
 
   init(_ bytes: [UInt8]) throws(EditFault) {
     self.bytes = bytes
-    var scanner = ByteScanner(bytes)
+    var scanner = ByteScanner(file: bytes)
     while !scanner.isAtEnd {
       scanner.skipBlanks()
       if scanner.isAtLineEnd || scanner.next == .hash || scanner.next == UInt8(ascii: ";") {
@@ -100,7 +100,7 @@ struct EnvDocument: SettingsDocument {
 
   func setting(_ path: [String], to value: SettingValue) throws(EditFault) -> [UInt8] {
     guard path.count == 1, let key = path.first, key.utf8.allSatisfy(\.isWordCharacter),
-      key.utf8.first.map({ !(0x30...0x39).contains($0) }) ?? false
+      key.utf8.first.map({ !$0.isDigit }) ?? false
     else { throw EditFault("\(SettingPath(path)) is not a valid name for a variable", at: 0) }
     let plain = try text(value)
     guard let entry = try find(key) else {

@@ -24,7 +24,7 @@ struct INIDocument: SettingsDocument {
 
   init(_ bytes: [UInt8]) throws(EditFault) {
     self.bytes = bytes
-    var scanner = ByteScanner(bytes)
+    var scanner = ByteScanner(file: bytes)
     while !scanner.isAtEnd {
       let line = scanner.position
       scanner.skipBlanks()
@@ -133,7 +133,7 @@ struct INIDocument: SettingsDocument {
       return bytes.insertingLine(indent + line, at: bytes.endOfLine(end - 1))
     }
     guard let header = found.header else {
-      return bytes.inserting(line + bytes.lineEnd, at: ByteScanner(bytes).position)
+      return bytes.inserting(line + bytes.lineEnd, at: bytes.startOfText)
     }
     return bytes.insertingLine(line, at: bytes.endOfLine(header.upperBound - 1))
   }

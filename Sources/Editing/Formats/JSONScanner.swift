@@ -5,7 +5,7 @@ struct JSONScanner {
   private var scanner: ByteScanner
   private static let depthLimit = 128
 
-  init(_ bytes: [UInt8]) { scanner = ByteScanner(bytes) }
+  init(_ bytes: [UInt8]) { scanner = ByteScanner(file: bytes) }
 
   mutating func document() throws(EditFault) -> SettingNode {
     let node = try value(depth: 0)

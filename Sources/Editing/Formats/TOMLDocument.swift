@@ -183,7 +183,7 @@ struct TOMLDocument: SettingsDocument {
       place = above
     }
     // Stay after a byte order mark.
-    if place == 0 { place = ByteScanner(bytes).position }
+    if place == 0 { place = bytes.startOfText }
     return bytes.inserting(line + bytes.lineEnd + bytes.lineEnd, at: place)
   }
 

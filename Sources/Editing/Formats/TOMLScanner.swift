@@ -5,7 +5,7 @@ struct TOMLScanner {
   private var scanner: ByteScanner
   private static let depthLimit = 64
 
-  init(_ bytes: [UInt8]) { scanner = ByteScanner(bytes) }
+  init(_ bytes: [UInt8]) { scanner = ByteScanner(file: bytes) }
 
   enum Statement {
     case header(names: [String], isArray: Bool, range: Range<Int>)
@@ -88,23 +88,15 @@ struct TOMLScanner {
     let start = scanner.position
     scanner.position += 1
     var elements: [SettingNode] = []
-    skipSpaceAndComments()
+    scanner.skipSpaceAndComments()
     while scanner.next != .closeBracket {
       elements.append(try value(depth: depth + 1))
-      skipSpaceAndComments()
+      scanner.skipSpaceAndComments()
       if !scanner.take(.comma) { break }
-      skipSpaceAndComments()
+      scanner.skipSpaceAndComments()
     }
     guard scanner.take(.closeBracket) else { throw fault("expected a comma or ]") }
     return SettingNode(range: start..<scanner.position, content: .list(elements))
-  }
-
-  private mutating func skipSpaceAndComments() {
-    scanner.skip(while: \.isSpace)
-    while scanner.next == .hash {
-      scanner.skipToLineEnd()
-      scanner.skip(while: \.isSpace)
-    }
   }
 
   private mutating func inlineTable(_ depth: Int) throws(EditFault) -> SettingNode {
@@ -132,7 +124,7 @@ struct TOMLScanner {
   private mutating func string(isKey: Bool) throws(EditFault) -> SettingNode {
     let start = scanner.position
     let quote = scanner.next ?? .quote
-    let isLong = scanner.byte(at: start + 1) == quote && scanner.byte(at: start + 2) == quote
+    let isLong = scanner.peek(1) == quote && scanner.peek(2) == quote
     guard !isLong || !isKey else { throw fault("a key must be on one line") }
     scanner.position += isLong ? 3 : 1
     var text: [UInt8] = []
@@ -166,27 +158,18 @@ struct TOMLScanner {
   private mutating func escape(into text: inout [UInt8], isLong: Bool) throws(EditFault) {
     let start = scanner.position
     scanner.position += 1
-    guard let letter = scanner.next else { throw EditFault("this text does not end", at: start) }
-    scanner.position += 1
-    switch letter {
-    case UInt8(ascii: "b"): text.append(0x08)
-    case UInt8(ascii: "t"): text.append(.tab)
-    case UInt8(ascii: "n"): text.append(.newline)
-    case UInt8(ascii: "f"): text.append(0x0C)
-    case UInt8(ascii: "r"): text.append(.carriageReturn)
-    case .quote, .backslash: text.append(letter)
-    case UInt8(ascii: "u"), UInt8(ascii: "U"):
-      let digits = scanner.bytes[scanner.position...].prefix(letter == UInt8(ascii: "u") ? 4 : 8)
-      guard digits.count == (letter == UInt8(ascii: "u") ? 4 : 8),
-        let code = UInt32(String(decoding: digits, as: UTF8.self), radix: 16),
-        let scalar = Unicode.Scalar(code)
-      else { throw EditFault("this escape names no character", at: start) }
-      text += String(Character(scalar)).utf8
-      scanner.position += digits.count
-    case .space, .tab, .newline, .carriageReturn:
-      guard isLong else { throw EditFault("TOML has no such escape", at: start) }
-    default: throw EditFault("TOML has no such escape", at: start)
+    guard let letter = scanner.takeNext() else { throw EditFault("this text does not end", at: start) }
+    if let byte = letter.unescaped { return text.append(byte) }
+    if letter.isSpace, isLong { return }
+    guard "uU".utf8.contains(letter) else { throw EditFault("TOML has no such escape", at: start) }
+    let count = letter == UInt8(ascii: "u") ? 4 : 8
+    let digits = String(decoding: scanner.rest.prefix(count), as: UTF8.self)
+    guard digits.utf8.count == count, let scalar = UInt32(digits, radix: 16).flatMap(Unicode.Scalar.init)
+    else {
+      throw EditFault("this escape names no character", at: start)
     }
+    text += scalar.utf8
+    scanner.position += count
   }
 
   /// A number, a boolean or a date.
@@ -198,8 +181,7 @@ struct TOMLScanner {
     }
     skipWord()
     // A space may separate a date from its time.
-    if scanner.position - start == 10, scanner.next == .space, isDigit(scanner.byte(at: scanner.position + 1))
-    {
+    if scanner.position - start == 10, scanner.next == .space, scanner.peek(1)?.isDigit == true {
       scanner.position += 1
       skipWord()
     }
@@ -211,6 +193,4 @@ struct TOMLScanner {
     }
     return node
   }
-
-  private func isDigit(_ byte: UInt8?) -> Bool { byte.map { (0x30...0x39).contains($0) } ?? false }
 }

@@ -39,7 +39,7 @@ func tomlScalar(_ text: String) -> SettingValue? {
 func isTOMLSpecialNumber(_ text: String) -> Bool {
   let unsigned = text.hasPrefix("+") || text.hasPrefix("-") ? text.dropFirst() : text[...]
   return unsigned == "inf" || unsigned == "nan"
-    || (text.utf8.count > 18 && unsigned.utf8.allSatisfy { (0x30...0x39).contains($0) })
+    || (text.utf8.count > 18 && unsigned.utf8.allSatisfy(\.isDigit))
 }
 
 /// Checks only the shape of dates and times, because belay does not use their value.
@@ -50,7 +50,7 @@ func isTOMLDate(_ text: String) -> Bool {
     guard bytes.count >= offset + wanted.count else { return false }
     return wanted.indices.allSatisfy { index in
       let byte = bytes[offset + index]
-      return wanted[index] == UInt8(ascii: "0") ? (0x30...0x39).contains(byte) : byte == wanted[index]
+      return wanted[index] == UInt8(ascii: "0") ? byte.isDigit : byte == wanted[index]
     }
   }
   if isOutline("00:00:00", at: 0) { return true }

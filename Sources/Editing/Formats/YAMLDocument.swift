@@ -141,7 +141,7 @@ struct YAMLDocument: SettingsDocument {
   }
 
   private func column(_ offset: Int) -> Int {
-    offset - max(bytes.startOfLine(offset), ByteScanner(bytes).position)
+    offset - max(bytes.startOfLine(offset), bytes.startOfText)
   }
 
   private func indentation(of entry: SettingEntry) -> String {

@@ -36,7 +36,7 @@ private func isUnprintable(_ scalar: Unicode.Scalar) -> Bool {
 
 private func isPlainText(_ text: String) -> Bool {
   guard let first = text.utf8.first, first.isWordCharacter || first == UInt8(ascii: "/"),
-    !(0x30...0x39).contains(first)
+    !first.isDigit
   else { return false }
   let allowed = Array("/.-+@%".utf8)
   return text.utf8.allSatisfy { $0.isWordCharacter || allowed.contains($0) }
@@ -63,16 +63,16 @@ func yamlScalar(_ text: String) -> SettingValue? {
   default: break
   }
   guard let first = text.utf8.first else { return nil }
-  let isNumberLike = (0x30...0x39).contains(first) || "+-.".utf8.contains(first)
+  let isNumberLike = first.isDigit || "+-.".utf8.contains(first)
   guard isNumberLike else { return isPlainText(text) ? .string(text) : nil }
   let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]
   guard !digits.hasPrefix("0") || digits == "0" || digits.hasPrefix("0.") else { return nil }
-  if digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }) { return Int(text).map { .integer($0) } }
+  if digits.utf8.allSatisfy(\.isDigit) { return Int(text).map { .integer($0) } }
   let parts = digits.split(separator: ".", omittingEmptySubsequences: false)
   let isPlainFloat =
     parts.count == 2
     && parts.allSatisfy { part in
-      !part.isEmpty && part.utf8.allSatisfy { (0x30...0x39).contains($0) }
+      !part.isEmpty && part.utf8.allSatisfy(\.isDigit)
     }
   return isPlainFloat ? Double(text).map { .float($0) } : nil
 }

@@ -14,7 +14,7 @@ struct YAMLTree: ~Copyable {
   private static let depthLimit = 64
 
   init(_ bytes: [UInt8]) {
-    let content = bytes[ByteScanner(bytes).position...]
+    let content = bytes[bytes.startOfText...]
     self.bytes = bytes
     text = String(decoding: content, as: UTF8.self)
     events = YAMLEvents(text)

@@ -21,5 +21,5 @@ func parseJSON(_ output: [UInt8]) throws(OutputError) -> Value {
 
 private func startsValue(_ byte: UInt8?) -> Bool {
   guard let byte else { return false }
-  return "{[\"".utf8.contains(byte) || isDigit(byte) || byte == UInt8(ascii: "-") || "tfn".utf8.contains(byte)
+  return "{[\"".utf8.contains(byte) || byte.isDigit || byte == UInt8(ascii: "-") || "tfn".utf8.contains(byte)
 }

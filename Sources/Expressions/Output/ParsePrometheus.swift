@@ -13,7 +13,7 @@ func parsePrometheus(_ output: OutputLines) throws(OutputError) -> Value {
       if words.count == 4, words[0] == "#", words[1] == "TYPE" { types[String(words[2])] = String(words[3]) }
       continue
     }
-    var reader = SampleReader(bytes, line)
+    var reader = SampleReader(scanner: ByteScanner(Array(bytes)), line: line)
     var sample = try reader.sample()
     let name = sample["name"]?.stringValue ?? ""
     sample["type"] = .string(type(of: name, types))
@@ -35,24 +35,14 @@ private func type(of name: String, _ types: [String: String]) -> String {
 
 /// `name{label="value",…} value [timestamp]`
 private struct SampleReader {
-  private let bytes: ArraySlice<UInt8>
-  private let line: OutputLines.Line
-  private var position: Int
-
-  init(_ bytes: ArraySlice<UInt8>, _ line: OutputLines.Line) {
-    self.bytes = bytes
-    self.line = line
-    position = bytes.startIndex
-  }
+  var scanner: ByteScanner
+  let line: OutputLines.Line
 
   mutating func sample() throws(OutputError) -> Value.Object {
     let name = name(colons: true)
     guard !name.isEmpty else { throw line.failure("expected the name of a metric") }
-    var labels = Value.Object()
-    skipSpace()
-    if take(UInt8(ascii: "{")) { labels = try self.labels() }
-    skipSpace()
-    let words = text(bytes[position...]).split { $0 == " " || $0 == "\t" }
+    let labels = take("{") ? try labels() : [:]
+    let words = text(trim(scanner.rest)).split { $0 == " " || $0 == "\t" }
     guard (1...2).contains(words.count), let value = number(words[0]) else {
       throw line.failure("expected a number after `\(name)`")
     }
@@ -62,33 +52,23 @@ private struct SampleReader {
 
   private mutating func labels() throws(OutputError) -> Value.Object {
     var labels = Value.Object()
-    skipSpace()
-    while !take(UInt8(ascii: "}")) {
+    while !take("}") {
       let name = name(colons: false)
-      skipSpace()
-      guard !name.isEmpty, take(UInt8(ascii: "=")) else { throw line.failure("expected `label=\"value\"`") }
-      skipSpace()
-      guard take(UInt8(ascii: "\"")) else { throw line.failure("expected a label's value in double quotes") }
+      guard !name.isEmpty, take("=") else { throw line.failure("expected `label=\"value\"`") }
+      guard take("\"") else { throw line.failure("expected a label's value in double quotes") }
       labels[name] = .string(try labelValue())
-      skipSpace()
-      if !take(UInt8(ascii: ",")), !isNext(UInt8(ascii: "}")) {
-        throw line.failure("expected ',' or '}' after a label")
-      }
-      skipSpace()
+      if take("}") { break }
+      guard take(",") else { throw line.failure("expected ',' or '}' after a label") }
     }
     return labels
   }
 
   private mutating func labelValue() throws(OutputError) -> String {
     var value: [UInt8] = []
-    while position < bytes.endIndex {
-      let byte = bytes[position]
-      position += 1
-      switch byte {
-      case UInt8(ascii: "\""): return text(value)
-      case UInt8(ascii: "\\") where position < bytes.endIndex:
-        value.append(bytes[position] == UInt8(ascii: "n") ? UInt8(ascii: "\n") : bytes[position])
-        position += 1
+    while let byte = scanner.takeNext() {
+      switch Unicode.Scalar(byte) {
+      case "\"": return text(value)
+      case "\\": value.append(scanner.take("n") ? UInt8(ascii: "\n") : scanner.takeNext() ?? byte)
       default: value.append(byte)
       }
     }
@@ -96,14 +76,8 @@ private struct SampleReader {
   }
 
   private mutating func name(colons: Bool) -> String {
-    let start = position
-    while position < bytes.endIndex,
-      isNameStart(bytes[position]) || (colons && isNext(UInt8(ascii: ":")))
-        || (position > start && isDigit(bytes[position]))
-    {
-      position += 1
-    }
-    return text(bytes[start..<position])
+    guard scanner.next?.isDigit == false else { return "" }
+    return scanner.text(scanner.skip { $0.isWordCharacter || (colons && $0 == UInt8(ascii: ":")) })
   }
 
   private func number(_ word: Substring) -> Value? {
@@ -115,15 +89,9 @@ private struct SampleReader {
     }
   }
 
-  private func isNext(_ byte: UInt8) -> Bool { position < bytes.endIndex && bytes[position] == byte }
-
-  private mutating func take(_ byte: UInt8) -> Bool {
-    guard isNext(byte) else { return false }
-    position += 1
-    return true
-  }
-
-  private mutating func skipSpace() {
-    while position < bytes.endIndex, isBlankByte(bytes[position]) { position += 1 }
+  /// Skips blanks first.
+  private mutating func take(_ symbol: String) -> Bool {
+    scanner.skip(while: isBlankByte)
+    return scanner.take(symbol)
   }
 }

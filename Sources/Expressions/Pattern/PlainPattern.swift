@@ -1,3 +1,5 @@
+import Model
+
 /// Whether a pattern matches only characters without a meaning in a shell. Returns false if in doubt.
 package func allowsOnlyPlainText(_ pattern: String) -> Bool {
   var rest = Array(pattern.utf8)[...]
@@ -5,7 +7,7 @@ package func allowsOnlyPlainText(_ pattern: String) -> Bool {
     switch byte {
     case UInt8(ascii: "\\"): guard isPlainEscape(rest.popFirst()) else { return false }
     case UInt8(ascii: "["): guard isPlainClass(&rest) else { return false }
-    case UInt8(ascii: "{"): rest = rest.drop { isDigit($0) || $0 == UInt8(ascii: ",") }.dropFirst()
+    case UInt8(ascii: "{"): rest = rest.drop { $0.isDigit || $0 == UInt8(ascii: ",") }.dropFirst()
     case UInt8(ascii: "."): return false
     default: guard isPlain(byte) || "()|*?^$".utf8.contains(byte) else { return false }
     }

@@ -1,3 +1,4 @@
+import Model
 internal import COnig
 
 /// A regular expression for Oniguruma, the engine that jq uses. The time for each match is limited.
@@ -39,7 +40,7 @@ internal import COnig
       throw Failure(message: "a pattern may have at most \(Self.patternLimit) bytes")
     }
     let repetitions = zip(pattern.utf8, pattern.utf8.dropFirst()).count { first, second in
-      first == UInt8(ascii: "{") && (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(second)
+      first == UInt8(ascii: "{") && second.isDigit
     }
     guard repetitions <= Self.repetitionLimit else {
       throw Failure(message: "a pattern may have at most \(Self.repetitionLimit) repetitions such as {2,5}")

@@ -7,7 +7,7 @@ func number(from text: String) throws -> Value {
   if let number = Value(number: trimmed) { return number }
   if text == "nan" { return .number(.nan) }
   if text.isEmpty { throw failure("Expected JSON value (while parsing '')") }
-  let isOneToken = text.utf8.allSatisfy { isNameStart($0) || isDigit($0) || "+-.".utf8.contains($0) }
+  let isOneToken = text.utf8.allSatisfy { $0.isWordCharacter || "+-.".utf8.contains($0) }
   guard isOneToken, text.utf8.count < 100 else {
     throw failure("\(described(.string(text))) cannot be parsed as a number")
   }

@@ -41,7 +41,7 @@ extension Native {
       rest = rest.drop { $0 == 0x20 || (0x09...0x0D).contains($0) }
       var value: Int32?
       for _ in 0..<digits {
-        guard let byte = rest.first, isDigit(byte) else { break }
+        guard let byte = rest.first, byte.isDigit else { break }
         let longer = (value ?? 0) * 10 + Int32(byte - UInt8(ascii: "0"))
         if longer > range.upperBound { break }
         value = longer

@@ -1,7 +1,7 @@
 internal import Model
 
 /// A token with its byte range.
-struct Token: Sendable {
+struct Token: Sendable, Equatable {
   enum Kind: Sendable, Equatable {
     case number(Value)
     /// A list of literal texts and of queries between `\(` and `)`.
@@ -19,142 +19,151 @@ struct Token: Sendable {
 
   enum StringPiece: Sendable, Equatable {
     case text(String)
-    case query(Range<Int>)
+    case query([Token])
   }
 
   var kind: Kind
   var span: Span
 }
 
-/// Splits a query into tokens. Interpolated queries stay byte ranges for the parser.
+/// Splits a query into tokens.
 struct QueryLexer {
-  let bytes: [UInt8]
-  var position: Int
-  let end: Int
+  private var scanner: ByteScanner
+  /// The number of open interpolations.
+  private var nesting = 0
 
   static let symbols = [
     "?//", "//=", "|=", "+=", "-=", "*=", "/=", "%=", "==", "!=", "<=", ">=", "//", "..", ".", "[", "]",
     "(", ")", "{", "}", "|", ",", ":", ";", "=", "<", ">", "+", "-", "*", "/", "%", "?",
   ]
 
-  init(_ bytes: [UInt8], in range: Range<Int>) {
-    self.bytes = bytes
-    self.position = range.lowerBound
-    self.end = range.upperBound
-  }
+  /// Help for characters that are common mistakes.
+  private static let advice: [Unicode.Scalar: String] = [
+    "'": "write strings in double quotes", "$": "a variable's name follows the $ directly",
+    "&": "write `and`", "!": "write `!=`, or `| not` after the value",
+    "\\": "a backslash can only stand in a string: is a ')' or a double quote missing?",
+  ]
 
+  init(_ bytes: [UInt8]) { scanner = ByteScanner(bytes) }
+
+  /// The tokens up to the end of the text, or up to the `)` that closes an interpolation.
   mutating func tokens() throws(QueryError) -> [Token] {
     var result: [Token] = []
-    while true {
-      let token = try next()
-      result.append(token)
-      if token.kind == .end { return result }
-    }
-  }
-
-  private mutating func next() throws(QueryError) -> Token {
-    skipSpaceAndComments()
-    let start = position
-    let kind = try kind()
-    return Token(kind: kind, span: Span(start: start, end: position))
-  }
-
-  private mutating func kind() throws(QueryError) -> Token.Kind {
-    guard position < end else { return .end }
-    let byte = bytes[position]
-    if byte == UInt8(ascii: "\"") { return .string(try string()) }
-    if isDigit(byte) || (byte == UInt8(ascii: ".") && isDigit(peek(1))) { return .number(try number()) }
-    if isNameStart(byte) { return .name(qualifiedName()) }
-    if byte == UInt8(ascii: "."), isNameStart(peek(1)) {
-      position += 1
-      return .field(name())
-    }
-    if byte == UInt8(ascii: "$"), isNameStart(peek(1)) {
-      position += 1
-      return .variable(qualifiedName())
-    }
-    if byte == UInt8(ascii: "@"), isNameStart(peek(1)) {
-      position += 1
-      return .format("@" + name())
-    }
-    for symbol in Self.symbols where bytes[position..<end].starts(with: symbol.utf8) {
-      position += symbol.utf8.count
-      return .symbol(symbol)
-    }
-    throw unexpectedByte(byte)
-  }
-
-  private func unexpectedByte(_ byte: UInt8) -> QueryError {
-    let shown = (0x21..<0x7F).contains(byte) ? "'\(Character(Unicode.Scalar(byte)))'" : "this character"
-    var help: String?
-    switch byte {
-    case UInt8(ascii: "'"): help = "write strings in double quotes"
-    case UInt8(ascii: "$"): help = "a variable's name follows the $ directly"
-    case UInt8(ascii: "&"): help = "write `and`"
-    case UInt8(ascii: "!"): help = "write `!=`, or `| not` after the value"
-    default: help = nil
-    }
-    return QueryError("\(shown) has no meaning here", offset: position, length: 1, help: help)
-  }
-
-  func peek(_ distance: Int) -> UInt8 {
-    position + distance < end ? bytes[position + distance] : 0
-  }
-
-  private mutating func skipSpaceAndComments() {
-    while position < end {
-      switch bytes[position] {
-      case UInt8(ascii: " "), UInt8(ascii: "\t"), UInt8(ascii: "\n"), UInt8(ascii: "\r"): position += 1
-      case UInt8(ascii: "#"):
-        while position < end, bytes[position] != UInt8(ascii: "\n") { position += 1 }
-      default: return
-      }
-    }
-  }
-
-  private mutating func name() -> String {
-    let start = position
-    while position < end, isNameStart(bytes[position]) || isDigit(bytes[position]) { position += 1 }
-    return String(decoding: bytes[start..<position], as: UTF8.self)
-  }
-
-  /// `a::b` is a name from a module. Read it completely, so that the error can name it.
-  private mutating func qualifiedName() -> String {
-    var result = name()
-    while peek(0) == UInt8(ascii: ":"), peek(1) == UInt8(ascii: ":"), isNameStart(peek(2)) {
-      position += 2
-      result += "::" + name()
+    var parentheses = 0
+    while result.last?.kind != .end {
+      scanner.skipSpaceAndComments()
+      let start = scanner.position
+      let closes = nesting > 0 && parentheses == 0 && scanner.next == UInt8(ascii: ")")
+      let kind = closes ? .end : try kind()
+      if kind == .symbol("(") { parentheses += 1 }
+      if kind == .symbol(")") { parentheses -= 1 }
+      result.append(Token(kind: kind, span: span(from: start)))
     }
     return result
   }
 
+  private func span(from start: Int) -> Span { Span(start: start, end: scanner.position) }
+
+  private mutating func kind() throws(QueryError) -> Token.Kind {
+    guard let byte = scanner.next else { return .end }
+    let following = scanner.peek(1) ?? 0
+    if scanner.take("\"") { return .string(try string()) }
+    if byte.isDigit || (byte == UInt8(ascii: ".") && following.isDigit) { return .number(try number()) }
+    if byte.isNameStart { return .name(qualifiedName()) }
+    if following.isNameStart {
+      if scanner.take(".") { return .field(name()) }
+      if scanner.take("$") { return .variable(qualifiedName()) }
+      if scanner.take("@") { return .format("@" + name()) }
+    }
+    if let symbol = Self.symbols.first(where: { scanner.take($0) }) { return .symbol(symbol) }
+    let scalar = Unicode.Scalar(byte)
+    let shown = (0x21..<0x7F).contains(byte) ? "'\(scalar)'" : "this character"
+    throw QueryError(
+      "\(shown) has no meaning here", offset: scanner.position, length: 1, help: Self.advice[scalar])
+  }
+
+  private mutating func name() -> String { scanner.text(scanner.skip(while: \.isWordCharacter)) }
+
+  /// `a::b` is a name from a module. Read it completely, so that the error can name it.
+  private mutating func qualifiedName() -> String {
+    var result = name()
+    while scanner.peek(2)?.isNameStart == true, scanner.take("::") { result += "::" + name() }
+    return result
+  }
+
   private mutating func number() throws(QueryError) -> Value {
-    let start = position
-    while isDigit(peek(0)) { position += 1 }
-    if peek(0) == UInt8(ascii: ".") {
-      position += 1
-      while isDigit(peek(0)) { position += 1 }
+    let start = scanner.skip(while: \.isDigit).lowerBound
+    if scanner.take(".") { scanner.skip(while: \.isDigit) }
+    var exponent = scanner
+    if exponent.take("e") || exponent.take("E") {
+      _ = exponent.take("+") || exponent.take("-")
+      if !exponent.skip(while: \.isDigit).isEmpty { scanner = exponent }
     }
-    if peek(0) | 0x20 == UInt8(ascii: "e") {
-      let signed = peek(1) == UInt8(ascii: "+") || peek(1) == UInt8(ascii: "-")
-      if isDigit(peek(signed ? 2 : 1)) {
-        position += signed ? 2 : 1
-        while isDigit(peek(0)) { position += 1 }
-      }
-    }
-    guard let number = Value(number: bytes[start..<position]) else {
-      throw QueryError("this is not a number", offset: start, length: position - start)
+    guard let number = Value(number: scanner.bytes[start..<scanner.position]) else {
+      throw QueryError("this is not a number", at: span(from: start))
     }
     return number
   }
-}
 
-func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
+  // MARK: Strings
 
-func isHexDigit(_ byte: UInt8) -> Bool {
-  isDigit(byte) || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(byte | 0x20)
-}
+  /// The rest of a string after its opening quote.
+  private mutating func string() throws(QueryError) -> [Token.StringPiece] {
+    let start = scanner.position - 1
+    var pieces: [Token.StringPiece] = []
+    var literal: [UInt8] = []
+    while let byte = scanner.takeNext() {
+      switch Unicode.Scalar(byte) {
+      case "\"": return pieces + [.text(text(literal))]
+      case "\\" where scanner.take("("):
+        pieces += [.text(text(literal)), .query(try interpolation())]
+        literal = []
+      case "\\": literal += try escape().utf8
+      default: literal.append(byte)
+      }
+    }
+    throw QueryError("this string is never closed", offset: start, length: 1, help: "add a double quote")
+  }
 
-func isNameStart(_ byte: UInt8) -> Bool {
-  byte == UInt8(ascii: "_") || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)
+  /// The query after `\(`.
+  private mutating func interpolation() throws(QueryError) -> [Token] {
+    let opening = span(from: scanner.position - 2)
+    nesting += 1
+    defer { nesting -= 1 }
+    try QueryParser.check(nesting: nesting, at: opening)
+    let inner = try tokens()
+    guard scanner.take(")") else { throw QueryError("'\\(' is never closed", at: opening, help: "add ')'") }
+    return inner
+  }
+
+  /// The character after a backslash.
+  private mutating func escape() throws(QueryError) -> Unicode.Scalar {
+    let start = scanner.position - 1
+    if scanner.take("/") { return "/" }
+    if scanner.take("u") { return try unicodeEscape(start) }
+    if let byte = scanner.takeNext()?.unescaped { return Unicode.Scalar(byte) }
+    throw QueryError(
+      "unknown escape in a string", offset: start, length: 2, help: "write \\\\ for a backslash")
+  }
+
+  private mutating func unicodeEscape(_ start: Int) throws(QueryError) -> Unicode.Scalar {
+    let first = try fourHexDigits(start)
+    guard UTF16.isLeadSurrogate(first), scanner.take("\\u") else {
+      return Unicode.Scalar(first) ?? "\u{FFFD}"
+    }
+    let second = try fourHexDigits(start)
+    guard let scalar = String(validating: [first, second], as: UTF16.self)?.unicodeScalars.first else {
+      throw QueryError("these two \\u escapes are not a surrogate pair", offset: start, length: 12)
+    }
+    return scalar
+  }
+
+  private mutating func fourHexDigits(_ start: Int) throws(QueryError) -> UInt16 {
+    let digits = scanner.rest.prefix(4).filter(\.isWordCharacter)
+    guard digits.count == 4, let number = UInt16(text(digits), radix: 16) else {
+      throw QueryError("expected four hexadecimal digits after \\u", offset: start, length: 2)
+    }
+    scanner.position += 4
+    return number
+  }
 }

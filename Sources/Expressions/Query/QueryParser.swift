@@ -25,7 +25,7 @@ struct QueryParser {
     guard bytes.count <= Self.textLimit else {
       throw QueryError("a query may have at most \(Self.textLimit) bytes", offset: 0, length: 1)
     }
-    var lexer = QueryLexer(bytes, in: 0..<bytes.count)
+    var lexer = QueryLexer(bytes)
     tokens = try lexer.tokens()
     self.isPrelude = isPrelude
   }
@@ -99,14 +99,18 @@ struct QueryParser {
     return node
   }
 
+  static func check(nesting: Int, at span: Span) throws(QueryError) {
+    guard nesting <= nestingLimit else {
+      throw QueryError("the query is nested more than \(nestingLimit) levels deep", at: span)
+    }
+  }
+
   mutating func nested<Result>(
     _ body: (inout QueryParser) throws(QueryError) -> Result
   ) throws(QueryError) -> Result {
     nesting += 1
     defer { nesting -= 1 }
-    guard nesting <= Self.nestingLimit else {
-      throw QueryError("the query is nested more than \(Self.nestingLimit) levels deep", at: current.span)
-    }
+    try Self.check(nesting: nesting, at: current.span)
     guard nesting == Self.shallowNesting else { return try body(&self) }
     let unavailable = QueryError("belay cannot start a thread for a query nested so deeply", at: current.span)
     return try onStack(ofBytes: Self.deepStackBytes, unavailable: unavailable) { () throws(QueryError) in
@@ -115,9 +119,7 @@ struct QueryParser {
   }
 
   /// Parses an interpolated query, with its own tokens in place of the current ones.
-  mutating func interpolated(_ range: Range<Int>) throws(QueryError) -> Node {
-    var lexer = QueryLexer(bytes, in: range)
-    let inner = try lexer.tokens()
+  mutating func interpolated(_ inner: [Token]) throws(QueryError) -> Node {
     let outer = (tokens, index)
     tokens = inner
     index = 0

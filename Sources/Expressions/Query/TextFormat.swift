@@ -71,7 +71,7 @@ enum TextFormat: String, CaseIterable, Sendable {
   ]
 
   private static func percentEncoded(_ scalar: Unicode.Scalar) -> String? {
-    if scalar.utf8.allSatisfy({ isNameStart($0) || isDigit($0) || "-.!~*'()".utf8.contains($0) }) {
+    if scalar.utf8.allSatisfy({ $0.isWordCharacter || "-.!~*'()".utf8.contains($0) }) {
       return nil
     }
     return scalar.utf8.map { ($0 < 16 ? "%0" : "%") + String($0, radix: 16, uppercase: true) }.joined()

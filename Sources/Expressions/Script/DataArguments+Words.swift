@@ -1,3 +1,5 @@
+import Model
+
 extension DataArguments {
   /// Whether the program treats these words as data, whatever their variables and references contain.
   func allows(_ words: [ShellCommand.Word]) -> Bool {
@@ -92,6 +94,6 @@ extension ShellCommand.Word {
   /// A literal number or an arithmetic expansion.
   var isNumber: Bool {
     if pieces.count == 1, pieces[0].kind == .arithmetic { return true }
-    return isLiteral && text.utf8.allSatisfy(isDigit)
+    return isLiteral && text.utf8.allSatisfy(\.isDigit)
   }
 }

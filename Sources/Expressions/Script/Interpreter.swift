@@ -1,3 +1,5 @@
+import Model
+
 /// A part of a script that may run text as code: an unknown program, or something that the shell itself evaluates.
 package struct Interpreter: Hashable, Sendable {
   package var name: String
@@ -173,7 +175,7 @@ private struct ScriptJudge {
     if expansion.hasPrefix("$((") { return isCalculation(expansion) }
     guard expansion.hasPrefix("$${") else { return false }
     let body = expansion.dropFirst(3).dropLast()
-    if body.hasPrefix("#") { return body.dropFirst().utf8.allSatisfy { isNameStart($0) || isDigit($0) } }
+    if body.hasPrefix("#") { return body.dropFirst().utf8.allSatisfy(\.isWordCharacter) }
     let operation = body.drop { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
     guard operation.startIndex > body.startIndex else { return false }
     let harmless = [":-", ":+", ":?", "-", "+", "?", "%", "#"]
@@ -186,13 +188,13 @@ private struct ScriptJudge {
   private func isCalculation(_ text: String) -> Bool {
     let body = text.dropFirst(3).dropLast(2)
     guard
-      body.utf8.allSatisfy({ isNameStart($0) || isDigit($0) || " \n\t+-*/%<>=!&|^~?:,()$".utf8.contains($0) }
+      body.utf8.allSatisfy({ $0.isWordCharacter || " \n\t+-*/%<>=!&|^~?:,()$".utf8.contains($0) }
       ),
       !body.contains("$(")
     else { return false }
     let names = body.split { !($0.isLetter || $0.isNumber || $0 == "_" || $0 == "$") }
     return names.allSatisfy { name in
-      let isNumber = name.utf8.first.map(isDigit) ?? false
+      let isNumber = name.utf8.first.map(\.isDigit) ?? false
       return isNumber || numbers.contains(String(name.drop { $0 == "$" }))
     }
   }

@@ -1,3 +1,5 @@
+import Model
+
 extension ShellCommand.Word {
   /// The word as `NAME=VALUE` before a command; nil if it is none.
   var assignment: ShellCommand.Assignment? {
@@ -5,7 +7,7 @@ extension ShellCommand.Word {
       let equals = text.utf8.firstIndex(of: UInt8(ascii: "="))
     else { return nil }
     let name = text.utf8[..<equals]
-    guard let start = name.first, isNameStart(start), name.allSatisfy({ isNameStart($0) || isDigit($0) })
+    guard let start = name.first, start.isNameStart, name.allSatisfy(\.isWordCharacter)
     else { return nil }
     var value = self
     let skipped = name.count + 1

@@ -1,3 +1,5 @@
+import Model
+
 /// Builds commands from the events of the lexer.
 struct ShellScriptBuilder: Sendable {
   let origin: [Int]?
@@ -82,7 +84,7 @@ struct ShellScriptBuilder: Sendable {
   /// `$name`, or `$${name…}` with its operator for unset variables.
   mutating func variable(written: ArraySlice<UInt8>) {
     let rest = written.drop { $0 == UInt8(ascii: "$") || $0 == UInt8(ascii: "{") }
-    let name = rest.prefix { isNameStart($0) || isDigit($0) }
+    let name = rest.prefix { $0.isWordCharacter }
     let operation = rest.dropFirst(name.count)
     let isGuarded =
       operation.starts(with: ":?".utf8)

@@ -1,3 +1,5 @@
+import Model
+
 /// Whether a program is known to run its arguments as code. `data_programs` cannot list it.
 package func isInterpreter(_ program: String) -> Bool {
   let others = """
@@ -36,7 +38,7 @@ struct CodeArgument {
       let letters = word.dropFirst()
       let isCluster =
         word.hasPrefix("-") && letters.count <= 3 && letters.contains(flag)
-        && letters.utf8.allSatisfy { isNameStart($0) }
+        && letters.utf8.allSatisfy(\.isNameStart)
       if isCluster || Self.longFlags.contains(word) { place = .next }
     }
   }

@@ -1,3 +1,5 @@
+import Model
+
 /// `${node.member.id}`: a dotted path to a value in scope.
 package struct Reference: Hashable, Codable, Sendable {
   package var path: [String]
@@ -61,8 +63,7 @@ enum DollarForm {
     with path: [String], _ text: String, at range: Range<Int>
   ) -> TemplateProblem? {
     let shellForm = "`${…}` is a reference of the runbook; write `$${…}` for one of the shell"
-    let isBlank = { (byte: UInt8) in byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
-    if text.utf8.allSatisfy(isBlank) {
+    if text.utf8.allSatisfy(\.isBlank) {
       return TemplateProblem(
         "this reference names nothing", at: range, help: "write a path such as `${node.name}`")
     }
@@ -84,6 +85,6 @@ enum DollarForm {
 
   private static func isPathScalar(_ scalar: Unicode.Scalar) -> Bool {
     guard let byte = UInt8(exactly: scalar.value) else { return false }
-    return isNameStart(byte) || isDigit(byte) || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".")
+    return byte.isWordCharacter || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".")
   }
 }

@@ -1,3 +1,5 @@
+import Model
+
 /// The state of the current simple command.
 struct CommandState {
   /// The number of words so far, without redirections and leading assignments.
@@ -126,10 +128,10 @@ extension ShellLexer {
   }
 
   private func isAssignment(_ text: String) -> Bool {
-    guard let first = text.utf8.first, isNameStart(first),
+    guard let first = text.utf8.first, first.isNameStart,
       let equals = text.utf8.firstIndex(of: UInt8(ascii: "="))
     else { return false }
-    return text.utf8[..<equals].allSatisfy { isNameStart($0) || isDigit($0) }
+    return text.utf8[..<equals].allSatisfy(\.isWordCharacter)
   }
 
   /// One part of a word: a quoted part, an expansion or a character.
@@ -192,7 +194,7 @@ extension ShellLexer {
     } else {
       word.literal = nil
     }
-    if !isDigit(byte) && (!isNameStart(byte) || byte == UInt8(ascii: "_")) { word.hasPunctuation = true }
+    if !byte.isDigit && !byte.isLetter { word.hasPunctuation = true }
   }
 
   /// The byte after the current reference, or a line feed at the end; nil if there is no reference here.

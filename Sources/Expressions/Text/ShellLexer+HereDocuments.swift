@@ -1,3 +1,5 @@
+import Model
+
 /// A here-document whose text follows after the current line.
 struct HereDocument {
   var delimiter: String
@@ -33,13 +35,13 @@ extension ShellLexer {
       return
     }
     script?.redirect(String(decoding: bytes[start..<position], as: UTF8.self), at: start)
-    while byte() == UInt8(ascii: " ") || byte() == UInt8(ascii: "\t") { copy() }
+    while byte()?.isBlank == true { copy() }
     // `>&-` closes a descriptor, so a value that starts with a dash matters here.
     word.isRedirectionTarget = !duplicates
   }
 
   private mutating func delimiter(from start: Int, stripsTabs: Bool) -> HereDocument? {
-    while byte() == UInt8(ascii: " ") || byte() == UInt8(ascii: "\t") { copy() }
+    while byte()?.isBlank == true { copy() }
     var text: [UInt8] = []
     var isQuoted = false
     var quote: UInt8?

@@ -1,3 +1,5 @@
+import Model
+
 /// Reads POSIX shell text only far enough to know how each reference is quoted. It reports an error if shells disagree,
 /// or if no quoting makes a value safe. It never guesses.
 struct ShellLexer {
@@ -134,11 +136,11 @@ struct ShellLexer {
     copy()
     if refuseSplitOperator(from: start) { return }
     guard let first = byte() else { return }
-    if !isNameStart(first) {
-      if isDigit(first) || "@*#?$!-".utf8.contains(first) { copy() }
+    if !first.isNameStart {
+      if first.isDigit || "@*#?$!-".utf8.contains(first) { copy() }
       return
     }
-    while let next = byte(), isNameStart(next) || isDigit(next) { copy() }
+    while let next = byte(), next.isWordCharacter { copy() }
   }
 
   /// Refuses `$(` with a line continuation in the middle, which the shell reads as one operator.

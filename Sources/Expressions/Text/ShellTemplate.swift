@@ -140,8 +140,8 @@ extension ShellTemplate.Use {
 
   /// Harmless values stay unquoted, so that plans are easy to read.
   private func mayStandBare(_ value: String) -> Bool {
-    if value.utf8.allSatisfy(isDigit) { return !value.isEmpty && !quotesDigits }
-    let isWord = value.utf8.allSatisfy { isNameStart($0) && $0 != UInt8(ascii: "_") }
+    if value.utf8.allSatisfy(\.isDigit) { return !value.isEmpty && !quotesDigits }
+    let isWord = value.utf8.allSatisfy(\.isLetter)
     return value.utf8.allSatisfy(isPlain) && !(isWord && quotesLetters)
   }
 }

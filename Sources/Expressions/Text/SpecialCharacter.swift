@@ -1,3 +1,5 @@
+import Model
+
 /// The first character of a value that could have a meaning in a shell, even if the shell reads the value twice.
 /// Names, addresses, paths and numbers consist of safe characters: letters, digits and `_@%+:,./-`.
 /// A dash matters only at the start of a word; `previous` is the byte before the value.
@@ -13,7 +15,7 @@ package func specialCharacter(in value: String, behind previous: UInt8? = nil) -
 
 /// Whether the character is safe even if a shell reads it again without quotes.
 func isPlain(_ byte: UInt8) -> Bool {
-  isNameStart(byte) || isDigit(byte) || "@%+:,./-".utf8.contains(byte)
+  byte.isWordCharacter || "@%+:,./-".utf8.contains(byte)
 }
 
 extension ShellTemplate.RenderError {

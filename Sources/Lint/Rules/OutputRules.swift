@@ -109,30 +109,19 @@ private func findGrpcurlFields(_ script: LintScript) -> [LintFinding] {
 
 /// The first `.snake_case` field in a jq expression, outside of variables and strings.
 private func snakeField(in query: String) -> (name: String, offset: Int)? {
-  let bytes = Array(query.utf8)
-  func isName(_ byte: UInt8) -> Bool {
-    byte == UInt8(ascii: "_") || (byte | 0x20) >= UInt8(ascii: "a") && (byte | 0x20) <= UInt8(ascii: "z")
-      || byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9")
-  }
-  var index = 0
-  while index < bytes.count {
-    switch bytes[index] {
-    case UInt8(ascii: "\""):
-      index += 1
-      while index < bytes.count, bytes[index] != UInt8(ascii: "\"") {
-        index += bytes[index] == UInt8(ascii: "\\") ? 2 : 1
+  var scanner = ByteScanner(Array(query.utf8))
+  while let byte = scanner.takeNext() {
+    switch Unicode.Scalar(byte) {
+    case "\"":
+      while !scanner.isAtEnd, !scanner.take("\"") {
+        scanner.position += scanner.next == UInt8(ascii: "\\") ? 2 : 1
       }
-      index += 1
-    case UInt8(ascii: "$"):
-      index += 1
-      while index < bytes.count, isName(bytes[index]) || bytes[index] == UInt8(ascii: ".") { index += 1 }
-    case UInt8(ascii: "."):
-      let name = bytes[(index + 1)...].prefix(while: isName)
-      if name.contains(UInt8(ascii: "_")), let first = name.first, first >= UInt8(ascii: "a") {
-        return (String(decoding: name, as: UTF8.self), index + 1)
-      }
-      index += 1 + name.count
-    default: index += 1
+    case "$": scanner.skip { $0.isWordCharacter || $0 == UInt8(ascii: ".") }
+    case ".":
+      let range = scanner.skip(while: \.isWordCharacter)
+      let name = scanner.text(range)
+      if name.contains("_"), name.first?.isLowercase == true { return (name, range.lowerBound) }
+    default: break
     }
   }
   return nil

@@ -140,7 +140,7 @@ private func findHardCodedNode(_ runbook: LintRunbook) -> [LintFinding] {
 private func machine(in text: String, _ known: Set<String>) -> String? {
   let isSeparator = { (byte: UInt8) in ",/= \"'\\\n\t{}()[];".utf8.contains(byte) }
   // A quick test that skips most words.
-  guard !known.isEmpty || text.utf8.contains(where: isDigit) else { return nil }
+  guard !known.isEmpty || text.utf8.contains(where: \.isDigit) else { return nil }
   for part in text.utf8.split(whereSeparator: isSeparator) {
     let pieces = part.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
     guard let last = pieces.first?.split(separator: UInt8(ascii: "@")).last, let host = String(last) else {
@@ -148,8 +148,8 @@ private func machine(in text: String, _ known: Set<String>) -> String? {
     }
     if known.contains(host) || isAddress(last) { return host }
     // A name left over from an example, such as `node1:50051`.
-    let digits = last.drop { !isDigit($0) }
-    if pieces.count == 2, (1...3).contains(digits.count), digits.allSatisfy(isDigit),
+    let digits = last.drop { !$0.isDigit }
+    if pieces.count == 2, (1...3).contains(digits.count), digits.allSatisfy(\.isDigit),
       ["node", "node-"].contains(host.dropLast(digits.count))
     {
       return host
@@ -161,14 +161,12 @@ private func machine(in text: String, _ known: Set<String>) -> String? {
 private func isAddress(_ text: Substring.UTF8View) -> Bool {
   let parts = text.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
   guard parts.count == 4,
-    parts.allSatisfy({ part in (1...3).contains(part.count) && part.allSatisfy(isDigit) })
+    parts.allSatisfy({ part in (1...3).contains(part.count) && part.allSatisfy(\.isDigit) })
   else {
     return false
   }
   return !["127", "0", "255"].contains { parts[0].elementsEqual($0.utf8) }
 }
-
-private func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
 
 // MARK: Configuration
 

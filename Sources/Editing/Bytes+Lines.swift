@@ -1,41 +1,11 @@
-/// Reads a text byte by byte.
-struct ByteScanner {
-  let bytes: [UInt8]
-  var position = 0
+import Model
 
-  init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-    // Skip a byte order mark.
-    if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
-  }
+extension ByteScanner {
+  init(file bytes: [UInt8]) { self.init(bytes, at: bytes.startOfText) }
 
-  var isAtEnd: Bool { position >= bytes.count }
-  var next: UInt8? { byte(at: position) }
-  func byte(at offset: Int) -> UInt8? { bytes.indices.contains(offset) ? bytes[offset] : nil }
+  var isAtLineEnd: Bool { isAtEnd || next == .newline || (next == .carriageReturn && peek(1) == .newline) }
 
-  var isAtLineEnd: Bool {
-    guard let next else { return true }
-    return next == .newline || (next == .carriageReturn && byte(at: position + 1) == .newline)
-  }
-
-  mutating func take(_ byte: UInt8) -> Bool {
-    guard next == byte else { return false }
-    position += 1
-    return true
-  }
-
-  mutating func take(_ text: StaticString) -> Bool {
-    let wanted = Array("\(text)".utf8)
-    guard bytes[min(position, bytes.count)...].starts(with: wanted) else { return false }
-    position += wanted.count
-    return true
-  }
-
-  mutating func skip(while holds: (UInt8) -> Bool) {
-    while let next, holds(next) { position += 1 }
-  }
-
-  mutating func skipBlanks() { skip { $0 == .space || $0 == .tab } }
+  mutating func skipBlanks() { skip(while: \.isBlank) }
 
   /// Stops before the line feed.
   mutating func skipToLineEnd() {
@@ -43,11 +13,9 @@ struct ByteScanner {
   }
 
   mutating func takeLineEnd() {
-    if take(.carriageReturn) {}
+    _ = take(.carriageReturn)
     _ = take(.newline)
   }
-
-  func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 }
 
 extension UInt8 {
@@ -67,18 +35,6 @@ extension UInt8 {
   static let closeBrace = UInt8(ascii: "}")
   static let openBracket = UInt8(ascii: "[")
   static let closeBracket = UInt8(ascii: "]")
-
-  var isWordCharacter: Bool {
-    switch self {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
-      true
-    default: false
-    }
-  }
-
-  var isBlank: Bool { self == .space || self == .tab }
-  var isSpace: Bool { isBlank || self == .newline || self == .carriageReturn }
 }
 
 extension [UInt8] {
@@ -95,6 +51,9 @@ extension [UInt8] {
     }
     return "\r\n"
   }
+
+  /// The position after a byte order mark.
+  var startOfText: Int { starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0 }
 
   func startOfLine(_ offset: Int) -> Int { self[..<offset].lastIndex(of: .newline).map { $0 + 1 } ?? 0 }
 
