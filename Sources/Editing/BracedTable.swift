@@ -22,33 +22,30 @@ struct BracedTable {
   func setting(_ path: ArraySlice<String>, of table: SettingNode, to value: SettingValue)
     throws(EditFault) -> [UInt8]
   {
-    guard case .table(let entries) = table.content, let first = path.first else { return bytes }
+    guard let entries = table.entries, !path.isEmpty else { return bytes }
     for entry in entries where path.starts(with: entry.keys) {
-      let rest = path.dropFirst(entry.keys.count)
-      if rest.isEmpty { return try replacing(entry, with: value) }
-      guard case .table = entry.value.content else {
-        throw EditFault(
-          "\(SettingPath(entry.keys)) is a value here, not a table", at: entry.keyRange.lowerBound)
-      }
-      return try setting(rest, of: entry.value, to: value)
+      return try setting(path.dropFirst(entry.keys.count), in: entry, to: value)
     }
     if let longer = entries.first(where: { $0.keys.starts(with: path) }) {
       throw EditFault("\(SettingPath(Array(path))) is a table here", at: longer.keyRange.lowerBound)
     }
-    return inserting(Array(path), first, value, into: entries, of: table)
+    return inserting(Array(path), value, into: entries, of: table)
   }
 
-  private func replacing(_ entry: SettingEntry, with value: SettingValue) throws(EditFault) -> [UInt8] {
-    if entry.value.value == value { return bytes }
-    if case .table = entry.value.content {
-      throw EditFault("\(SettingPath(entry.keys)) is a table here", at: entry.keyRange.lowerBound)
+  /// Sets the entry's own value if `path` is empty, or else a value inside it.
+  func setting(_ path: ArraySlice<String>, in entry: SettingEntry, to value: SettingValue)
+    throws(EditFault) -> [UInt8]
+  {
+    guard path.isEmpty else {
+      guard entry.value.isTable else { throw entry.fault("is a value here, not a table") }
+      return try setting(path, of: entry.value, to: value)
     }
-    return bytes.replacing(entry.value.range, with: style.value(value))
+    if entry.value.isTable { throw entry.fault("is a table here") }
+    return entry.value.value == value ? bytes : bytes.replacing(entry.value.range, with: style.value(value))
   }
 
   private func inserting(
-    _ path: [String], _ first: String, _ value: SettingValue, into entries: [SettingEntry],
-    of table: SettingNode
+    _ path: [String], _ value: SettingValue, into entries: [SettingEntry], of table: SettingNode
   ) -> [UInt8] {
     guard let last = entries.last else {
       let body = written(
@@ -103,19 +100,16 @@ struct BracedTable {
   }
 
   func removing(_ path: ArraySlice<String>, from table: SettingNode) throws(EditFault) -> [UInt8] {
-    guard case .table(let entries) = table.content else { return bytes }
+    guard let entries = table.entries else { return bytes }
     for (index, entry) in entries.enumerated() where path.starts(with: entry.keys) {
       let rest = path.dropFirst(entry.keys.count)
       if rest.isEmpty { return removing(index, of: entries, from: table) }
       return try removing(rest, from: entry.value)
     }
-    if let index = entries.firstIndex(where: { $0.keys.starts(with: path) }) {
-      // With dotted keys, the table has no entry of its own that could be removed.
-      throw EditFault(
-        "\(SettingPath(Array(path))) is a table here: remove its keys", at: entries[index].keyRange.lowerBound
-      )
-    }
-    return bytes
+    guard let longer = entries.first(where: { $0.keys.starts(with: path) }) else { return bytes }
+    // With dotted keys, the table has no entry of its own that could be removed.
+    throw EditFault(
+      "\(SettingPath(Array(path))) is a table here: remove its keys", at: longer.keyRange.lowerBound)
   }
 
   private func removing(_ index: Int, of entries: [SettingEntry], from table: SettingNode) -> [UInt8] {

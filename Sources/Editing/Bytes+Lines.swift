@@ -60,6 +60,18 @@ extension [UInt8] {
   /// The position after the line feed of the line that contains `offset`.
   func endOfLine(_ offset: Int) -> Int { self[offset...].firstIndex(of: .newline).map { $0 + 1 } ?? count }
 
+  /// The whole lines that the range touches.
+  func lines(_ range: Range<Int>) -> Range<Int> {
+    startOfLine(range.lowerBound)..<endOfLine(range.upperBound - 1)
+  }
+
+  func removingLines(_ range: Range<Int>) -> [UInt8] { replacing(lines(range), with: "") }
+
+  /// The range without the blanks at its end.
+  func trimmed(_ range: Range<Int>) -> Range<Int> {
+    range.lowerBound..<(self[range].lastIndex { !$0.isBlank }.map { $0 + 1 } ?? range.lowerBound)
+  }
+
   func indentation(at offset: Int) -> String {
     String(decoding: self[startOfLine(offset)...].prefix { $0.isBlank }, as: UTF8.self)
   }
@@ -68,5 +80,16 @@ extension [UInt8] {
   func insertingLine(_ line: String, at offset: Int) -> [UInt8] {
     let isOpen = offset > 0 && self[offset - 1] != .newline
     return inserting(isOpen ? lineEnd + line : line + lineEnd, at: offset)
+  }
+
+  /// Inserts `line` below the range, with the same indentation.
+  func insertingLine(_ line: String, below range: Range<Int>) -> [UInt8] {
+    insertingLine(indentation(at: range.lowerBound) + line, at: lines(range).upperBound)
+  }
+
+  /// Adds `[name]` with its first line at the end, after an empty line.
+  func addingSection(_ name: String, with line: String) -> [UInt8] {
+    let gap = allSatisfy(\.isSpace) || suffix(2) == [.newline, .newline] ? "" : lineEnd
+    return insertingLine("\(gap)[\(name)]\(lineEnd)\(line)", at: count)
   }
 }

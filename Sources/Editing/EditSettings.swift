@@ -16,7 +16,9 @@ package func editSettings(
           try document.removing(edit.path.names)
         }
       if changed == bytes { continue }
-      let after = try reread(changed, format, edit)
+      guard let after = try? parse(changed, format) else {
+        throw EditFault("\(edit.path) cannot be changed here: the file would become invalid", at: 0)
+      }
       try check(edit, before: document, after: after)
       bytes = changed
       document = after
@@ -35,8 +37,22 @@ protocol SettingsDocument {
   init(_ bytes: [UInt8]) throws(EditFault)
   func setting(_ path: [String], to value: SettingValue) throws(EditFault) -> [UInt8]
   func removing(_ path: [String]) throws(EditFault) -> [UInt8]
+  var bytes: [UInt8] { get }
+  var leaves: [SettingLeaf] { get }
+}
+
+extension SettingsDocument {
   /// The raw text of every value, by path.
-  var leaves: [[String]: [UInt8]] { get }
+  fileprivate var values: [[String]: ArraySlice<UInt8>] {
+    var values: [[String]: ArraySlice<UInt8>] = [:]
+    for (path, same) in Dictionary(grouping: leaves, by: \.path) {
+      // systemd and shells allow a key several times. Number the later values to tell them apart.
+      for (turn, leaf) in same.enumerated() {
+        values[turn == 0 ? path : ["", "\(turn)"] + path] = bytes[leaf.range]
+      }
+    }
+    return values
+  }
 }
 
 private func parse(_ bytes: [UInt8], _ format: SettingsFormat) throws(EditFault) -> any SettingsDocument {
@@ -75,26 +91,16 @@ private func firstForeignLineEnd(in bytes: [UInt8]) -> Int? {
   }
 }
 
-private func reread(
-  _ bytes: [UInt8], _ format: SettingsFormat, _ edit: SettingEdit
-) throws(EditFault) -> any SettingsDocument {
-  do throws(EditFault) {
-    return try parse(bytes, format)
-  } catch {
-    throw EditFault("\(edit.path) cannot be changed here: the file would become invalid", at: 0)
-  }
-}
-
 /// A final safety check: only the named key may have changed.
 private func check(
   _ edit: SettingEdit, before: any SettingsDocument, after: any SettingsDocument
 ) throws(EditFault) {
   let path = edit.path.names
-  func others(_ document: any SettingsDocument) -> [[String]: [UInt8]] {
+  func others(_ document: any SettingsDocument) -> [[String]: ArraySlice<UInt8>] {
     // Leave out the parents of the path: they had no value of their own before.
-    document.leaves.filter { !$0.key.starts(with: path) && !path.starts(with: $0.key) }
+    document.values.filter { !$0.key.starts(with: path) && !path.starts(with: $0.key) }
   }
-  guard others(before) == others(after), (after.leaves[path] != nil) == (edit.value != nil) else {
+  guard others(before) == others(after), (after.values[path] != nil) == (edit.value != nil) else {
     throw EditFault("\(edit.path) cannot be changed here without changing something else", at: 0)
   }
 }

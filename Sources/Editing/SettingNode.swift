@@ -22,6 +22,14 @@ struct SettingNode {
     case .table: return nil
     }
   }
+
+  /// Nil if the value is not a table.
+  var entries: [SettingEntry]? { if case .table(let entries) = content { entries } else { nil } }
+  var isTable: Bool { entries != nil }
+
+  func leaves(under path: [String] = []) -> [SettingLeaf] {
+    entries?.flatMap { $0.value.leaves(under: path + $0.keys) } ?? [(path, range)]
+  }
 }
 
 /// `key: value` or `a.b = value` inside a table.
@@ -31,26 +39,20 @@ struct SettingEntry {
   var value: SettingNode
 
   var range: Range<Int> { keyRange.lowerBound..<max(keyRange.upperBound, value.range.upperBound) }
-}
 
-extension SettingNode {
-  /// Collects the raw text of every value below this one, by path.
-  func collectLeaves(under path: [String], from bytes: [UInt8], into leaves: inout [[String]: [UInt8]]) {
-    guard case .table(let entries) = content else {
-      leaves[path] = Array(bytes[range])
-      return
-    }
-    for entry in entries {
-      entry.value.collectLeaves(under: path + entry.keys, from: bytes, into: &leaves)
-    }
+  /// An error at the key. The message follows the key's name.
+  func fault(_ message: String) -> EditFault {
+    EditFault("\(SettingPath(keys)) \(message)", at: keyRange.lowerBound)
   }
 }
+
+/// The position of a value that is not a table, with the names that lead to it.
+typealias SettingLeaf = (path: [String], range: Range<Int>)
 
 /// Refuses duplicate keys, because programs disagree about which one counts.
 func refuseDuplicates(_ entries: [SettingEntry]) throws(EditFault) {
   var seen: Set<[String]> = []
   for entry in entries where !seen.insert(entry.keys).inserted {
-    throw EditFault(
-      "\(SettingPath(entry.keys)) is there twice in the same table", at: entry.keyRange.lowerBound)
+    throw entry.fault("is there twice in the same table")
   }
 }

@@ -225,6 +225,7 @@ import Testing
 
   @Test func envRemove() throws {
     #expect(try edit("A=1\nexport B='x\ny'\nC=3\n", .env, remove: ["B", "D"]) == "A=1\nC=3\n")
+    #expect(try edit("A=1\nB=2\nB=3\n", .env, remove: ["A"]) == "B=2\nB=3\n")
   }
 
   // MARK: Refusals

@@ -2,17 +2,13 @@ import Model
 
 /// `KEY=value` lines for a shell or for systemd's `EnvironmentFile=`. belay writes only what both read in the same way.
 struct EnvDocument: SettingsDocument {
-  private let bytes: [UInt8]
+  let bytes: [UInt8]
   private var entries: [Entry] = []
 
   private struct Entry {
     var key: String
-    /// Includes a leading `export`.
-    var start: Int
     var keyRange: Range<Int>
     var value: Range<Int>
-    /// Nil if the value consists of several quoted or unquoted parts.
-    var meaning: String?
     /// The position of a `#` after a blank: a comment for a shell, but part of the value for systemd.
     var ambiguity: Int?
   }
@@ -34,9 +30,7 @@ struct EnvDocument: SettingsDocument {
   private mutating func readEntry(_ scanner: inout ByteScanner) throws(EditFault) {
     let start = scanner.position
     if scanner.take("export ") { scanner.skipBlanks() }
-    let keyStart = scanner.position
-    scanner.skip(while: \.isWordCharacter)
-    let keyRange = keyStart..<scanner.position
+    let keyRange = scanner.skip(while: \.isWordCharacter)
     guard !keyRange.isEmpty, scanner.take(.equals) else {
       throw EditFault("a line must be a comment or KEY=value", at: start)
     }
@@ -55,12 +49,8 @@ struct EnvDocument: SettingsDocument {
         scanner.takeLineEnd()
       }
     }
-    var end = scanner.position
-    while end > value, bytes[end - 1].isBlank { end -= 1 }
-    entries.append(
-      Entry(
-        key: scanner.text(keyRange), start: start, keyRange: keyRange, value: value..<end,
-        meaning: Self.meaning(bytes[value..<end]), ambiguity: ambiguity))
+    let range = bytes.trimmed(value..<scanner.position)
+    entries.append(Entry(key: scanner.text(keyRange), keyRange: keyRange, value: range, ambiguity: ambiguity))
   }
 
   private func skipQuoted(_ scanner: inout ByteScanner) throws(EditFault) {
@@ -73,40 +63,31 @@ struct EnvDocument: SettingsDocument {
     guard scanner.take(quote) else { throw EditFault("this text does not end", at: start) }
   }
 
+  /// The value without its quotes; nil if it has several parts, escapes or expansions.
   private static func meaning(_ value: ArraySlice<UInt8>) -> String? {
     if value.allSatisfy(isBare) { return String(decoding: value, as: UTF8.self) }
     guard let first = value.first, value.count > 1, value.last == first else { return nil }
     let inside = value.dropFirst().dropLast()
-    if first == .apostrophe, !inside.contains(.apostrophe) { return String(decoding: inside, as: UTF8.self) }
-    let special: [UInt8] = [.quote, .backslash, UInt8(ascii: "$"), UInt8(ascii: "`")]
-    if first == .quote, !inside.contains(where: special.contains) {
-      return String(decoding: inside, as: UTF8.self)
-    }
-    return nil
+    guard first == .apostrophe || first == .quote else { return nil }
+    let special = first == .quote ? "\"\\$`" : "'"
+    return inside.contains(where: special.utf8.contains) ? nil : String(decoding: inside, as: UTF8.self)
   }
 
   private static func isBare(_ byte: UInt8) -> Bool {
     byte.isWordCharacter || "./:@%+,=-".utf8.contains(byte)
   }
 
-  var leaves: [[String]: [UInt8]] {
-    var leaves: [[String]: [UInt8]] = [:]
-    for (index, entry) in entries.enumerated() {
-      let isRepeated = leaves[[entry.key]] != nil
-      leaves[isRepeated ? ["", entry.key, "\(index)"] : [entry.key]] = Array(bytes[entry.value])
-    }
-    return leaves
-  }
+  var leaves: [SettingLeaf] { entries.map { ([$0.key], $0.value) } }
 
   func setting(_ path: [String], to value: SettingValue) throws(EditFault) -> [UInt8] {
     guard path.count == 1, let key = path.first, key.utf8.allSatisfy(\.isWordCharacter),
-      key.utf8.first.map({ !$0.isDigit }) ?? false
+      key.utf8.first?.isNameStart == true
     else { throw EditFault("\(SettingPath(path)) is not a valid name for a variable", at: 0) }
-    let plain = try text(value)
+    let plain = try value.plainText(in: "an environment file")
     guard let entry = try find(key) else {
       return bytes.insertingLine("\(key)=\(try written(plain))", at: bytes.count)
     }
-    if entry.meaning == plain { return bytes }
+    if Self.meaning(bytes[entry.value]) == plain { return bytes }
     if let ambiguity = entry.ambiguity {
       throw EditFault("a shell and systemd disagree whether this belongs to \(key)", at: ambiguity)
     }
@@ -118,8 +99,7 @@ struct EnvDocument: SettingsDocument {
     if let ambiguity = entry.ambiguity {
       throw EditFault("a shell and systemd disagree whether this belongs to \(key)", at: ambiguity)
     }
-    let end = max(entry.value.upperBound, entry.keyRange.upperBound + 1)
-    return bytes.replacing(bytes.startOfLine(entry.start)..<bytes.endOfLine(end - 1), with: "")
+    return bytes.removingLines(entry.keyRange.lowerBound..<entry.value.upperBound)
   }
 
   private func find(_ key: String) throws(EditFault) -> Entry? {
@@ -129,18 +109,6 @@ struct EnvDocument: SettingsDocument {
         "\(key) is set twice, so belay cannot tell which one to change", at: same[1].keyRange.lowerBound)
     }
     return same.first
-  }
-
-  private func text(_ value: SettingValue) throws(EditFault) -> String {
-    switch value {
-    case .string(let text): return text
-    case .integer(let number): return "\(number)"
-    case .float(let number): return jsonNumber(number)
-    case .exact(let number): return number.text
-    case .bool(let flag): return flag ? "true" : "false"
-    case .list:
-      throw EditFault("an environment file has no lists: write the value as the program wants it", at: 0)
-    }
   }
 
   /// Writes the value plain, in single quotes, or in double quotes with the four escapes that shells and systemd share.

@@ -3,7 +3,7 @@ import Model
 /// INI files, including systemd units: `[section]` and `key = value`. Comments start with `#` or `;` on their own line.
 /// Values may continue on lines with deeper indentation.
 struct INIDocument: SettingsDocument {
-  private let bytes: [UInt8]
+  let bytes: [UInt8]
   private var sections: [Section] = [Section(name: nil, header: nil)]
 
   private struct Section {
@@ -15,11 +15,13 @@ struct INIDocument: SettingsDocument {
   private struct Entry {
     var key: String
     var keyRange: Range<Int>
-    /// Empty if the key has no value.
-    var separator: Range<Int>
+    /// `=` or `:` with the blanks around it; nil if the key has no value.
+    var separator: String?
     var value: Range<Int>
     /// A line ends with `\`. Programs disagree about which lines then belong to the value.
-    var isContinued = false
+    var isContinued: Bool
+
+    var range: Range<Int> { keyRange.lowerBound..<value.upperBound }
   }
 
   init(_ bytes: [UInt8]) throws(EditFault) {
@@ -48,23 +50,14 @@ struct INIDocument: SettingsDocument {
   }
 
   private mutating func extendLastEntry(_ scanner: inout ByteScanner) {
-    let section = sections.count - 1
-    let entry = sections[section].entries.count - 1
+    guard var entry = sections[sections.count - 1].entries.popLast() else { return }
     scanner.skipToLineEnd()
-    let start = sections[section].entries[entry].value.lowerBound
-    sections[section].entries[entry].value = start..<trimmed(start..<scanner.position)
-    if endsInBackslash(sections[section].entries[entry].value) {
-      sections[section].entries[entry].isContinued = true
-    }
+    entry.value = bytes.trimmed(entry.value.lowerBound..<scanner.position)
+    if endsInBackslash(entry.value) { entry.isContinued = true }
+    sections[sections.count - 1].entries.append(entry)
   }
 
   private func endsInBackslash(_ range: Range<Int>) -> Bool { bytes[range].last == .backslash }
-
-  private func trimmed(_ range: Range<Int>) -> Int {
-    var end = range.upperBound
-    while end > range.lowerBound, bytes[end - 1].isBlank { end -= 1 }
-    return end
-  }
 
   private mutating func readHeader(_ scanner: inout ByteScanner) throws(EditFault) {
     let start = scanner.position
@@ -79,32 +72,23 @@ struct INIDocument: SettingsDocument {
   private mutating func readEntry(_ scanner: inout ByteScanner) throws(EditFault) {
     let start = scanner.position
     while !scanner.isAtLineEnd, scanner.next != .equals, scanner.next != .colon { scanner.position += 1 }
-    let keyEnd = trimmed(start..<scanner.position)
-    guard keyEnd > start else { throw EditFault("expected a key before this", at: start) }
+    let key = bytes.trimmed(start..<scanner.position)
+    guard !key.isEmpty else { throw EditFault("expected a key before this", at: start) }
     if !scanner.isAtLineEnd { scanner.position += 1 }
-    scanner.skipBlanks()
-    let value = scanner.position
+    let separator = key.upperBound..<scanner.skip(while: \.isBlank).upperBound
     scanner.skipToLineEnd()
-    var entry = Entry(
-      key: scanner.text(start..<keyEnd), keyRange: start..<keyEnd, separator: keyEnd..<value,
-      value: value..<max(value, trimmed(value..<scanner.position)))
-    entry.isContinued = endsInBackslash(entry.value)
+    let value = bytes.trimmed(separator.upperBound..<scanner.position)
+    let entry = Entry(
+      key: scanner.text(key), keyRange: key,
+      separator: bytes.trimmed(separator).isEmpty ? nil : scanner.text(separator), value: value,
+      isContinued: endsInBackslash(value))
     sections[sections.count - 1].entries.append(entry)
   }
 
-  var leaves: [[String]: [UInt8]] {
-    var leaves: [[String]: [UInt8]] = [:]
-    for section in sections {
-      var counts: [String: Int] = [:]
-      for entry in section.entries {
-        counts[entry.key, default: 0] += 1
-        let path = (section.name.map { [$0] } ?? []) + [entry.key]
-        // systemd allows a key several times. Number its values to tell them apart.
-        let turn = counts[entry.key].map { $0 > 1 ? ["\($0)"] : [] } ?? []
-        leaves[turn.isEmpty ? path : ["", section.name ?? "", entry.key] + turn] = Array(bytes[entry.value])
-      }
+  var leaves: [SettingLeaf] {
+    sections.flatMap { section in
+      section.entries.map { entry in ([section.name, entry.key].compactMap { $0 }, entry.value) }
     }
-    return leaves
   }
 
   // MARK: Setting
@@ -114,23 +98,19 @@ struct INIDocument: SettingsDocument {
     let text = try iniText(value)
     if let entry = try find(section, key) {
       // A key without a separator is not the same as an empty value.
-      let hasValue = bytes[entry.separator].contains { $0 == .equals || $0 == .colon }
-      if hasValue, bytes[entry.value].elementsEqual(text.utf8) { return bytes }
+      if entry.separator != nil, bytes[entry.value].elementsEqual(text.utf8) { return bytes }
       try refuseContinued(entry)
       return bytes.replacing(
-        entry.separator.lowerBound..<entry.value.upperBound, with: separator(entry) + text)
+        entry.keyRange.upperBound..<entry.value.upperBound,
+        with: (entry.separator ?? separator(in: nil)) + text)
     }
     let line = key + separator(in: section) + text
     guard let found = sections.first(where: { $0.name == section }) else {
-      let isBlank = bytes.allSatisfy(\.isSpace)
-      let gap = isBlank || bytes.suffix(2) == [.newline, .newline] ? "" : bytes.lineEnd
-      return bytes.insertingLine("\(gap)[\(section ?? "")]\(bytes.lineEnd)\(line)", at: bytes.count)
+      return bytes.addingSection(section ?? "", with: line)
     }
     if let last = found.entries.last {
       try refuseContinued(last)
-      let indent = bytes.indentation(at: last.keyRange.lowerBound)
-      let end = max(last.value.upperBound, last.keyRange.upperBound)
-      return bytes.insertingLine(indent + line, at: bytes.endOfLine(end - 1))
+      return bytes.insertingLine(line, below: last.range)
     }
     guard let header = found.header else {
       return bytes.inserting(line + bytes.lineEnd, at: bytes.startOfText)
@@ -174,35 +154,20 @@ struct INIDocument: SettingsDocument {
     )
   }
 
-  private func separator(_ entry: Entry) -> String {
-    let text = String(decoding: bytes[entry.separator], as: UTF8.self)
-    return text.contains(where: { $0 == "=" || $0 == ":" }) ? text : separator(in: nil)
-  }
-
   /// The separator that other entries use.
   private func separator(in section: String?) -> String {
     let neighbours = sections.filter { $0.name == section } + sections
-    for entry in neighbours.lazy.flatMap(\.entries) {
-      let text = String(decoding: bytes[entry.separator], as: UTF8.self)
-      if !entry.value.isEmpty, text.contains(where: { $0 == "=" || $0 == ":" }) { return text }
-    }
-    return " = "
+    return neighbours.flatMap(\.entries).first { !$0.value.isEmpty && $0.separator != nil }?.separator
+      ?? " = "
   }
 
   private func iniText(_ value: SettingValue) throws(EditFault) -> String {
-    switch value {
-    case .string(let text):
-      let isBare = text.first?.isWhitespace != true && text.last?.isWhitespace != true && text.last != "\\"
-      guard isBare, !text.utf8.contains(where: { $0 < 0x20 && $0 != .tab }) else {
-        throw EditFault("an INI file has no way to write this value", at: 0)
-      }
-      return text
-    case .integer(let number): return "\(number)"
-    case .float(let number): return jsonNumber(number)
-    case .exact(let number): return number.text
-    case .bool(let flag): return flag ? "true" : "false"
-    case .list: throw EditFault("an INI file has no lists: write the value as the program wants it", at: 0)
+    let text = try value.plainText(in: "an INI file")
+    let isBare = text.first?.isWhitespace != true && text.last?.isWhitespace != true && text.last != "\\"
+    guard isBare, !text.utf8.contains(where: { $0 < 0x20 && $0 != .tab }) else {
+      throw EditFault("an INI file has no way to write this value", at: 0)
     }
+    return text
   }
 
   // MARK: Removing
@@ -211,19 +176,16 @@ struct INIDocument: SettingsDocument {
     if path.count == 1, let section = sections.first(where: { $0.name == path[0] }),
       let header = section.header
     {
-      let end =
-        section.entries.last.map { max($0.value.upperBound, $0.keyRange.upperBound) } ?? header.upperBound
+      let end = (section.entries.last?.range ?? header).upperBound
       if let last = section.entries.last { try refuseContinued(last) }
       guard sections.count(where: { $0.name == path[0] }) == 1 else {
         throw EditFault("the section [\(path[0])] is there several times", at: header.lowerBound)
       }
-      return bytes.replacing(bytes.startOfLine(header.lowerBound)..<bytes.endOfLine(end - 1), with: "")
+      return bytes.removingLines(header.lowerBound..<end)
     }
     let (section, key) = try names(path)
     guard let entry = try find(section, key) else { return bytes }
     try refuseContinued(entry)
-    let end = max(entry.value.upperBound, entry.keyRange.upperBound)
-    return bytes.replacing(
-      bytes.startOfLine(entry.keyRange.lowerBound)..<bytes.endOfLine(end - 1), with: "")
+    return bytes.removingLines(entry.range)
   }
 }

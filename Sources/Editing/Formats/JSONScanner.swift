@@ -20,51 +20,47 @@ struct JSONScanner {
     scanner.skip(while: \.isSpace)
     guard depth < Self.depthLimit else { throw fault("nested more than \(Self.depthLimit) levels deep") }
     let start = scanner.position
-    switch scanner.next {
-    case .openBrace: return try object(start, depth)
-    case .openBracket: return try list(start, depth)
-    case .quote:
-      let text = try string()
-      return SettingNode(range: start..<scanner.position, content: .scalar(.string(text)))
-    case nil: throw fault("the text ends where a value is missing")
-    default: return try word(start)
-    }
+    let content: SettingNode.Content =
+      switch scanner.next {
+      case .openBrace: try object(depth)
+      case .openBracket: try list(depth)
+      case .quote: .scalar(.string(try string()))
+      case nil: throw fault("the text ends where a value is missing")
+      default: .scalar(try word())
+      }
+    return SettingNode(range: start..<scanner.position, content: content)
   }
 
-  private mutating func object(_ start: Int, _ depth: Int) throws(EditFault) -> SettingNode {
+  /// Skips white space first.
+  private mutating func take(_ byte: UInt8) -> Bool {
+    scanner.skip(while: \.isSpace)
+    return scanner.take(byte)
+  }
+
+  private mutating func object(_ depth: Int) throws(EditFault) -> SettingNode.Content {
     var entries: [SettingEntry] = []
     scanner.position += 1
-    scanner.skip(while: \.isSpace)
-    if !scanner.take(.closeBrace) {
-      repeat {
-        scanner.skip(while: \.isSpace)
-        let keyStart = scanner.position
-        guard scanner.next == .quote else { throw fault("expected a key in double quotes") }
-        let key = try string()
-        let keyRange = keyStart..<scanner.position
-        scanner.skip(while: \.isSpace)
-        guard scanner.take(.colon) else { throw fault("expected a colon after the key") }
-        entries.append(SettingEntry(keys: [key], keyRange: keyRange, value: try value(depth: depth + 1)))
-        scanner.skip(while: \.isSpace)
-      } while scanner.take(.comma)
-      guard scanner.take(.closeBrace) else { throw fault("expected a comma or }") }
+    while !take(.closeBrace) {
+      guard entries.isEmpty || take(.comma) else { throw fault("expected a comma or }") }
+      let keyStart = scanner.skip(while: \.isSpace).upperBound
+      guard scanner.next == .quote else { throw fault("expected a key in double quotes") }
+      let key = try string()
+      let keyRange = keyStart..<scanner.position
+      guard take(.colon) else { throw fault("expected a colon after the key") }
+      entries.append(SettingEntry(keys: [key], keyRange: keyRange, value: try value(depth: depth + 1)))
     }
     try refuseDuplicates(entries)
-    return SettingNode(range: start..<scanner.position, content: .table(entries))
+    return .table(entries)
   }
 
-  private mutating func list(_ start: Int, _ depth: Int) throws(EditFault) -> SettingNode {
+  private mutating func list(_ depth: Int) throws(EditFault) -> SettingNode.Content {
     var elements: [SettingNode] = []
     scanner.position += 1
-    scanner.skip(while: \.isSpace)
-    if !scanner.take(.closeBracket) {
-      repeat {
-        elements.append(try value(depth: depth + 1))
-        scanner.skip(while: \.isSpace)
-      } while scanner.take(.comma)
-      guard scanner.take(.closeBracket) else { throw fault("expected a comma or ]") }
+    while !take(.closeBracket) {
+      guard elements.isEmpty || take(.comma) else { throw fault("expected a comma or ]") }
+      elements.append(try value(depth: depth + 1))
     }
-    return SettingNode(range: start..<scanner.position, content: .list(elements))
+    return .list(elements)
   }
 
   private mutating func string() throws(EditFault) -> String {
@@ -86,15 +82,11 @@ struct JSONScanner {
   }
 
   /// A number, `true`, `false` or `null`. A number keeps its written form.
-  private mutating func word(_ start: Int) throws(EditFault) -> SettingNode {
-    scanner.skip { $0.isWordCharacter || $0 == .dash || $0 == UInt8(ascii: "+") || $0 == UInt8(ascii: ".") }
-    let range = start..<scanner.position
+  private mutating func word() throws(EditFault) -> SettingValue? {
+    let range = scanner.skip { $0.isWordCharacter || "+-.".utf8.contains($0) }
     guard !range.isEmpty else { throw fault("expected a value") }
     let value = try jsonValue(range)
-    if case .number(let number) = value {
-      let whole = Int(scanner.text(range)).map { SettingValue.integer($0) }
-      return SettingNode(range: range, content: .scalar(whole ?? .float(number)))
-    }
-    return SettingNode(range: range, content: .scalar(SettingValue(value)))
+    guard case .number(let number) = value else { return SettingValue(value) }
+    return Int(scanner.text(range)).map(SettingValue.integer) ?? .float(number)
   }
 }

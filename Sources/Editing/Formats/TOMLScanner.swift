@@ -3,33 +3,43 @@ import Model
 /// Parses TOML 1.0: headers and entries line by line, and values into nodes with their positions.
 struct TOMLScanner {
   private var scanner: ByteScanner
+  /// The names in `[[…]]` so far.
+  private var arrays: [[String]] = []
   private static let depthLimit = 64
 
   init(_ bytes: [UInt8]) { scanner = ByteScanner(file: bytes) }
 
-  enum Statement {
-    case header(names: [String], isArray: Bool, range: Range<Int>)
-    case entry(SettingEntry)
+  struct Section {
+    var names: [String]
+    var header: Range<Int>?
+    /// True for `[[names]]` and for tables inside of it.
+    var isArray: Bool
+    var entries: [SettingEntry] = []
+
+    func path(of entry: SettingEntry) -> [String] { names + entry.keys }
   }
 
-  mutating func statements() throws(EditFault) -> [Statement] {
-    var statements: [Statement] = []
+  /// The lines before the first header, then one section for each header.
+  mutating func sections() throws(EditFault) -> [Section] {
+    var sections = [Section(names: [], header: nil, isArray: false)]
     while !scanner.isAtEnd {
       scanner.skipBlanks()
-      if !scanner.isAtLineEnd, scanner.next != .hash {
-        statements.append(scanner.next == .openBracket ? try header() : .entry(try entry(depth: 0)))
-        scanner.skipBlanks()
+      if scanner.next == .openBracket {
+        sections.append(try header())
+      } else if !scanner.isAtLineEnd, scanner.next != .hash {
+        sections[sections.count - 1].entries.append(try entry(depth: 0))
       }
+      scanner.skipBlanks()
       if scanner.next == .hash { scanner.skipToLineEnd() }
       guard scanner.isAtLineEnd else { throw fault("the line must end here") }
       scanner.takeLineEnd()
     }
-    return statements
+    return sections
   }
 
   private func fault(_ message: String) -> EditFault { EditFault(message, at: scanner.position) }
 
-  private mutating func header() throws(EditFault) -> Statement {
+  private mutating func header() throws(EditFault) -> Section {
     let start = scanner.position
     scanner.position += 1
     let isArray = scanner.take(.openBracket)
@@ -37,7 +47,9 @@ struct TOMLScanner {
     guard scanner.take(.closeBracket), !isArray || scanner.take(.closeBracket) else {
       throw fault("\(isArray ? "]]" : "]") must stand here")
     }
-    return .header(names: names, isArray: isArray, range: start..<scanner.position)
+    if isArray { arrays.append(names) }
+    return Section(
+      names: names, header: start..<scanner.position, isArray: arrays.contains(where: names.starts))
   }
 
   private mutating func entry(depth: Int) throws(EditFault) -> SettingEntry {
@@ -55,16 +67,13 @@ struct TOMLScanner {
     var end = start
     repeat {
       scanner.skipBlanks()
-      let wordStart = scanner.position
       if scanner.next == .quote || scanner.next == .apostrophe {
-        guard case .scalar(.string(let name)?) = try string(isKey: true).content else {
-          throw EditFault("this key cannot be read", at: wordStart)
-        }
-        names.append(name)
+        guard !isAtLongString else { throw fault("a key must be on one line") }
+        names.append(try string() ?? "")
       } else {
-        scanner.skip { $0.isWordCharacter || $0 == .dash }
-        guard scanner.position > wordStart else { throw fault("expected a key") }
-        names.append(scanner.text(wordStart..<scanner.position))
+        let word = scanner.skip { $0.isWordCharacter || $0 == .dash }
+        guard !word.isEmpty else { throw fault("expected a key") }
+        names.append(scanner.text(word))
       }
       end = scanner.position
       scanner.skipBlanks()
@@ -76,16 +85,18 @@ struct TOMLScanner {
 
   private mutating func value(depth: Int) throws(EditFault) -> SettingNode {
     guard depth < Self.depthLimit else { throw fault("nested more than \(Self.depthLimit) levels deep") }
-    switch scanner.next {
-    case .quote, .apostrophe: return try string(isKey: false)
-    case .openBracket: return try list(depth)
-    case .openBrace: return try inlineTable(depth)
-    default: return try word()
-    }
+    let start = scanner.position
+    let content: SettingNode.Content =
+      switch scanner.next {
+      case .quote, .apostrophe: .scalar(try string().map(SettingValue.string))
+      case .openBracket: .list(try list(depth))
+      case .openBrace: .table(try inlineTable(depth))
+      default: .scalar(try word())
+      }
+    return SettingNode(range: start..<scanner.position, content: content)
   }
 
-  private mutating func list(_ depth: Int) throws(EditFault) -> SettingNode {
-    let start = scanner.position
+  private mutating func list(_ depth: Int) throws(EditFault) -> [SettingNode] {
     scanner.position += 1
     var elements: [SettingNode] = []
     scanner.skipSpaceAndComments()
@@ -96,20 +107,17 @@ struct TOMLScanner {
       scanner.skipSpaceAndComments()
     }
     guard scanner.take(.closeBracket) else { throw fault("expected a comma or ]") }
-    return SettingNode(range: start..<scanner.position, content: .list(elements))
+    return elements
   }
 
-  private mutating func inlineTable(_ depth: Int) throws(EditFault) -> SettingNode {
-    let start = scanner.position
+  private mutating func inlineTable(_ depth: Int) throws(EditFault) -> [SettingEntry] {
     scanner.position += 1
     var entries: [SettingEntry] = []
     scanner.skipBlanks()
-    if !scanner.take(.closeBrace) {
-      repeat {
-        entries.append(try entry(depth: depth + 1))
-        scanner.skipBlanks()
-      } while scanner.take(.comma)
-      guard scanner.take(.closeBrace) else { throw fault("expected a comma or }") }
+    while !scanner.take(.closeBrace) {
+      guard entries.isEmpty || scanner.take(.comma) else { throw fault("expected a comma or }") }
+      entries.append(try entry(depth: depth + 1))
+      scanner.skipBlanks()
     }
     try refuseDuplicates(entries)
     for entry in entries {
@@ -118,41 +126,33 @@ struct TOMLScanner {
           "\(SettingPath(entry.keys)) is a value and a table at once", at: other.keyRange.lowerBound)
       }
     }
-    return SettingNode(range: start..<scanner.position, content: .table(entries))
+    return entries
   }
 
-  private mutating func string(isKey: Bool) throws(EditFault) -> SettingNode {
+  private var isAtLongString: Bool { scanner.peek(1) == scanner.next && scanner.peek(2) == scanner.next }
+
+  /// Nil for a multi-line string. Its value is not decoded, so an edit always replaces it.
+  private mutating func string() throws(EditFault) -> String? {
     let start = scanner.position
-    let quote = scanner.next ?? .quote
-    let isLong = scanner.peek(1) == quote && scanner.peek(2) == quote
-    guard !isLong || !isKey else { throw fault("a key must be on one line") }
+    let quote = scanner.next
+    let isLong = isAtLongString
     scanner.position += isLong ? 3 : 1
     var text: [UInt8] = []
-    while let next = scanner.next {
-      if next == quote {
-        if !isLong { break }
-        // Up to two quotes may stand directly before the three closing ones.
-        let run = scanner.bytes[scanner.position...].prefix { $0 == quote }.count
-        if run >= 3 {
-          guard run <= 5 else { break }
-          scanner.position += run - 3
-          break
-        }
-      } else if next == .newline, !isLong {
-        break
-      } else if next == .backslash, quote == .quote {
+    while let next = scanner.next, next != .newline || isLong {
+      if next == .backslash, quote == .quote {
         try escape(into: &text, isLong: isLong)
-        continue
+      } else if next == quote, isLong, isAtLongString {
+        // Up to two quotes may stand directly before the three closing ones.
+        let run = scanner.rest.prefix { $0 == quote }.count
+        scanner.position += run <= 5 ? run : 3
+        return nil
+      } else {
+        scanner.position += 1
+        if next == quote, !isLong { return String(decoding: text, as: UTF8.self) }
+        text.append(next)
       }
-      text.append(next)
-      scanner.position += 1
     }
-    guard scanner.take(quote), !isLong || (scanner.take(quote) && scanner.take(quote)) else {
-      throw EditFault("this text does not end", at: start)
-    }
-    // The value of a multi-line string is not decoded, so an edit always replaces it.
-    let value: SettingValue? = isLong ? nil : .string(String(decoding: text, as: UTF8.self))
-    return SettingNode(range: start..<scanner.position, content: .scalar(value))
+    throw EditFault("this text does not end", at: start)
   }
 
   private mutating func escape(into text: inout [UInt8], isLong: Bool) throws(EditFault) {
@@ -173,24 +173,19 @@ struct TOMLScanner {
   }
 
   /// A number, a boolean or a date.
-  private mutating func word() throws(EditFault) -> SettingNode {
+  private mutating func word() throws(EditFault) -> SettingValue? {
+    func isPart(_ byte: UInt8) -> Bool { byte.isWordCharacter || "+-.:".utf8.contains(byte) }
     let start = scanner.position
-    let punctuation: [UInt8] = Array("+-.:".utf8)
-    func skipWord() {
-      scanner.skip { $0.isWordCharacter || punctuation.contains($0) }
-    }
-    skipWord()
     // A space may separate a date from its time.
-    if scanner.position - start == 10, scanner.next == .space, scanner.peek(1)?.isDigit == true {
-      scanner.position += 1
-      skipWord()
+    if scanner.skip(while: isPart).count == 10, scanner.peek(1)?.isDigit == true, scanner.take(.space) {
+      scanner.skip(while: isPart)
     }
     let text = scanner.text(start..<scanner.position)
     guard !text.isEmpty else { throw fault("expected a value") }
-    let node = SettingNode(range: start..<scanner.position, content: .scalar(tomlScalar(text)))
-    guard node.value != nil || isTOMLDate(text) || isTOMLSpecialNumber(text) else {
+    let value = tomlScalar(text)
+    guard value != nil || isTOMLDate(text) || isTOMLSpecialNumber(text) else {
       throw EditFault("a text needs quotes, and this is not a number, boolean or date", at: start)
     }
-    return node
+    return value
   }
 }

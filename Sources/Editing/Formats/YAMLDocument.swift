@@ -2,7 +2,7 @@ import Model
 
 /// YAML. Block mappings keep their indentation, and flow mappings stay flow mappings.
 struct YAMLDocument: SettingsDocument {
-  private let bytes: [UInt8]
+  let bytes: [UInt8]
   /// Nil if the file has no content except comments.
   private let root: SettingNode?
 
@@ -16,11 +16,7 @@ struct YAMLDocument: SettingsDocument {
     }
   }
 
-  var leaves: [[String]: [UInt8]] {
-    var leaves: [[String]: [UInt8]] = [:]
-    root?.collectLeaves(under: [], from: bytes, into: &leaves)
-    return leaves
-  }
+  var leaves: [SettingLeaf] { root?.leaves() ?? [] }
 
   private var braced: BracedTable {
     BracedTable(bytes: bytes, style: .init(key: { yamlText($0) }, value: { yamlText($0) }, separator: ": "))
@@ -39,10 +35,10 @@ struct YAMLDocument: SettingsDocument {
   private func setting(_ path: ArraySlice<String>, of table: SettingNode, to value: SettingValue)
     throws(EditFault) -> [UInt8]
   {
-    guard isBlock(table), case .table(let entries) = table.content, let last = entries.last else {
+    guard isBlock(table), let entries = table.entries, let last = entries.last else {
       return try braced.setting(path, of: table, to: value)
     }
-    let indent = indentation(of: entries[0])
+    let indent = String(repeating: " ", count: column(entries[0].keyRange.lowerBound))
     guard let entry = entries.first(where: { path.starts(with: $0.keys) }) else {
       try refuseOpenText(at: last)
       let place = bytes.endOfLine(max(last.range.upperBound, colonEnd(of: last)) - 1)
@@ -75,28 +71,21 @@ struct YAMLDocument: SettingsDocument {
       let gap = bytes.lineEnd + String(repeating: " ", count: column(node.range.lowerBound)) + "- "
       return bytes.replacing(node.range, with: "- " + elements.map { yamlText($0) }.joined(separator: gap))
     }
-    let sequence = bytes.startOfLine(node.range.lowerBound)..<bytes.endOfLine(node.range.upperBound - 1)
-    return bytes.replacing(sequence, with: "").inserting(" " + yamlText(value), at: colonEnd(of: entry))
+    return bytes.removingLines(node.range).inserting(" " + yamlText(value), at: colonEnd(of: entry))
   }
 
   /// The lines for a value inside new nested mappings.
   private func lines(_ path: ArraySlice<String>, _ value: SettingValue, indent: String) -> String {
-    var text = ""
-    var indent = indent
-    for name in path.dropLast() {
-      text += indent + yamlText(name) + ":" + bytes.lineEnd
-      indent += indentUnit
+    let keys = path.enumerated().map {
+      indent + String(repeating: indentUnit, count: $0) + yamlText($1) + ":"
     }
-    return text + indent + path.suffix(1).map { yamlText($0) }.joined() + ": " + yamlText(value)
+    return keys.joined(separator: bytes.lineEnd) + " " + yamlText(value)
   }
 
   /// The indentation of the file's first nested mapping.
   private var indentUnit: String {
-    guard case .table(let entries)? = root?.content else { return "  " }
-    for entry in entries {
-      guard case .table(let inner) = entry.value.content, isBlock(entry.value), let first = inner.first else {
-        continue
-      }
+    for entry in root?.entries ?? [] where isBlock(entry.value) {
+      guard let first = entry.value.entries?.first else { continue }
       let depth = column(first.keyRange.lowerBound) - column(entry.keyRange.lowerBound)
       if (1...8).contains(depth) { return String(repeating: " ", count: depth) }
     }
@@ -114,7 +103,7 @@ struct YAMLDocument: SettingsDocument {
   private func removing(_ path: ArraySlice<String>, from table: SettingNode, of parent: SettingEntry?)
     throws(EditFault) -> [UInt8]
   {
-    guard isBlock(table), case .table(let entries) = table.content else {
+    guard isBlock(table), let entries = table.entries else {
       return try braced.removing(path, from: table)
     }
     guard let entry = entries.first(where: { path.starts(with: $0.keys) }) else { return bytes }
@@ -123,7 +112,7 @@ struct YAMLDocument: SettingsDocument {
       return try removing(path.dropFirst(), from: entry.value, of: entry)
     }
     let end = max(entry.range.upperBound, colonEnd(of: entry))
-    let lines = bytes.startOfLine(entry.keyRange.lowerBound)..<bytes.endOfLine(end - 1)
+    let lines = bytes.lines(entry.keyRange.lowerBound..<end)
     guard entries.count == 1 else { return bytes.replacing(lines, with: "") }
     // Write `{}` for an empty mapping; without it the value would be null.
     guard let parent else { return bytes.replacing(lines, with: "{}" + bytes.lineEnd) }
@@ -144,10 +133,6 @@ struct YAMLDocument: SettingsDocument {
     offset - max(bytes.startOfLine(offset), bytes.startOfText)
   }
 
-  private func indentation(of entry: SettingEntry) -> String {
-    String(repeating: " ", count: column(entry.keyRange.lowerBound))
-  }
-
   /// Refuses to change a value that other places may refer to. `value` is the new value, or nil for a removal.
   private func refuseAnchors(along path: [String], in root: SettingNode, unlessItIs value: SettingValue?)
     throws(EditFault)
@@ -161,8 +146,7 @@ struct YAMLDocument: SettingsDocument {
     var (node, name) = (root, "the document")
     for key in path {
       try refuseMark(of: node, name)
-      guard case .table(let entries) = node.content, let entry = entries.first(where: { $0.keys == [key] })
-      else { return }
+      guard let entry = node.entries?.first(where: { $0.keys == [key] }) else { return }
       (node, name) = (entry.value, "\(SettingPath(entry.keys))")
     }
     if let value {
@@ -179,12 +163,8 @@ struct YAMLDocument: SettingsDocument {
   /// Refuses to add after a block text that ends the file without a line feed: the new line would join the text.
   private func refuseOpenText(at entry: SettingEntry) throws(EditFault) {
     var node = entry.value
-    while case .table(let entries) = node.content, let last = entries.last { node = last.value }
+    while let last = node.entries?.last { node = last.value }
     guard node.range.upperBound == bytes.count, bytes[node.range].contains(.newline) else { return }
     throw EditFault("the file must end with a newline before something can be added", at: bytes.count)
   }
-}
-
-extension SettingNode {
-  var isTable: Bool { if case .table = content { true } else { false } }
 }

@@ -1,15 +1,6 @@
 import Model
 
-func yamlText(_ value: SettingValue) -> String {
-  switch value {
-  case .string(let text): yamlText(text)
-  case .integer(let number): "\(number)"
-  case .float(let number): yamlNumber(number)
-  case .exact(let number): number.text
-  case .bool(let flag): flag ? "true" : "false"
-  case .list(let elements): "[" + elements.map { yamlText($0) }.joined(separator: ", ") + "]"
-  }
-}
+func yamlText(_ value: SettingValue) -> String { value.written(string: yamlText, float: yamlNumber) }
 
 /// Plain if every version of YAML reads it as a string; otherwise in double quotes with JSON's escapes.
 func yamlText(_ text: String) -> String {
@@ -35,9 +26,7 @@ private func isUnprintable(_ scalar: Unicode.Scalar) -> Bool {
 }
 
 private func isPlainText(_ text: String) -> Bool {
-  guard let first = text.utf8.first, first.isWordCharacter || first == UInt8(ascii: "/"),
-    !first.isDigit
-  else { return false }
+  guard let first = text.utf8.first, first.isNameStart || first == UInt8(ascii: "/") else { return false }
   let allowed = Array("/.-+@%".utf8)
   return text.utf8.allSatisfy { $0.isWordCharacter || allowed.contains($0) }
     && !wordsWithMeaning.contains(text.lowercased())
@@ -58,21 +47,10 @@ private func yamlNumber(_ number: Double) -> String {
 /// The value of a plain scalar on one line; nil for null, and if versions of YAML disagree.
 func yamlScalar(_ text: String) -> SettingValue? {
   switch text {
-  case "true", "True", "TRUE": return .bool(true)
-  case "false", "False", "FALSE": return .bool(false)
-  default: break
+  case "true", "True", "TRUE": .bool(true)
+  case "false", "False", "FALSE": .bool(false)
+  case _ where isPlainText(text): .string(text)
+  // Versions of YAML disagree about exponents.
+  default: text.utf8.contains(where: \.isLetter) ? nil : SettingValue(decimal: text)
   }
-  guard let first = text.utf8.first else { return nil }
-  let isNumberLike = first.isDigit || "+-.".utf8.contains(first)
-  guard isNumberLike else { return isPlainText(text) ? .string(text) : nil }
-  let digits = text.hasPrefix("-") ? text.dropFirst() : text[...]
-  guard !digits.hasPrefix("0") || digits == "0" || digits.hasPrefix("0.") else { return nil }
-  if digits.utf8.allSatisfy(\.isDigit) { return Int(text).map { .integer($0) } }
-  let parts = digits.split(separator: ".", omittingEmptySubsequences: false)
-  let isPlainFloat =
-    parts.count == 2
-    && parts.allSatisfy { part in
-      !part.isEmpty && part.utf8.allSatisfy(\.isDigit)
-    }
-  return isPlainFloat ? Double(text).map { .float($0) } : nil
 }
