@@ -45,21 +45,17 @@ struct Allowances {
     }
     for rule in rules {
       guard LintRule.all.contains(where: { $0.id == rule }) else {
-        problems.append(
-          Diagnostic(
-            .error, "bad-allow", "there is no rule \(quoted(rule))", at: location,
-            help: didYouMean(rule, among: LintRule.all.map(\.id)) ?? "`belay explain` lists them"))
+        let help = didYouMean(rule, among: LintRule.all.map(\.id)) ?? "`belay explain` lists them"
+        complain("there is no rule \(quoted(rule))", at: location, help: help)
         continue
       }
       allowances.append(.init(rule: rule, location: location, span: span(ofComment: place.line, in: file)))
     }
   }
 
-  private mutating func complain(_ message: String, at location: SourceLocation) {
-    problems.append(
-      Diagnostic(
-        .error, "bad-allow", message, at: location,
-        help: "write `# belay: allow RULE because …`, with the reason that you would give a colleague"))
+  private mutating func complain(_ message: String, at location: SourceLocation, help: String? = nil) {
+    let form = "write `# belay: allow RULE because …`, with the reason that you would give a colleague"
+    problems.append(Diagnostic(.error, "bad-allow", message, at: location, help: help ?? form))
   }
 
   /// A comment on its own line belongs to the step below.

@@ -37,41 +37,35 @@ extension LintCommand {
 
   /// Every program that a script runs, in the order of the text. Programs in `$(…)` come before the command that uses
   /// their output. Programs inside `sudo`, `ssh` or `sh -c` come after it.
-  static func all(in script: ShellScript) -> [LintCommand] {
-    all(script.commands, of: script, wrappers: [], loops: [], isInside: false, isSubstituted: false, depth: 0)
-  }
+  static func all(in script: ShellScript) -> [LintCommand] { all(script.commands, of: script) }
 
   private static func all(
-    _ commands: [ShellCommand], of script: ShellScript, wrappers: [String], loops: [ShellCommand.Loop],
-    isInside: Bool, isSubstituted: Bool, depth: Int
+    _ commands: [ShellCommand], of script: ShellScript, wrappers: [String] = [],
+    loops: [ShellCommand.Loop] = [], isSubstituted: Bool = false, depth: Int = 0
   ) -> [LintCommand] {
     guard depth < depthLimit else { return [] }
     var result: [LintCommand] = []
     for command in commands {
       let loops = loops + command.loops
       result += all(
-        command.inner, of: script, wrappers: wrappers, loops: loops, isInside: true, isSubstituted: true,
-        depth: depth + 1)
+        command.inner, of: script, wrappers: wrappers, loops: loops, isSubstituted: true, depth: depth + 1)
       var names = wrappers
       var words = command.words[...]
       for _ in 0..<depthLimit {
         let site = LintCommand(
-          command, words: Array(words), wrappers: names, loops: loops, isInside: isInside,
+          command, words: Array(words), wrappers: names, loops: loops, isInside: depth > 0,
           isSubstituted: isSubstituted)
         result.append(site)
         names.append(site.program)
-        switch site.inner {
-        case .words(let rest)? where !rest.isEmpty:
-          words = rest
-          continue
-        case .code(let code)? where !code.isEmpty:
+        let inner = site.inner
+        if case .code(let code)? = inner {
           let nested = script.code(in: code)
           result += all(
-            nested.commands, of: nested, wrappers: names, loops: loops, isInside: true,
-            isSubstituted: isSubstituted, depth: depth + 1)
-        default: break
+            nested.commands, of: nested, wrappers: names, loops: loops, isSubstituted: isSubstituted,
+            depth: depth + 1)
         }
-        break
+        guard case .words(let rest)? = inner, !rest.isEmpty else { break }
+        words = rest
       }
     }
     return result
@@ -83,7 +77,7 @@ extension LintCommand {
     case "command": return option("-v", "-V") == nil ? .words(arguments.drop { $0.text == "-p" }) : nil
     case "eval": return .code(arguments)
     case "ssh": return .code(remoteCommand)
-    case "watch": return .code(afterOptions(valued: ["-n", "--interval"]))
+    case "watch": return .code(arguments.afterOptions(valued: ["-n", "--interval"]))
     case "su", "runuser": return value("-c", "--command").map { .code([$0]) }
     case "nix", "nix-shell": return afterFirst("-c", "--command", "--run").map { .words($0) }
     case "kubectl", "docker", "podman": return containerCommand
@@ -106,18 +100,9 @@ extension LintCommand {
   }
 
   private func rest(of wrapper: Wrapper) -> ArraySlice<ShellCommand.Word> {
-    var rest = afterOptions(valued: wrapper.valued).dropFirst(wrapper.operands)
+    var rest = arguments.afterOptions(valued: wrapper.valued).dropFirst(wrapper.operands)
     if program == "env" || program == "sudo" {
       rest = rest.drop { !$0.text.hasPrefix("-") && $0.text.contains("=") }
-    }
-    return rest
-  }
-
-  private func afterOptions(valued: Set<String>) -> ArraySlice<ShellCommand.Word> {
-    var rest = arguments
-    while let word = rest.first, word.text.hasPrefix("-") {
-      rest = rest.dropFirst(valued.contains(word.text) ? 2 : 1)
-      if word.text == "--" { break }
     }
     return rest
   }
@@ -130,11 +115,8 @@ extension LintCommand {
     guard arguments.first?.text == "exec" else { return nil }
     if let rest = afterFirst("--") { return .words(rest) }
     guard program != "kubectl" else { return nil }
-    var rest = arguments.dropFirst()
-    while let word = rest.first, word.text.hasPrefix("-") {
-      rest = rest.dropFirst(["-e", "-u", "-w", "--env", "--user", "--workdir"].contains(word.text) ? 2 : 1)
-    }
-    return .words(rest.dropFirst())
+    let valued: Set = ["-e", "-u", "-w", "--env", "--user", "--workdir"]
+    return .words(arguments.dropFirst().afterOptions(valued: valued).dropFirst())
   }
 
   // MARK: ssh
@@ -142,10 +124,17 @@ extension LintCommand {
   /// The command that runs on the remote host; empty for an interactive session.
   var remoteCommand: ArraySlice<ShellCommand.Word> {
     guard program == "ssh" else { return [] }
-    var rest = afterOptions(valued: sshValued).dropFirst()
     // Options may follow the host.
+    return arguments.afterOptions(valued: sshValued).dropFirst().afterOptions(valued: sshValued)
+  }
+}
+
+extension ArraySlice<ShellCommand.Word> {
+  fileprivate func afterOptions(valued: Set<String>) -> Self {
+    var rest = self
     while let word = rest.first, word.text.hasPrefix("-") {
-      rest = rest.dropFirst(sshValued.contains(word.text) ? 2 : 1)
+      rest = rest.dropFirst(valued.contains(word.text) ? 2 : 1)
+      if word.text == "--" { break }
     }
     return rest
   }

@@ -38,17 +38,14 @@ final class LintCommand {
 
   /// All arguments except options. Values of options are included.
   var operands: [ShellCommand.Word] {
-    var result: [ShellCommand.Word] = []
-    var optionsEnded = false
-    for word in arguments {
-      if !optionsEnded, word.text == "--" {
-        optionsEnded = true
-      } else if optionsEnded || !word.text.hasPrefix("-") || word.text == "-" {
-        result.append(word)
-      }
-    }
-    return result
+    let mixed = arguments.prefix { $0.text != "--" }
+    return mixed.filter { !$0.text.hasPrefix("-") || $0.text == "-" } + arguments.dropFirst(mixed.count + 1)
   }
+
+  /// The first operand, such as `stop` in `systemctl stop etcd`; empty if there is none.
+  var verb: String { operands.first?.text ?? "" }
+
+  func word(after index: Int) -> ShellCommand.Word? { words.dropFirst(index + 1).first }
 
   /// The first of these options among its own arguments. Finds `-r` also in `-rf`, and `--long` also in `--long=value`.
   func option(_ names: String...) -> ShellCommand.Word? {
@@ -68,7 +65,7 @@ final class LintCommand {
   /// The value of an option, after `=` or as the next word.
   func value(_ names: String...) -> ShellCommand.Word? {
     for (index, word) in words.enumerated().dropFirst() {
-      if names.contains(word.text) { return words.indices.contains(index + 1) ? words[index + 1] : nil }
+      if names.contains(word.text) { return self.word(after: index) }
       if names.contains(where: { word.text.hasPrefix("\($0)=") }) { return word }
     }
     return nil
@@ -76,16 +73,27 @@ final class LintCommand {
 
   func hasArgument(_ texts: String...) -> Bool { arguments.contains { texts.contains($0.text) } }
 
-  /// Two consecutive arguments, as in `etcdctl … member add`.
-  func hasPair(_ first: String, _ second: String) -> ShellCommand.Word? {
-    for (index, word) in words.enumerated().dropFirst()
-    where word.text == first && words.indices.contains(index + 1) && words[index + 1].text == second {
-      return word
-    }
-    return nil
-  }
-
+  /// Whether it stands behind `sudo` or the like. Its redirections and pipes are checked with the outer program.
+  var isWrapped: Bool { words.count != command.words.count }
+  var makesTemporaryFile: Bool { command.inner.contains { $0.words.first?.text == "mktemp" } }
   var isBackground: Bool { command.link == .background }
   /// Whether `timeout` limits the command.
   var isTimeLimited: Bool { wrappers.contains("timeout") }
+}
+
+extension ShellCommand.Word {
+  func variables(guarded: Bool) -> [String] {
+    pieces.compactMap { if case .variable(let name, isGuarded: guarded) = $0.kind { name } else { nil } }
+  }
+
+  /// The word without a trailing `/` or `*`.
+  var directory: String { String(text.reversed().drop { $0 == "*" || $0 == "/" }.reversed()) }
+
+  /// Contains a `*`, `?` or `[` that the shell expands.
+  var hasBarePattern: Bool {
+    pieces.contains { piece in
+      guard case .text(let text) = piece.kind, !piece.isQuoted else { return false }
+      return text.contains { "*?[".contains($0) }
+    }
+  }
 }

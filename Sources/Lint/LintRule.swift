@@ -1,3 +1,4 @@
+import Expressions
 package import Model
 
 /// A lint rule. docs/lint.md explains each of them, with an example that the tests check.
@@ -8,6 +9,13 @@ package struct LintRule: Sendable {
     case runbook(@Sendable (LintRunbook) -> [LintFinding])
     case system(@Sendable (ClusterSystem) -> [LintFinding])
     case inventory(@Sendable (Inventory) -> [LintFinding])
+
+    /// Reports the word of a command that `find` returns.
+    static func word(_ message: String, _ find: @escaping @Sendable (LintCommand) -> ShellCommand.Word?)
+      -> Check
+    {
+      .command { command, script in find(command).map { [script.finding(message, at: $0)] } ?? [] }
+    }
   }
 
   package let id: String
@@ -28,44 +36,17 @@ package struct LintRule: Sendable {
 
 /// What a rule found, and where.
 struct LintFinding {
-  private enum Place {
-    case known(SourceLocation)
-    /// A byte range in a command. Its line is computed only if the finding is shown.
-    case bytes(Range<Int>, ScalarText)
-  }
+  /// The position is computed only if the finding is shown, because that takes time.
+  let diagnostic: (LintRule) -> Diagnostic
 
-  private var message: String
-  private var place: Place
-  /// Nil means the rule's own.
-  private var help: String?
-  private var notes: [Diagnostic.Note]
-  /// Nil means the rule's own.
-  var severity: Diagnostic.Severity?
-
-  init(_ message: String, at location: SourceLocation, help: String? = nil, notes: [Diagnostic.Note] = []) {
-    self.message = message
-    self.place = .known(location)
-    self.help = help
-    self.notes = notes
-  }
-
+  /// Without `help` or `severity`, the finding has those of its rule.
   init(
-    _ message: String, at range: Range<Int>, of text: ScalarText, help: String? = nil,
-    notes: [Diagnostic.Note] = []
+    _ message: String, at location: @autoclosure @escaping () -> SourceLocation, help: String? = nil,
+    notes: [Diagnostic.Note] = [], severity: Diagnostic.Severity? = nil
   ) {
-    self.message = message
-    self.place = .bytes(range, text)
-    self.help = help
-    self.notes = notes
-  }
-
-  func diagnostic(_ rule: LintRule) -> Diagnostic {
-    let location =
-      switch place {
-      case .known(let location): location
-      case .bytes(let range, let text): text.location(atByte: range.lowerBound, length: range.count)
-      }
-    return Diagnostic(
-      severity ?? rule.severity, rule.id, message, at: location, help: help ?? rule.help, notes: notes)
+    diagnostic = { rule in
+      Diagnostic(
+        severity ?? rule.severity, rule.id, message, at: location(), help: help ?? rule.help, notes: notes)
+    }
   }
 }

@@ -22,6 +22,10 @@ final class LintScript {
   let comments: [ShellScript.Comment]
   /// `set -e`: the script stops at the first failure.
   let stopsAtFailure: Bool
+  /// The last assignment of each variable.
+  private(set) var assignments: [String: (value: ShellCommand.Word, by: LintCommand)] = [:]
+  /// The words that a `for` loop assigns to each variable.
+  private(set) var loopValues: [String: ArraySlice<ShellCommand.Word>] = [:]
 
   init(
     _ text: ScalarText, _ part: Part, step: Step?, effect: Effect?, at: Selector?, system: SystemName?,
@@ -37,8 +41,7 @@ final class LintScript {
     let script = ShellScript.read(text.text)
     commands = LintCommand.all(in: script)
     comments = script.comments
-    var assignments: [String: (value: ShellCommand.Word, by: LintCommand)] = [:]
-    var loopValues: [String: ArraySlice<ShellCommand.Word>] = [:]
+    stopsAtFailure = commands.contains { $0.program == "set" && $0.option("-e") != nil }
     for command in commands {
       for assignment in command.command.assignments {
         assignments[assignment.name] = (assignment.value, command)
@@ -47,9 +50,6 @@ final class LintScript {
         loopValues[command.words[1].text] = command.words.dropFirst(3)
       }
     }
-    self.assignments = assignments
-    self.loopValues = loopValues
-    stopsAtFailure = commands.contains { $0.program == "set" && $0.option("-e") != nil }
   }
 
   var changes: Bool { part == .act || part == .undo }
@@ -68,14 +68,8 @@ final class LintScript {
   }
 
   func finding(_ message: String, at word: ShellCommand.Word?, help: String? = nil) -> LintFinding {
-    guard let word else { return LintFinding(message, at: text.location, help: help) }
-    return LintFinding(message, at: word.range, of: text, help: help)
+    LintFinding(message, at: word.map { self.place($0.range) } ?? self.text.location, help: help)
   }
-
-  /// The last assignment of each variable.
-  let assignments: [String: (value: ShellCommand.Word, by: LintCommand)]
-  /// The words that a `for` loop assigns to each variable.
-  let loopValues: [String: ArraySlice<ShellCommand.Word>]
 }
 
 /// A runbook with all its command texts.
@@ -122,5 +116,14 @@ struct LintRunbook {
       script.commands.map { (script, $0) }
     }
     acts = forward.filter { $0.script.part == .act }
+  }
+
+  /// The arguments of all programs except these. Those of a wrapped program are listed once, not for its wrapper too.
+  func arguments(except programs: [String]) -> [(script: LintScript, word: ShellCommand.Word)] {
+    let skipped =
+      programs + ["sudo", "ssh", "timeout", "env", "sh", "bash", "watch", "time", "nohup", "exec"]
+    return scripts.flatMap { script in
+      script.commands.filter { !skipped.contains($0.program) }.flatMap(\.arguments).map { (script, $0) }
+    }
   }
 }

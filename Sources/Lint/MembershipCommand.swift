@@ -2,27 +2,24 @@ import Expressions
 
 /// A command that changes the members, as recognised by its words.
 struct MembershipCommand {
-  enum Kind { case add, remove, promote }
+  enum Kind: String { case add, remove, promote }
 
   let kind: Kind
   let word: ShellCommand.Word
-  /// Whether only the leader accepts it. HTTP APIs of stores accept it on every node.
+  /// Whether only the leader accepts it. HTTP APIs of stores accept it on every node, and `etcdctl` forwards it.
   let isForTheLeader: Bool
-  /// The client forwards it to the leader itself.
-  let isForwarded: Bool
 
   init?(_ command: LintCommand) {
-    guard !command.program.isEmpty, !Self.talkers.contains(command.program),
+    guard !command.program.isEmpty, !Self.ignored.contains(command.program),
       let (kind, word, isForTheLeader) = Self.find(command)
     else { return nil }
     self.kind = kind
     self.word = word
-    self.isForTheLeader = isForTheLeader
-    isForwarded = command.program == "etcdctl"
+    self.isForTheLeader = isForTheLeader && command.program != "etcdctl"
   }
 
   /// Programs that only process text, or that run other commands, which are checked separately.
-  private static let talkers: Set<String> = [
+  private static let ignored: Set<String> = [
     "echo", "printf", "grep", "egrep", "journalctl", "cat", "[", "test", "sed", "awk", "jq", "for", "case",
     "ssh",
     "sudo", "watch", "timeout", "env", "sh", "bash", "eval", "command", "kubectl", "docker", "nix",
@@ -36,13 +33,8 @@ struct MembershipCommand {
   private static func find(_ command: LintCommand) -> (Kind, ShellCommand.Word, Bool)? {
     for (index, word) in command.words.enumerated().dropFirst() {
       if let kind = words[word.text] { return (kind, word, true) }
-      if word.text == "member", command.words.indices.contains(index + 1) {
-        switch command.words[index + 1].text {
-        case "add": return (.add, word, true)
-        case "remove": return (.remove, word, true)
-        case "promote": return (.promote, word, true)
-        default: break
-        }
+      if word.text == "member", let kind = Kind(rawValue: command.word(after: index)?.text ?? "") {
+        return (kind, word, true)
       }
       if command.program == "grpcurl" {
         if word.text.hasSuffix("/JoinCluster") { return (.add, word, true) }

@@ -29,16 +29,13 @@ extension LintCommand {
     let verbs: Set = [
       "stop", "restart", "try-restart", "kill", "reload-or-restart", "force-stop",
     ]
-    let operands = operands
     switch program {
-    case "systemctl":
-      guard let verb = operands.first else { return [] }
-      let stopsNow = ["disable", "mask"].contains(verb.text) && option("--now") != nil
-      return verbs.contains(verb.text) || stopsNow ? Array(operands.dropFirst()) : []
+    case "systemctl"
+    where verbs.contains(verb) || ["disable", "mask"].contains(verb) && option("--now") != nil:
+      return Array(operands.dropFirst())
     case "service": return operands.count == 2 && verbs.contains(operands[1].text) ? [operands[0]] : []
     case "docker", "podman":
-      guard let verb = operands.first?.text, ["stop", "restart", "kill"].contains(verb) else { return [] }
-      return Array(operands.dropFirst())
+      return ["stop", "restart", "kill"].contains(verb) ? Array(operands.dropFirst()) : []
     default: return []
     }
   }
@@ -126,10 +123,8 @@ private func findStopWithoutEffect(_ runbook: LintRunbook) -> [LintFinding] {
 
 private func reboot(_ command: LintCommand, _ script: LintScript) -> LintFinding? {
   let verbs: Set = ["reboot", "poweroff", "halt", "shutdown"]
-  let isReboot =
-    verbs.contains(command.program)
-    || (command.program == "systemctl" && command.operands.first.map { verbs.contains($0.text) } ?? false)
-  guard isReboot, script.system != nil else { return nil }
+  let name = command.program == "systemctl" ? command.verb : command.program
+  guard verbs.contains(name), script.system != nil else { return nil }
   return script.finding(
     "this stops a member with its machine, but no guard checks it", at: command.words.first)
 }
@@ -146,13 +141,8 @@ private func findAddWithoutEffect(_ command: LintCommand, _ script: LintScript) 
   let expected: [Effect.Kind] = change.kind == .add ? [.addLearner, .addVoter] : [.promote, .addVoter]
   guard script.effect.map({ !expected.contains($0.kind) }) ?? true else { return [] }
   let what = change.kind == .add ? "adds a member" : "adds a voter"
-  return [
-    script.finding(
-      "this \(what), but no guard checks it", at: change.word,
-      help:
-        "add `effect: { \(expected.map(\.rawValue).joined(separator: ": \"${node}\" }`, or `effect: { ")): \"${node}\" }`"
-    )
-  ]
+  let effects = expected.map { "`effect: { \($0.rawValue): \"${node}\" }`" }.joined(separator: ", or ")
+  return [script.finding("this \(what), but no guard checks it", at: change.word, help: "add \(effects)")]
 }
 
 private func findScaleWithoutEffect(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
@@ -160,13 +150,13 @@ private func findScaleWithoutEffect(_ command: LintCommand, _ script: LintScript
   var word: ShellCommand.Word?
   switch command.program {
   case "kubectl": word = command.arguments.first { $0.text == "scale" }
-  case "docker": word = command.hasPair("service", "scale")
+  case "docker":
+    let pairs = zip(command.arguments, command.arguments.dropFirst())
+    word = pairs.first { $0.text == "service" && $1.text == "scale" }?.0
   case "helm":
     word = command.arguments.first { $0.text.hasPrefix("replicaCount=") || $0.text.contains("replicas=") }
   default: break
   }
-  return word.map {
-    [script.finding("this changes the number of running members, but no guard checks it", at: $0)]
-  }
-    ?? []
+  guard let word else { return [] }
+  return [script.finding("this changes the number of running members, but no guard checks it", at: word)]
 }

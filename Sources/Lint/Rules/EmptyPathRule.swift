@@ -14,7 +14,8 @@ private let pathUsers: Set<String> = [
 ]
 
 private func findEmptyPath(_ script: LintScript) -> [LintFinding] {
-  var doubtful: [String: LintCommand] = [:]
+  // The variables that may be empty, each with the place where it is set.
+  var doubtful: [String: Range<Int>] = [:]
   var findings: [LintFinding] = []
   for command in script.commands {
     if ["[", "[[", "test"].contains(command.program) {
@@ -22,39 +23,19 @@ private func findEmptyPath(_ script: LintScript) -> [LintFinding] {
     }
     if pathUsers.contains(command.program) {
       for word in command.arguments {
-        guard let (name, origin) = doubtfulName(in: word, doubtful) else { continue }
-        doubtful[name] = nil
-        findings.append(
-          LintFinding(
-            "$\(name) is empty if the search finds nothing", at: word.range, of: script.text,
-            notes: [
-              .init(
-                "it is set here", at: origin.command.assignments.first.map { script.place($0.value.range) })
-            ]))
+        guard let name = word.variables(guarded: false).first(where: doubtful.keys.contains) else { continue }
+        let note = Diagnostic.Note("it is set here", at: doubtful.removeValue(forKey: name).map(script.place))
+        let message = "$\(name) is empty if the search finds nothing"
+        findings.append(LintFinding(message, at: script.place(word.range), notes: [note]))
       }
     }
     // After a guarded use such as `${x:?}` the value cannot be empty.
-    for word in command.words { for name in guardedNames(in: word) { doubtful[name] = nil } }
+    for word in command.words { for name in word.variables(guarded: true) { doubtful[name] = nil } }
     for assignment in command.command.assignments where command.words.isEmpty {
       let last = command.command.inner.last?.words.first?.text ?? ""
       let isSearch = assignment.value.pieces.contains { $0.kind == .output } && searches.contains(last)
-      doubtful[assignment.name] = isSearch && !command.command.isTested ? command : nil
+      doubtful[assignment.name] = isSearch && !command.command.isTested ? assignment.value.range : nil
     }
   }
   return findings
-}
-
-private func doubtfulName(
-  in word: ShellCommand.Word, _ doubtful: [String: LintCommand]
-) -> (String, LintCommand)? {
-  for piece in word.pieces {
-    if case .variable(let name, isGuarded: false) = piece.kind, let origin = doubtful[name] {
-      return (name, origin)
-    }
-  }
-  return nil
-}
-
-private func guardedNames(in word: ShellCommand.Word) -> [String] {
-  word.pieces.compactMap { if case .variable(let name, isGuarded: true) = $0.kind { name } else { nil } }
 }

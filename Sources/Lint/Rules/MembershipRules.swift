@@ -75,7 +75,6 @@ private func changes(of script: LintScript) -> [(kind: Effect.Kind, word: ShellC
 
 private func findChangeNotAtLeader(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard script.changes, script.at != .leader, let change = MembershipCommand(command), change.isForTheLeader,
-    !change.isForwarded,
     !command.words.contains(where: { $0.references.contains { $0.path.first == "leader" } })
   else { return [] }
   return [script.finding("this goes to a member that may not be the leader", at: change.word)]
@@ -87,11 +86,7 @@ private func findUncheckedPromotion(_ runbook: LintRunbook) -> [LintFinding] {
   let acts = Dictionary(grouping: runbook.scripts.filter { $0.part == .act }, by: { $0.step?.id })
   var findings: [LintFinding] = []
   for step in runbook.steps {
-    switch step.role {
-    case .verify: isChecked = true
-    case .diagnose where step.expect != nil: isChecked = true
-    default: break
-    }
+    if step.role == .verify || step.role == .diagnose && step.expect != nil { isChecked = true }
     for script in acts[step.id] ?? [] {
       for (kind, word) in changes(of: script) {
         // A check before the learner was added does not count.

@@ -49,52 +49,39 @@ private func findPlainHTTP(_ runbook: LintRunbook) -> [LintFinding] {
       }
     }
   }
-  if isSecured(runbook) {
-    for entry in runbook.system?.nodeDefaults ?? [] where entry.name.hasSuffix("port") {
-      let place = entry.location ?? runbook.system?.location
-      if let place, secure[entry.name] == nil { secure[entry.name] = place }
-      if case .constant(let value) = entry.value, let place {
-        secure[value.json()] = secure[value.json()] ?? place
-      }
+  if let system = runbook.system, isSecured(runbook) {
+    for entry in system.nodeDefaults where entry.name.hasSuffix("port") {
+      var ports = [entry.name]
+      if case .constant(let value) = entry.value { ports.append(value.json()) }
+      for port in ports where secure[port] == nil { secure[port] = entry.location ?? system.location }
     }
   }
   guard !secure.isEmpty else { return [] }
-  return runbook.scripts.flatMap { script in
-    script.commands.filter { !["echo", "printf", "grep"].contains($0.program) }.flatMap { command in
-      command.ownArguments.compactMap { word -> LintFinding? in
-        guard word.text.contains("http://"), let port = port(in: word.text), let reason = secure[port] else {
-          return nil
-        }
-        return LintFinding(
-          "port \(port) uses TLS", at: word.range, of: script.text,
-          notes: [.init("as is said here", at: reason)])
-      }
+  return runbook.arguments(except: ["echo", "printf", "grep"]).compactMap { script, word in
+    guard word.text.contains("http://"), let port = port(in: word.text), let reason = secure[port] else {
+      return nil
     }
-  }
-}
-
-extension LintCommand {
-  /// The arguments, unless they belong to a wrapped program, which is checked separately.
-  var ownArguments: ArraySlice<ShellCommand.Word> {
-    ["sudo", "ssh", "timeout", "env", "sh", "bash", "watch", "time", "nohup", "exec"].contains(program)
-      ? [] : arguments
+    return LintFinding(
+      "port \(port) uses TLS", at: script.place(word.range), notes: [.init("as is said here", at: reason)])
   }
 }
 
 /// Whether the nodes have values such as `ca_file`, in the system or in the inventory.
 private func isSecured(_ runbook: LintRunbook) -> Bool {
-  let defaults = (runbook.system?.nodeDefaults ?? []).map { entry -> (String, Value) in
-    switch entry.value {
-    case .text(let text): (entry.name, .string(text.text))
-    case .constant(let value): (entry.name, value)
-    }
-  }
-  let variables = (runbook.clusters ?? []).flatMap(\.nodes).flatMap(\.variables.entries)
-    .map { ($0.key, $0.value) }
-  return (defaults + variables).contains { saysTLS($0.0, $0.1) }
+  let nodes = (runbook.clusters ?? []).flatMap(\.nodes)
+  return runbook.system.map(isSecured) == true || nodes.flatMap(\.variables.entries).contains(where: saysTLS)
 }
 
-func saysTLS(_ name: String, _ value: Value) -> Bool {
+func isSecured(_ system: ClusterSystem) -> Bool {
+  system.nodeDefaults.contains { entry in
+    switch entry.value {
+    case .text(let text): saysTLS(entry.name, .string(text.text))
+    case .constant(let value): saysTLS(entry.name, value)
+    }
+  }
+}
+
+private func saysTLS(_ name: String, _ value: Value) -> Bool {
   let parts = name.lowercased().split(separator: "_").map(String.init)
   guard !Set(parts).isDisjoint(with: ["tls", "ca", "cacert", "cert"]) else { return false }
   switch value {
@@ -107,7 +94,7 @@ func saysTLS(_ name: String, _ value: Value) -> Bool {
 /// The port in `http://host:2379/path` or `host:2379`. For a reference in its place, the last name of its path.
 private func port(in text: String) -> String? {
   var rest = text[...]
-  if let scheme = rest.range(of: "://") { rest = rest[scheme.upperBound...] }
+  if let scheme = rest.firstRange(of: "://") { rest = rest[scheme.upperBound...] }
   rest = rest.prefix { $0 != "/" || rest.first == "/" }
   guard let colon = rest.lastIndex(of: ":") else { return nil }
   let tail = rest[rest.index(after: colon)...]
@@ -116,8 +103,4 @@ private func port(in text: String) -> String? {
   }
   let digits = tail.prefix(while: \.isNumber)
   return digits.count >= 2 && digits.count == tail.count ? String(digits) : nil
-}
-
-extension Substring {
-  fileprivate func range(of text: String) -> Range<Index>? { ranges(of: text).first }
 }

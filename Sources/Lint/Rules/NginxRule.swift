@@ -37,8 +37,7 @@ private func findNginxConfig(_ runbook: LintRunbook) -> [LintFinding] {
 
 /// For a template, the finding points to the step: only there can an `allow` comment stand.
 private func finding(_ message: String, _ range: Range<Int>, in file: FileAct) -> LintFinding {
-  guard let template = file.template else {
-    return LintFinding(message, at: range, of: file.content ?? file.path)
-  }
-  return LintFinding("\(message), in \(template)", at: file.path.location)
+  if let template = file.template { return LintFinding("\(message), in \(template)", at: file.path.location) }
+  let text = file.content ?? file.path
+  return LintFinding(message, at: text.location(atByte: range.lowerBound, length: range.count))
 }

@@ -31,7 +31,7 @@ private func findLostFailure(_ script: LintScript) -> [LintFinding] {
   else { return [] }
   var source: LintCommand?
   return script.commands.compactMap { command in
-    guard !command.isSubstituted, !command.program.isEmpty, !command.isWrappedPart else { return nil }
+    guard !command.isSubstituted, !command.program.isEmpty, !command.isWrapped else { return nil }
     defer { if !command.command.readsPipe { source = command } }
     guard command.command.readsPipe, !command.command.writesPipe, let source, source.command.writesPipe else {
       return nil
@@ -42,11 +42,6 @@ private func findLostFailure(_ script: LintScript) -> [LintFinding] {
     guard !isCertain, filters.contains(last) else { return nil }
     return script.finding("the failure of \(source.program) is lost behind \(last)", at: command.words.first)
   }
-}
-
-extension LintCommand {
-  /// A program inside `sudo` and the like, already checked together with its wrapper.
-  fileprivate var isWrappedPart: Bool { words.count != command.words.count }
 }
 
 private func findTrustedRequest(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
@@ -69,19 +64,6 @@ private func findUnquotedPattern(_ command: LintCommand, _ script: LintScript) -
   }
   return suspects.filter(\.hasBarePattern).map {
     script.finding("the shell may expand this before \(command.program) sees it", at: $0)
-  }
-}
-
-extension ShellCommand.Word {
-  /// Contains a `*`, `?` or `[` that the shell expands.
-  var hasBarePattern: Bool {
-    pieces.contains { piece in
-      if case .text(let text) = piece.kind, !piece.isQuoted {
-        text.contains { "*?[".contains($0) }
-      } else {
-        false
-      }
-    }
   }
 }
 
@@ -131,7 +113,7 @@ private func findIdAsHost(_ script: LintScript) -> [LintFinding] {
   var identifiers: Set<String> = []
   var findings: [LintFinding] = []
   for command in script.commands {
-    for word in command.arguments where !command.isWrappedPart {
+    for word in command.arguments where !command.isWrapped {
       guard let name = hostVariable(in: word), identifiers.contains(name) else { continue }
       findings.append(script.finding("$\(name) is a member's identifier, not a host", at: word))
     }

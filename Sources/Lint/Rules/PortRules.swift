@@ -50,13 +50,7 @@ private func findSystemPortCollision(_ system: ClusterSystem) -> [LintFinding] {
 }
 
 private func findSystemPlainHTTP(_ system: ClusterSystem) -> [LintFinding] {
-  let isSecured = system.nodeDefaults.contains { entry in
-    switch entry.value {
-    case .text(let text): saysTLS(entry.name, .string(text.text))
-    case .constant(let value): saysTLS(entry.name, value)
-    }
-  }
-  guard isSecured else { return [] }
+  guard isSecured(system) else { return [] }
   return system.nodeDefaults.compactMap { entry in
     guard case .text(let text) = entry.value, text.text.hasPrefix("http://") else { return nil }
     return LintFinding("the nodes have certificates, but \(entry.name) uses http", at: text.location)

@@ -37,11 +37,9 @@ private let systemDirectories: Set<String> = [
 private func findRootRemoval(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard command.isRecursiveRemoval else { return [] }
   return command.operands.compactMap { word in
-    var path = word.text[...]
-    let hasStar = path.hasSuffix("*")
-    while let last = path.last, last == "*" || last == "/" { path = path.dropLast() }
-    guard systemDirectories.contains(String(path)), !word.text.isEmpty,
-      !path.isEmpty || word.text.hasPrefix("/") || hasStar
+    let path = word.directory
+    guard systemDirectories.contains(path),
+      !path.isEmpty || word.text.hasPrefix("/") || word.text.hasSuffix("*")
     else { return nil }
     return script.finding("this removes all of \(quoted(word.text))", at: word)
   }
@@ -50,13 +48,8 @@ private func findRootRemoval(_ command: LintCommand, _ script: LintScript) -> [L
 private func findVariableRemoval(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard command.isRecursiveRemoval else { return [] }
   return command.operands.compactMap { word in
-    for piece in word.pieces {
-      guard case .variable(let name, isGuarded: false) = piece.kind, !isCertain(name, in: script) else {
-        continue
-      }
-      return script.finding("with $\(name) empty, this removes something else", at: word)
-    }
-    return nil
+    let name = word.variables(guarded: false).first { !isCertain($0, in: script) }
+    return name.map { script.finding("with $\($0) empty, this removes something else", at: word) }
   }
 }
 
@@ -65,7 +58,7 @@ private func isCertain(_ name: String, in script: LintScript) -> Bool {
   if let values = script.loopValues[name] { return values.allSatisfy(\.isLiteral) }
   guard let (value, command) = script.assignments[name] else { return false }
   if value.isLiteral { return !value.text.isEmpty }
-  return command.command.inner.contains { $0.words.first?.text == "mktemp" }
+  return command.makesTemporaryFile
 }
 
 private func findReferenceRemoval(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
@@ -86,7 +79,7 @@ private func findRemovalAfterCd(_ script: LintScript) -> [LintFinding] {
       let word = command.operands.first(where: { isRelative($0) })
     else { return nil }
     return LintFinding(
-      "if `cd` fails, this removes files somewhere else", at: word.range, of: script.text,
+      "if `cd` fails, this removes files somewhere else", at: script.place(word.range),
       notes: [.init("this may fail", at: script.place(place.words[0].range))])
   }
 }

@@ -11,7 +11,9 @@ extension LintRule {
 
   static let nestedSSH = LintRule(
     "nested-ssh", help: "run the command there with `at:`; repeat it for several nodes with `each:`",
-    check: .command(findNestedSSH))
+    check: .word("this reaches another machine without belay") {
+      $0.remoteCommand.isEmpty ? nil : $0.words.first
+    })
 
   static let hardCodedNode = LintRule(
     "hard-coded-node", help: "take the address from an input: ${node.address}, or ${leader.address}",
@@ -26,7 +28,7 @@ private let gates: Set<String> = [
 ]
 
 private func findAllAtOnce(_ runbook: LintRunbook) -> [LintFinding] {
-  let blind = Set(stepsOfBlindLoops(runbook.runbook.steps).map(\.location))
+  let unverified = Set(stepsOfUnverifiedLoops(runbook.runbook.steps).map(\.location))
   let wide = Set(stepsOfWideLoops(runbook.runbook.steps, in: runbook).map(\.location))
   /// Why the step stops several members, and whether they are down at the same time.
   func reason(_ step: Step) -> (text: String, isTogether: Bool)? {
@@ -34,14 +36,13 @@ private func findAllAtOnce(_ runbook: LintRunbook) -> [LintFinding] {
     if wide.contains(step.location) || isMany && !isOneByOne(step.serial ?? [.percent(100)]) {
       return ("this stops several members at the same time", true)
     }
-    guard blind.contains(step.location) else { return nil }
+    guard unverified.contains(step.location) else { return nil }
     return ("this stops one after the other, and no step of the loop verifies the last", false)
   }
   let services = runbook.serviceStops.compactMap { stop -> LintFinding? in
     guard let why = reason(stop.step) else { return nil }
-    var finding = LintFinding(why.text, at: stop.unit.location)
-    finding.severity = why.isTogether && stop.isOwn ? .error : nil
-    return finding
+    return LintFinding(
+      why.text, at: stop.unit.location, severity: why.isTogether && stop.isOwn ? .error : nil)
   }
   return services
     + runbook.scripts.filter(\.changes).flatMap { script -> [LintFinding] in
@@ -50,9 +51,8 @@ private func findAllAtOnce(_ runbook: LintRunbook) -> [LintFinding] {
       return script.commands.compactMap { command in
         guard let unit = command.stoppedUnits.first else { return nil }
         if let why {
-          var finding = script.finding(why.text, at: unit)
-          finding.severity = why.isTogether && script.isOwnUnit(unit) ? .error : nil
-          return finding
+          let isError = why.isTogether && script.isOwnUnit(unit)
+          return LintFinding(why.text, at: script.place(unit.range), severity: isError ? .error : nil)
         }
         guard command.wrappers.contains("ssh"), let loop = command.loops.last(where: { $0.keyword == "for" }),
           !gated.contains(loop.offset)
@@ -94,11 +94,11 @@ private func stepsOfWideLoops(_ steps: [Step], in runbook: LintRunbook) -> [Step
 }
 
 /// The steps of loops without a `verify` step.
-private func stepsOfBlindLoops(_ steps: [Step]) -> [Step] {
+private func stepsOfUnverifiedLoops(_ steps: [Step]) -> [Step] {
   steps.flatMap { step -> [Step] in
     guard case .loop(let loop) = step.body else { return [] }
-    let looks = loop.steps.contains { $0.role == .verify || $0.isComposite }
-    return (looks ? [] : loop.steps) + stepsOfBlindLoops(loop.steps)
+    let verifies = loop.steps.contains { $0.role == .verify || $0.isComposite }
+    return (verifies ? [] : loop.steps) + stepsOfUnverifiedLoops(loop.steps)
   }
 }
 
@@ -107,16 +107,11 @@ private func findHardKill(_ command: LintCommand, _ script: LintScript) -> [Lint
   let names: Set = ["9", "KILL", "SIGKILL", "--signal=9", "--signal=KILL", "--signal=SIGKILL"]
   guard
     ["kill", "pkill", "killall"].contains(command.program)
-      || (command.program == "systemctl" && command.operands.first?.text == "kill"),
+      || (command.program == "systemctl" && command.verb == "kill"),
     let word = command.arguments.first(where: { signals.contains($0.text) })
       ?? command.value("-s", "--signal", "-n").flatMap({ names.contains($0.text) ? $0 : nil })
   else { return [] }
   return [script.finding("this gives the process no chance to finish", at: word)]
-}
-
-private func findNestedSSH(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
-  guard command.program == "ssh", !command.remoteCommand.isEmpty else { return [] }
-  return [script.finding("this reaches another machine without belay", at: command.words.first)]
 }
 
 // MARK: Names of machines
@@ -125,14 +120,8 @@ private func findHardCodedNode(_ runbook: LintRunbook) -> [LintFinding] {
   guard runbook.runbook.inputs.contains(where: \.isNode) else { return [] }
   let nodes = (runbook.clusters ?? []).flatMap(\.nodes)
   let known = Set(nodes.map(\.address) + nodes.map(\.name.rawValue))
-  return runbook.scripts.flatMap { script in
-    script.commands.filter { !["echo", "printf", "for", "grep", "case"].contains($0.program) }.flatMap {
-      command in
-      command.ownArguments.compactMap { word -> LintFinding? in
-        guard let host = machine(in: word.text, known) else { return nil }
-        return script.finding("\(host) is one machine of one cluster", at: word)
-      }
-    }
+  return runbook.arguments(except: ["echo", "printf", "for", "grep", "case"]).compactMap { script, word in
+    machine(in: word.text, known).map { script.finding("\($0) is one machine of one cluster", at: word) }
   }
 }
 
@@ -180,7 +169,7 @@ private func findAppendedSection(_ script: LintScript) -> [LintFinding] {
       isSectioned(target),
       hasSection(text)
     {
-      return command.words.count == command.command.words.count
+      return !command.isWrapped
         ? script.finding("this appends a section that the file may have already", at: target) : nil
     }
     guard command.program == "tee", command.option("-a", "--append") != nil, command.command.readsPipe,

@@ -16,7 +16,7 @@ extension LintRule {
 
   static let insecureTransport = LintRule(
     "insecure-transport", help: "name the CA with --cacert, or record the host's key beforehand",
-    check: .command(findInsecureTransport))
+    check: .word("this accepts any server", insecureOption))
 }
 
 private let secretOptions: Set<String> = [
@@ -26,9 +26,8 @@ private let secretOptions: Set<String> = [
 
 private func findSecret(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   var found: [ShellCommand.Word] = []
-  let words = command.words
-  for (index, word) in words.enumerated().dropFirst() {
-    let next = words.indices.contains(index + 1) ? words[index + 1] : nil
+  for (index, word) in command.words.enumerated().dropFirst() {
+    let next = command.word(after: index)
     let parts = word.text.split(separator: "=", maxSplits: 1).map(String.init)
     if parts.count == 2, secretOptions.contains(parts[0]), isSecret(parts[1]) {
       found.append(word)
@@ -49,8 +48,7 @@ private func findSecret(_ command: LintCommand, _ script: LintScript) -> [LintFi
     default: break
     }
   }
-  found += command.command.assignments.filter { words.count == command.command.words.count && isSecret($0) }
-    .map(\.value)
+  found += command.command.assignments.filter { !command.isWrapped && isSecret($0) }.map(\.value)
   return found.map { script.finding("this command contains a secret", at: $0) }
 }
 
@@ -107,7 +105,7 @@ private func isKey(_ path: String) -> Bool {
     || path.hasSuffix("/id_rsa")
 }
 
-private func isForEverybody(_ mode: String) -> Bool {
+private func isOpenToAllUsers(_ mode: String) -> Bool {
   let digits = mode.compactMap(\.wholeNumberValue)
   return digits.count == mode.count && digits.count >= 3 && digits.last != 0
 }
@@ -115,14 +113,14 @@ private func isForEverybody(_ mode: String) -> Bool {
 private func findReadableKey(_ runbook: LintRunbook) -> [LintFinding] {
   let commands = runbook.scripts.flatMap { script in
     script.commands.compactMap { command -> LintFinding? in
-      guard command.program == "chmod", let mode = command.operands.first, isForEverybody(mode.text),
+      guard command.program == "chmod", let mode = command.operands.first, isOpenToAllUsers(mode.text),
         command.operands.dropFirst().contains(where: { isKey($0.text) })
       else { return nil }
       return script.finding("all users can read the key with mode \(mode.text)", at: mode)
     }
   }
   let files = runbook.steps.compactMap { step -> LintFinding? in
-    guard case .builtIn(let file as FileAct) = step.body, let mode = file.mode, isForEverybody(mode),
+    guard case .builtIn(let file as FileAct) = step.body, let mode = file.mode, isOpenToAllUsers(mode),
       isKey(file.path.text)
     else {
       return nil
@@ -132,15 +130,13 @@ private func findReadableKey(_ runbook: LintRunbook) -> [LintFinding] {
   return commands + files
 }
 
-private func findInsecureTransport(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
-  let word: ShellCommand.Word?
+private func insecureOption(_ command: LintCommand) -> ShellCommand.Word? {
   switch command.program {
-  case "curl": word = command.option("-k", "--insecure")
-  case "wget": word = command.option("--no-check-certificate")
-  case "grpcurl": word = command.arguments.first { $0.text == "-insecure" || $0.text == "--insecure" }
+  case "curl": command.option("-k", "--insecure")
+  case "wget": command.option("--no-check-certificate")
+  case "grpcurl": command.arguments.first { $0.text == "-insecure" || $0.text == "--insecure" }
   case "ssh", "scp", "sftp", "rsync":
-    word = command.arguments.first { $0.text.lowercased().contains("stricthostkeychecking=no") }
-  default: word = nil
+    command.arguments.first { $0.text.lowercased().contains("stricthostkeychecking=no") }
+  default: nil
   }
-  return word.map { [script.finding("this accepts any server", at: $0)] } ?? []
 }

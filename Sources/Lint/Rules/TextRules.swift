@@ -22,7 +22,7 @@ private func findTextThatMayRun(_ runbook: LintRunbook) -> [LintFinding] {
     guard let use, let interpreter = template.interpreter(programs: programs) else { return nil }
     return LintFinding(
       "${\(use.reference.text)} can hold any text, and \(quoted(interpreter.name)) might run it as code",
-      at: use.offset..<use.offset + use.length, of: script.text, help: interpreter.help)
+      at: script.place(use.offset..<use.offset + use.length), help: interpreter.help)
   }
 }
 

@@ -11,11 +11,11 @@ extension LintRule {
 
   static let neverReturns = LintRule(
     "never-returns", help: "limit it with a count or `timeout 10 …`, or poll with `within:`",
-    check: .command(findEndless))
+    check: .word("this does not end by itself", endless))
 
   static let needsAPerson = LintRule(
     "needs-a-person", help: "use a command that prints and ends; change files with `file:`",
-    check: .command(findPersonNeeded))
+    check: .word("this waits for input at a terminal", interactive))
 
   static let sudoPassword = LintRule(
     "sudo-password", help: "write sudo -n", check: .script(findSudoPassword))
@@ -35,7 +35,7 @@ private func findUnboundedLoop(_ script: LintScript) -> [LintFinding] {
   }
   return loops.values.filter { !$0.isBounded }.sorted { $0.loop.offset < $1.loop.offset }.map { entry in
     let range = entry.loop.offset..<entry.loop.offset + entry.loop.keyword.utf8.count
-    return LintFinding("this loop may never end", at: range, of: script.text)
+    return LintFinding("this loop may never end", at: script.place(range))
   }
 }
 
@@ -56,20 +56,16 @@ private func counts(_ command: LintCommand) -> Bool {
 
 private func findFixedSleep(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard command.program == "sleep", command.loops.isEmpty, !command.isBackground,
-    command.operands.first?.text != "infinity"
+    command.verb != "infinity"
   else { return [] }
   return [script.finding("this waits for a fixed time, and checks nothing", at: command.words.first)]
 }
 
 private let samplers: Set<String> = ["iostat", "vmstat", "mpstat", "pidstat", "sar", "dstat"]
 
-private func findEndless(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
-  guard !command.isTimeLimited, !command.isBackground, let word = endless(command) else { return [] }
-  return [script.finding("this does not end by itself", at: word)]
-}
-
 /// The word that makes a command run forever.
 private func endless(_ command: LintCommand) -> ShellCommand.Word? {
+  guard !command.isTimeLimited, !command.isBackground else { return nil }
   let program = command.words.first
   switch command.program {
   case "ping", "ping6": return command.option("-c", "-w") == nil ? program : nil
@@ -80,12 +76,9 @@ private func endless(_ command: LintCommand) -> ShellCommand.Word? {
   case "nc", "ncat", "netcat": return command.option("-l")
   case "sleep": return command.operands.first { $0.text == "infinity" }
   case "etcdctl": return command.operands.first { $0.text == "watch" }
-  case "kubectl":
-    if command.operands.first?.text == "get" { return command.option("-w", "--watch") }
-    return command.operands.first?.text == "logs" ? command.option("-f", "--follow") : nil
-  case "docker", "podman":
-    return command.operands.first?.text == "logs" ? command.option("-f", "--follow") : nil
-  case "cargo": return command.operands.first?.text == "run" ? program : nil
+  case "kubectl" where command.verb == "get": return command.option("-w", "--watch")
+  case "kubectl", "docker", "podman": return command.verb == "logs" ? command.option("-f", "--follow") : nil
+  case "cargo": return command.verb == "run" ? program : nil
   case _ where samplers.contains(command.program):
     let numbers = command.operands.filter { Int($0.text) != nil }
     return numbers.count == 1 ? numbers[0] : nil
@@ -104,21 +97,17 @@ private func isServer(_ name: String, _ command: LintCommand) -> Bool {
     && !["ss", "netstat", "etcdctl"].contains(name)
 }
 
-private let screens: Set<String> = [
+private let terminalPrograms: Set<String> = [
   "watch", "vi", "vim", "nvim", "nano", "emacs", "pico", "ed", "visudo", "less", "more", "most", "man",
   "htop",
   "atop", "mc", "tmux", "passwd", "dialog", "whiptail", "fdisk", "cfdisk",
 ]
 
-private func findPersonNeeded(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
-  personal(command).map { [script.finding("this waits for input at a terminal", at: $0)] } ?? []
-}
-
 /// The word that makes a command need a terminal.
-private func personal(_ command: LintCommand) -> ShellCommand.Word? {
+private func interactive(_ command: LintCommand) -> ShellCommand.Word? {
   let program = command.words.first
   switch command.program {
-  case _ where screens.contains(command.program): return program
+  case _ where terminalPrograms.contains(command.program): return program
   case "top", "iotop": return command.option("-b", "--batch") == nil ? program : nil
   case "ssh":
     let isOther = command.option("-N", "-f", "-V", "-Q", "-O", "-W", "-G") != nil
@@ -132,29 +121,21 @@ private func personal(_ command: LintCommand) -> ShellCommand.Word? {
   case "sudo": return command.option("-i", "-s") != nil && command.operands.isEmpty ? program : nil
   case "su": return command.value("-c", "--command") == nil && !command.command.readsPipe ? program : nil
   case "crontab": return command.option("-e")
-  case "systemctl", "kubectl":
-    if command.operands.first?.text == "edit" { return command.operands.first }
-    return command.operands.first.map { ["exec", "run"].contains($0.text) } == true ? terminal(command) : nil
-  case "docker", "podman":
-    return command.operands.first.map { ["exec", "run"].contains($0.text) } == true ? terminal(command) : nil
+  case "systemctl" where command.verb == "edit", "kubectl" where command.verb == "edit":
+    return command.operands.first
+  case "kubectl", "docker", "podman":
+    guard ["exec", "run"].contains(command.verb) else { return nil }
+    // Options after `--` belong to the inner command.
+    let options = command.arguments.prefix { $0.text != "--" }
+    return options.first { ["-it", "-ti", "-t", "-i", "--tty", "--stdin"].contains($0.text) }
   default: return nil
-  }
-}
-
-/// `-it`, but only before the inner command.
-private func terminal(_ command: LintCommand) -> ShellCommand.Word? {
-  command.arguments.prefix { $0.text != "--" }.first {
-    ["-it", "-ti", "-t", "-i", "--tty", "--stdin"].contains($0.text)
   }
 }
 
 private func findSudoPassword(_ script: LintScript) -> [LintFinding] {
   let first = script.commands.first {
-    $0.program == "sudo" && $0.option("-n", "-S", "-l") == nil
-      && $0.option("--non-interactive", "--stdin") == nil
+    $0.program == "sudo" && $0.option("-n", "-S", "-l", "--non-interactive", "--stdin") == nil
   }
-  return first.map {
-    [script.finding("this may ask for a password, which belay cannot answer", at: $0.words.first)]
-  }
-    ?? []
+  guard let first else { return [] }
+  return [script.finding("this may ask for a password, which belay cannot answer", at: first.words.first)]
 }

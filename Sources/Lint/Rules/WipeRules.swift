@@ -35,13 +35,6 @@ private func isData(_ word: ShellCommand.Word, _ script: LintScript) -> Bool {
   return named || word.text.contains(system) || word.text.contains("data")
 }
 
-/// The directory itself, without a trailing `/` or `*`.
-private func directory(_ word: ShellCommand.Word) -> String {
-  var path = word.text[...]
-  while let last = path.last, last == "*" || last == "/" { path = path.dropLast() }
-  return String(path)
-}
-
 private func wipes(_ runbook: LintRunbook) -> [(script: LintScript, word: ShellCommand.Word, index: Int)] {
   runbook.acts.enumerated().flatMap { index, act in
     let words =
@@ -70,7 +63,7 @@ private let copiers: Set<String> = [
 
 private func findWipeBeforeCopy(_ runbook: LintRunbook) -> [LintFinding] {
   wipes(runbook).compactMap { script, word, index in
-    let path = directory(word)
+    let path = word.directory
     let isCopied = runbook.acts.prefix(index).contains { _, command in
       copiers.contains(command.program)
         && (command.hasArgument("snapshot") || command.arguments.contains { $0.text.contains(path) })
@@ -110,19 +103,15 @@ private func findMoveBeforeBackupCheck(_ runbook: LintRunbook) -> [LintFinding] 
       let archive = commands.dropFirst(index + 1).lazy.compactMap({ restored($0.command) }).first,
       !commands.prefix(index).contains(where: { reads($0.command, archive) })
     else { return nil }
-    return LintFinding(
-      "this moves the data away before the backup is checked", at: move.words[0].range, of: script.text)
+    return script.finding("this moves the data away before the backup is checked", at: move.words.first)
   }
 }
 
 /// The archive that `tar` unpacks.
 private func restored(_ command: LintCommand) -> ShellCommand.Word? {
   guard command.program == "tar", command.option("-x", "--extract") != nil else { return nil }
-  return command.value("-f", "--file")
-    ?? command.arguments.enumerated().first {
-      $0.element.text.hasPrefix("-") && $0.element.text.hasSuffix("f")
-    }
-    .flatMap { index, _ in command.words.indices.contains(index + 2) ? command.words[index + 2] : nil }
+  let cluster = command.arguments.firstIndex { $0.text.hasPrefix("-") && $0.text.hasSuffix("f") }
+  return command.value("-f", "--file") ?? cluster.flatMap(command.word)
 }
 
 private func reads(_ command: LintCommand, _ archive: ShellCommand.Word) -> Bool {

@@ -41,11 +41,6 @@ private func findWrite(_ command: LintCommand, _ script: LintScript) -> [LintFin
   return [script.finding("this changes something, but it is in \(role)", at: word)]
 }
 
-extension LintCommand {
-  /// Part of a command whose outer program was already checked.
-  fileprivate var isWrapped: Bool { words.count != command.words.count }
-}
-
 private func changesFile(_ redirection: ShellCommand.Redirection, _ script: LintScript) -> Bool {
   guard [">", ">>", ">|", "<>"].contains(redirection.operation) else { return false }
   return !isTemporary(redirection.target, script)
@@ -57,7 +52,7 @@ private func isTemporary(_ word: ShellCommand.Word, _ script: LintScript) -> Boo
   }
   return word.variables.contains { name in
     guard let (value, by) = script.assignments[name] else { return false }
-    return value.text.hasPrefix("/tmp/") || by.command.inner.contains { $0.words.first?.text == "mktemp" }
+    return value.text.hasPrefix("/tmp/") || by.makesTemporaryFile
   }
 }
 
