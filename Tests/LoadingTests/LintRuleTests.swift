@@ -10,6 +10,11 @@ import Testing
     for id in ids { #expect(id.wholeMatch(of: /[a-z0-9]+(-[a-z0-9]+)*/) != nil, "\(id)") }
   }
 
+  @Test func commandNamesReportsTheProgramThatIsIgnored() throws {
+    let example = try #require(LintExample(rule: "command-names"))
+    #expect(example.diagnostics(of: example.wrong).map(\.message).contains("\"etcdctl\" is not looked for"))
+  }
+
   /// Tests each rule with the examples that docs/lint.md shows.
   @Test(arguments: LintRule.all.map(\.id))
   func aRuleFiresOnItsExampleAndIsSilentOnTheOther(_ id: String) throws {

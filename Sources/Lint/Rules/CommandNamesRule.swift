@@ -8,8 +8,7 @@ extension LintRule {
 
 private func findSeveralNames(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard command.program == "command", let first = command.arguments.first, ["-v", "-V"].contains(first.text),
-    command.arguments.count > 2
+    let second = command.arguments.dropFirst(2).first
   else { return [] }
-  let second = command.arguments[2]
   return [script.finding("\(quoted(second.text)) is not looked for", at: second)]
 }
