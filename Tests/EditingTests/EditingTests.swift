@@ -74,6 +74,7 @@ import Testing
     ("", "a.b", "[a]\nb = 9\n"),
     ("x = 1\r\n[a]\r\nb = 1\r\n", "a.c", "x = 1\r\n[a]\r\nb = 1\r\nc = 9\r\n"),
     ("n = 0x9\n", "n", "n = 0x9\n"),
+    ("n = -1_000\n", "n", "n = 9\n"),
     ("n = 09:00:00\n", "n", "n = 9\n"),
   ])
   func tomlSet(_ before: String, _ key: String, _ after: String) throws {

@@ -5,8 +5,8 @@ func tomlScalar(_ text: String) -> SettingValue? {
   if let flag = Bool(text) { return .bool(flag) }
   let digits = text.utf8.split(separator: UInt8(ascii: "_"), omittingEmptySubsequences: false)
   // An underscore is allowed only between two digits.
-  guard digits.allSatisfy({ ($0.first?.isWordCharacter ?? false) || digits.count == 1 }),
-    digits.dropLast().allSatisfy({ $0.last.map { $0.isWordCharacter } ?? false })
+  guard digits.dropFirst().allSatisfy({ $0.first?.isWordCharacter == true }),
+    digits.dropLast().allSatisfy({ $0.last?.isWordCharacter == true })
   else { return nil }
   let plain = text.replacing("_", with: "")
   for (prefix, radix) in [("0x", 16), ("0o", 8), ("0b", 2)] where plain.hasPrefix(prefix) {
