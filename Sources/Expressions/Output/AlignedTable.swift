@@ -11,7 +11,6 @@ struct AlignedTable: TableLayout {
   }
 
   private let columns: [Column]
-  let names: [String]
 
   /// Wider than any terminal.
   private static let widthLimit = 2_000
@@ -28,15 +27,14 @@ struct AlignedTable: TableLayout {
     }
     let written = characters(header).map { !isBlankByte($0.byte) }
     columns = Self.joined(
-      Self.runs(taken).map { range in
+      taken.split(separator: false).map(\.indices).map { range in
         let start = range.first { $0 < written.count && written[$0] } ?? 0
         return Column(
           range: range, heading: Self.cell(header, range),
           isEmptyBelow: rows.allSatisfy { Self.cell($0, range).isEmpty },
           isNear: start >= 2 && !written[start - 1] && written[start - 2])
       })
-    names = columns.map(\.heading)
-    guard columns.count > 1, Set(names).count == names.count else { return nil }
+    guard columns.count > 1, Set(columns.map(\.heading)).count == columns.count else { return nil }
   }
 
   func cells(of line: ArraySlice<UInt8>) -> [String] {
@@ -46,29 +44,12 @@ struct AlignedTable: TableLayout {
     }
   }
 
-  private static func runs(_ taken: [Bool]) -> [Range<Int>] {
-    var runs: [Range<Int>] = []
-    var start: Int?
-    for (column, isTaken) in (taken + [false]).enumerated() {
-      if isTaken {
-        start = start ?? column
-      } else if let first = start {
-        runs.append(first..<column)
-        start = nil
-      }
-    }
-    return runs
-  }
-
   /// Joins headings of two words such as `Mounted on`: one of the words has no cells below it. Columns without a
   /// heading join the column before them, if there is one.
   private static func joined(_ parts: [Column]) -> [Column] {
-    var columns: [Column] = []
-    for part in parts {
-      guard let last = columns.last else {
-        columns.append(part)
-        continue
-      }
+    var columns = Array(parts.prefix(1))
+    for part in parts.dropFirst() {
+      let last = columns[columns.count - 1]
       let isOneHeading = part.isNear && (part.isEmptyBelow || last.isEmptyBelow) && !last.heading.isEmpty
       guard isOneHeading || part.heading.isEmpty else {
         columns.append(part)

@@ -6,13 +6,12 @@ struct LinePattern {
   private let names: [String]
 
   init(_ pattern: String) throws(OutputError) {
-    do throws(RegularExpression.Failure) {
+    do throws(PatternError) {
       expression = try RegularExpression(pattern)
     } catch {
       throw OutputError("the pattern of `lines` is not a valid regular expression: \(error.message)")
     }
-    var seen: Set<String> = []
-    names = expression.groupNames.compactMap { $0 }.filter { seen.insert($0).inserted }
+    names = expression.groupNames.compactMap { $0 }.withoutRepetitions
     guard !names.isEmpty else {
       throw OutputError(
         "the pattern of `lines` names no group: write (?<name>…) around each part that you need")
@@ -25,15 +24,14 @@ struct LinePattern {
     // A line feed at the end of the output does not start another line.
     let text = output.last == UInt8(ascii: "\n") ? output.dropLast() : output[...]
     guard !output.isEmpty else { return .array([]) }
-    for line in try OutputLines(Array(text)).lines {
+    for line in try OutputLine.all(in: Array(text)) {
       let bytes = Array(line.bytes)
-      let groups: RegularExpression.Groups?
-      do throws(RegularExpression.Failure) {
-        groups = try expression.firstMatch(in: bytes, from: 0, retries: OutputLimits.patternRetries)
+      do throws(PatternError) {
+        let groups = try expression.firstMatch(in: bytes, from: 0, retries: OutputLimits.patternRetries)
+        if let groups { records.append(.object(record(groups, bytes))) }
       } catch {
         throw line.failure("the pattern of `lines` gives up: \(error.message)")
       }
-      if let groups { records.append(.object(record(groups, bytes))) }
     }
     return .array(records)
   }

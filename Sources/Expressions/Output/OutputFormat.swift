@@ -16,9 +16,9 @@ extension OutputFormat {
         String(decoding: output.last == UInt8(ascii: "\n") ? output.dropLast() : output[...], as: UTF8.self))
     case .json: return try parseJSON(output)
     case .lines(let pattern): return try LinePattern(pattern).records(of: output)
-    case .keys: return try parseKeys(OutputLines(output))
-    case .table: return try parseTable(OutputLines(output))
-    case .prometheus: return try parsePrometheus(OutputLines(output))
+    case .keys: return try parseKeys(OutputLine.all(in: output))
+    case .table: return try parseTable(OutputLine.all(in: output))
+    case .prometheus: return try parsePrometheus(OutputLine.all(in: output))
     }
   }
 }
@@ -65,29 +65,25 @@ private func printable(_ bytes: some Sequence<UInt8>) -> String {
   return String(text)
 }
 
-/// The lines of an output with their numbers. Accepts CRLF line ends.
-struct OutputLines {
-  struct Line {
-    var number: Int
-    var bytes: ArraySlice<UInt8>
-    var isBlank: Bool { bytes.allSatisfy(isBlankByte) }
-    var trimmed: ArraySlice<UInt8> { trim(bytes) }
+/// A line of an output, without its LF or CRLF.
+struct OutputLine {
+  var number: Int
+  var bytes: ArraySlice<UInt8>
+  var isBlank: Bool { bytes.allSatisfy(isBlankByte) }
+  var trimmed: ArraySlice<UInt8> { trim(bytes) }
 
-    func failure(_ message: String) -> OutputError {
-      OutputError("line \(number): \(message)", line: number, excerpt: bytes)
-    }
+  func failure(_ message: String) -> OutputError {
+    OutputError("line \(number): \(message)", line: number, excerpt: bytes)
   }
 
-  let lines: [Line]
-
-  init(_ output: [UInt8]) throws(OutputError) {
+  static func all(in output: [UInt8]) throws(OutputError) -> [OutputLine] {
     let split = output.split(
       separator: UInt8(ascii: "\n"), maxSplits: OutputLimits.lines, omittingEmptySubsequences: false)
     guard split.count <= OutputLimits.lines else {
       throw OutputError("the output has more than \(OutputLimits.lines) lines", line: OutputLimits.lines + 1)
     }
-    lines = split.enumerated().map { index, bytes in
-      Line(number: index + 1, bytes: bytes.last == UInt8(ascii: "\r") ? bytes.dropLast() : bytes)
+    return split.enumerated().map { index, bytes in
+      OutputLine(number: index + 1, bytes: bytes.last == UInt8(ascii: "\r") ? bytes.dropLast() : bytes)
     }
   }
 }

@@ -2,9 +2,9 @@ internal import Model
 
 /// Parses lines of `key: value`, `key = value` or `key=value`; the first separator counts.
 /// Values stay strings, so that 64-bit identifiers keep all digits.
-func parseKeys(_ output: OutputLines) throws(OutputError) -> Value {
+func parseKeys(_ output: [OutputLine]) throws(OutputError) -> Value {
   var object = Value.Object()
-  for line in output.lines {
+  for line in output {
     let bytes = line.trimmed
     if bytes.isEmpty || bytes.first == UInt8(ascii: "#") { continue }
     guard let (key, value) = keyAndValue(bytes) else {
@@ -16,16 +16,12 @@ func parseKeys(_ output: OutputLines) throws(OutputError) -> Value {
 }
 
 private func keyAndValue(_ line: ArraySlice<UInt8>) -> (ArraySlice<UInt8>, ArraySlice<UInt8>)? {
-  let start = line.first == UInt8(ascii: "\"") ? closingQuote(of: line).map { $0 + 1 } : line.startIndex
-  guard let start, let mark = line[start...].firstIndex(where: isKeyMark) else { return nil }
+  // A key in quotes may contain a separator.
+  let quote = UInt8(ascii: "\"")
+  let rest = line.first == quote ? line.dropFirst().drop { $0 != quote } : line
+  guard let mark = rest.firstIndex(where: ":=".utf8.contains) else { return nil }
   let key = unquoted(trim(line[..<mark]))
   return key.isEmpty ? nil : (key, unquoted(trim(line[(mark + 1)...])))
-}
-
-private func isKeyMark(_ byte: UInt8) -> Bool { byte == UInt8(ascii: ":") || byte == UInt8(ascii: "=") }
-
-private func closingQuote(of text: ArraySlice<UInt8>) -> Int? {
-  text.dropFirst().firstIndex(of: UInt8(ascii: "\""))
 }
 
 private func unquoted(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {

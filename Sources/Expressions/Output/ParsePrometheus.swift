@@ -2,10 +2,10 @@ internal import Model
 
 /// Parses the Prometheus text format into an array of `{name, labels, value, type}`. Values may be NaN or infinite.
 /// JSON has neither, but queries can test for them.
-func parsePrometheus(_ output: OutputLines) throws(OutputError) -> Value {
+func parsePrometheus(_ output: [OutputLine]) throws(OutputError) -> Value {
   var types: [String: String] = [:]
   var samples: [Value] = []
-  for line in output.lines {
+  for line in output {
     let bytes = line.trimmed
     if bytes.isEmpty { continue }
     if bytes.first == UInt8(ascii: "#") {
@@ -36,7 +36,7 @@ private func type(of name: String, _ types: [String: String]) -> String {
 /// `name{label="value",…} value [timestamp]`
 private struct SampleReader {
   var scanner: ByteScanner
-  let line: OutputLines.Line
+  let line: OutputLine
 
   mutating func sample() throws(OutputError) -> Value.Object {
     let name = name(colons: true)

@@ -1,8 +1,8 @@
 internal import Model
 
 /// Parses a table into an array of objects. The header gives the keys, and an empty cell is null.
-func parseTable(_ output: OutputLines) throws(OutputError) -> Value {
-  let lines = output.lines.filter { !$0.isBlank && !isRule($0.trimmed) }
+func parseTable(_ output: [OutputLine]) throws(OutputError) -> Value {
+  let lines = output.filter { !$0.isBlank && !isRule($0.trimmed) }
   guard let header = lines.first else { return .array([]) }
   let rows = lines.dropFirst().filter { !isFooter($0.trimmed) }
   let table = layout(header.bytes, rows.map(\.bytes))
@@ -105,25 +105,11 @@ private struct SpacedTable: TableLayout {
   /// The cells of a line. A cell may contain single spaces.
   private static func runs(of line: ArraySlice<UInt8>) -> [Range<Int>] {
     var runs: [Range<Int>] = []
-    var index = line.startIndex
-    while index < line.endIndex {
-      if isBlankByte(line[index]) {
-        index += 1
-        continue
-      }
-      let start = index
-      var end = index
-      while index < line.endIndex, !endsCell(line[index...]) {
-        if !isBlankByte(line[index]) { end = index + 1 }
-        index += 1
-      }
-      runs.append(start..<end)
+    for word in line.split(whereSeparator: isBlankByte) {
+      let continues = runs.last?.upperBound == word.startIndex - 1 && line[word.startIndex - 1] != 0x09
+      let start = continues ? runs.removeLast().lowerBound : word.startIndex
+      runs.append(start..<word.endIndex)
     }
     return runs
-  }
-
-  private static func endsCell(_ rest: ArraySlice<UInt8>) -> Bool {
-    guard let first = rest.first, isBlankByte(first) else { return false }
-    return first == 0x09 || rest.dropFirst().first.map(isBlankByte) ?? true
   }
 }

@@ -1,12 +1,13 @@
 import Model
 internal import COnig
 
+/// Why a regular expression does not compile, or gives up.
+package struct PatternError: Error {
+  package var message: String
+}
+
 /// A regular expression for Oniguruma, the engine that jq uses. The time for each match is limited.
 @safe final class RegularExpression {
-  struct Failure: Error {
-    var message: String
-  }
-
   struct Options: OptionSet, Hashable {
     let rawValue: UInt32
     static let ignoreCase = Options(rawValue: UInt32(ONIG_OPTION_IGNORECASE))
@@ -35,18 +36,19 @@ internal import COnig
     return belay_onig_initialize()
   }()
 
-  init(_ pattern: String, _ options: Options = []) throws(Failure) {
+  init(_ pattern: String, _ options: Options = []) throws(PatternError) {
     guard pattern.utf8.count <= Self.patternLimit else {
-      throw Failure(message: "a pattern may have at most \(Self.patternLimit) bytes")
+      throw PatternError(message: "a pattern may have at most \(Self.patternLimit) bytes")
     }
     let repetitions = zip(pattern.utf8, pattern.utf8.dropFirst()).count { first, second in
       first == UInt8(ascii: "{") && second.isDigit
     }
     guard repetitions <= Self.repetitionLimit else {
-      throw Failure(message: "a pattern may have at most \(Self.repetitionLimit) repetitions such as {2,5}")
+      throw PatternError(
+        message: "a pattern may have at most \(Self.repetitionLimit) repetitions such as {2,5}")
     }
     guard Self.libraryStatus == ONIG_NORMAL else {
-      throw Failure(message: "Oniguruma does not start")
+      throw PatternError(message: "Oniguruma does not start")
     }
     var compiled: OnigRegex?
     var error = unsafe OnigErrorInfo()
@@ -60,7 +62,7 @@ internal import COnig
       return unsafe belay_onig_new(&compiled, start, start + bytes.count, options.rawValue, &error)
     }
     guard status == ONIG_NORMAL, let compiled = unsafe compiled else {
-      throw unsafe Failure(message: Self.text(of: status, &error))
+      throw unsafe PatternError(message: Self.text(of: status, &error))
     }
     unsafe regex = compiled
     unsafe groupNames = Self.names(of: compiled)
@@ -69,9 +71,9 @@ internal import COnig
   deinit { unsafe onig_free(regex) }
 
   /// The first match at or after the byte offset `start`. Offsets are bytes of `text`.
-  func firstMatch(in text: [UInt8], from start: Int, retries: Int) throws(Failure) -> Groups? {
+  func firstMatch(in text: [UInt8], from start: Int, retries: Int) throws(PatternError) -> Groups? {
     guard let region = unsafe onig_region_new(), let parameters = unsafe onig_new_match_param() else {
-      throw Failure(message: "out of memory")
+      throw PatternError(message: "out of memory")
     }
     defer {
       unsafe onig_region_free(region, 1)
@@ -89,7 +91,7 @@ internal import COnig
         regex, base, end, base + start, end, region, ONIG_OPTION_NONE, parameters)
     }
     if status == ONIG_MISMATCH { return nil }
-    guard status >= 0 else { throw unsafe Failure(message: Self.text(of: status, nil)) }
+    guard status >= 0 else { throw unsafe PatternError(message: Self.text(of: status, nil)) }
     return (0..<Int(unsafe region.pointee.num_regs)).map { group in
       let lower = Int(unsafe region.pointee.beg[group])
       return lower < 0 ? nil : lower..<Int(unsafe region.pointee.end[group])
@@ -103,31 +105,20 @@ internal import COnig
   }
 
   private static func names(of regex: OnigRegex) -> [String?] {
-    let list = NameList(count: Int(unsafe onig_number_of_captures(regex)))
-    let context = unsafe Unmanaged.passUnretained(list).toOpaque()
-    unsafe onig_foreach_name(
-      regex,
-      { name, end, count, groups, _, context in
-        guard let name = unsafe name, let end = unsafe end, let groups = unsafe groups,
-          let context = unsafe context
-        else { return 0 }
-        let text = unsafe String(
-          decoding: UnsafeBufferPointer(start: name, count: end - name), as: UTF8.self)
-        let list = unsafe Unmanaged<NameList>.fromOpaque(context).takeUnretainedValue()
-        for index in 0..<Int(count) { list.set(text, group: Int(unsafe groups[index])) }
-        return 0
-      }, context)
-    return list.names
-  }
-}
-
-/// Collects the names that Oniguruma reports to its callback.
-private final class NameList {
-  private(set) var names: [String?]
-
-  init(count: Int) { names = Array(repeating: nil, count: count) }
-
-  func set(_ name: String, group: Int) {
-    if names.indices.contains(group - 1) { names[group - 1] = name }
+    var names = [String?](repeating: nil, count: Int(unsafe onig_number_of_captures(regex)))
+    _ = unsafe withUnsafeMutablePointer(to: &names) { names in
+      unsafe onig_foreach_name(
+        regex,
+        { name, end, count, groups, _, context in
+          guard let name = unsafe name, let end = unsafe end else { return 0 }
+          let text = unsafe String(
+            decoding: UnsafeBufferPointer(start: name, count: end - name), as: UTF8.self)
+          for group in unsafe Array(UnsafeBufferPointer(start: groups, count: Int(count))) {
+            unsafe context?.assumingMemoryBound(to: [String?].self).pointee[Int(group) - 1] = text
+          }
+          return 0
+        }, names)
+    }
+    return names
   }
 }

@@ -2,18 +2,10 @@
 package struct TextPattern {
   private let expression: RegularExpression
 
-  package struct Failure: Error, Sendable {
-    package var message: String
-  }
-
-  package init(_ pattern: String) throws(Failure) {
-    do throws(RegularExpression.Failure) {
-      // Compile the pattern alone first: its unbalanced parentheses could match those added below.
-      _ = try RegularExpression(pattern)
-      expression = try RegularExpression("\\A(?:\(pattern))\\z")
-    } catch {
-      throw Failure(message: error.message)
-    }
+  package init(_ pattern: String) throws(PatternError) {
+    // Compile the pattern alone first: its unbalanced parentheses could match those added below.
+    _ = try RegularExpression(pattern)
+    expression = try RegularExpression("\\A(?:\(pattern))\\z")
   }
 
   /// Also false if matching would take too long.

@@ -18,7 +18,7 @@ extension Evaluator {
     repeat {
       try charge(20)
       let groups: RegularExpression.Groups?
-      do throws(RegularExpression.Failure) {
+      do throws(PatternError) {
         groups = try regex.firstMatch(in: bytes, from: start, retries: limits.patternRetries)
       } catch {
         throw exceeded("a regular expression gives up: \(error.message)")
@@ -47,7 +47,7 @@ extension Evaluator {
     let key: Value = [.string(pattern), .integer(options.rawValue)]
     if let known = expressions[key] { return known }
     try charge(200 + pattern.utf8.count)
-    do throws(RegularExpression.Failure) {
+    do throws(PatternError) {
       let regex = try RegularExpression(pattern, options)
       if expressions.count < 100 { expressions[key] = regex }
       return regex
