@@ -55,8 +55,7 @@ private struct ScriptJudge {
   }
 
   func interpreter() -> Interpreter? {
-    let expansion = script.expansions.first { !isData($0.text) }
-    return expansion.map { Interpreter(at: $0) } ?? first(in: script.commands)
+    script.expansions.first { !isData($0.name) } ?? first(in: script.commands)
   }
 
   // MARK: Commands
@@ -197,13 +196,6 @@ private struct ScriptJudge {
       let isNumber = name.utf8.first.map(\.isDigit) ?? false
       return isNumber || numbers.contains(String(name.drop { $0 == "$" }))
     }
-  }
-}
-
-extension Interpreter {
-  fileprivate init(at expansion: ShellScript.Comment) {
-    let range = expansion.offset..<expansion.offset + expansion.text.utf8.count
-    self.init(name: expansion.text, range: range, isProgram: false)
   }
 }
 

@@ -4,10 +4,7 @@ extension ShellCommand.Word {
   /// The word as `NAME=VALUE` before a command; nil if it is none.
   var assignment: ShellCommand.Assignment? {
     guard let first = pieces.first, !first.isQuoted, case .text(let text) = first.kind,
-      let equals = text.utf8.firstIndex(of: UInt8(ascii: "="))
-    else { return nil }
-    let name = text.utf8[..<equals]
-    guard let start = name.first, start.isNameStart, name.allSatisfy(\.isWordCharacter)
+      let name = assignedName(in: text)
     else { return nil }
     var value = self
     let skipped = name.count + 1
@@ -18,6 +15,13 @@ extension ShellCommand.Word {
     value.range = min(range.lowerBound + skipped, range.upperBound)..<range.upperBound
     value.rawRange =
       min(rawRange.lowerBound + skipped, rawRange.upperBound)..<rawRange.upperBound
-    return .init(name: String(name) ?? "", value: value)
+    return .init(name: name, value: value)
   }
+}
+
+/// `NAME` if the text starts with `NAME=`.
+func assignedName(in word: String) -> String? {
+  let name = word.utf8.prefix(while: \.isWordCharacter)
+  let isAssignment = name.first?.isNameStart == true && word.utf8[name.endIndex...].first == UInt8(ascii: "=")
+  return isAssignment ? text(name) : nil
 }

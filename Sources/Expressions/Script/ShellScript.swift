@@ -9,7 +9,7 @@ package struct ShellScript: Sendable {
   package let commands: [ShellCommand]
   package let comments: [Comment]
   /// `$((…))`, `$${name…}`, `<(`, `$'…'` and backticks, as written.
-  let expansions: [Comment]
+  let expansions: [Interpreter]
   private let bytes: [UInt8]
   /// The position of each byte in the author's text, if the script is a word of another script.
   private let origin: [Int]?

@@ -5,7 +5,7 @@ struct ShellScriptBuilder: Sendable {
   let origin: [Int]?
   private(set) var commands: [ShellCommand] = []
   private(set) var comments: [ShellScript.Comment] = []
-  private(set) var expansions: [ShellScript.Comment] = []
+  private(set) var expansions: [Interpreter] = []
   private var frame = Frame()
   private var outerFrames: [Frame] = []
 
@@ -95,8 +95,9 @@ struct ShellScriptBuilder: Sendable {
 
   /// Records an expansion that is not a plain variable or command.
   mutating func expansion(written: ArraySlice<UInt8>) {
-    expansions.append(
-      .init(text: String(decoding: written, as: UTF8.self), offset: place(written.startIndex)))
+    let start = place(written.startIndex)
+    let name = String(decoding: written, as: UTF8.self)
+    expansions.append(Interpreter(name: name, range: start..<start + name.utf8.count, isProgram: false))
   }
 
   private mutating func flush() {

@@ -43,31 +43,22 @@ extension ShellLexer {
       case UInt8(ascii: " "), UInt8(ascii: "\t"):
         finish(&word, &command, &openCases)
         copy()
-      case UInt8(ascii: "\n"):
-        finish(&word, &command, &openCases)
-        script?.separate(next, at: position)
-        copy()
-        command = CommandState()
-        for document in documents { body(of: document) }
-        documents = []
       case UInt8(ascii: "#") where !word.isOpen:
         let start = position
         refuseReferences(
-          "a reference in a comment does nothing", help: "remove it, or write `$${` for the text itself",
-          escapes: false, from: start, what: "this comment"
-        ) { $0.isAtEnd || $0.byte() == UInt8(ascii: "\n") }
+          until: "\n", "a reference in a comment does nothing",
+          help: "remove it, or write `$${` for the text itself")
         script?.comment(bytes[start..<position], at: start)
-      case UInt8(ascii: ";"), UInt8(ascii: "&"), UInt8(ascii: "|"):
+      case UInt8(ascii: "\n"), UInt8(ascii: ";"), UInt8(ascii: "&"), UInt8(ascii: "|"), UInt8(ascii: "("):
         finish(&word, &command, &openCases)
         script?.separate(next, at: position)
         copy()
         command = CommandState()
-      case UInt8(ascii: "("):
-        finish(&word, &command, &openCases)
-        script?.separate(next, at: position)
-        parentheses += 1
-        copy()
-        command = CommandState()
+        if next == UInt8(ascii: "(") { parentheses += 1 }
+        if next == UInt8(ascii: "\n") {
+          for document in documents { body(of: document) }
+          documents = []
+        }
       case UInt8(ascii: ")"):
         finish(&word, &command, &openCases)
         let closing = position
@@ -110,7 +101,7 @@ extension ShellLexer {
     guard word.isOpen, !word.isRedirectionTarget else { return }
     let text = word.literal ?? ""
     if command.wordCount == 0 {
-      if isAssignment(text) {
+      if assignedName(in: text) != nil {
         command.hasAssignment = true
         return
       }
@@ -125,13 +116,6 @@ extension ShellLexer {
     if text == "--" { command.seenDoubleDash = true }
     command.code.pass(text)
     command.wordCount += 1
-  }
-
-  private func isAssignment(_ text: String) -> Bool {
-    guard let first = text.utf8.first, first.isNameStart,
-      let equals = text.utf8.firstIndex(of: UInt8(ascii: "="))
-    else { return false }
-    return text.utf8[..<equals].allSatisfy(\.isWordCharacter)
   }
 
   /// One part of a word: a quoted part, an expansion or a character.
@@ -157,11 +141,8 @@ extension ShellLexer {
       copy()
     case UInt8(ascii: "$") where isNext("$'"): dollarQuotes(&word)
     case UInt8(ascii: "$"):
-      let state = word
       let follower = referenceFollower()
-      dollar(allowed(references, command, state)) { (reference, range) in
-        Self.use(reference, range, state, command, quoted: false, follower: follower)
-      }
+      dollar(in: word, command, references, quoted: false, follower: follower)
       if follower == nil { splitByExpansion(&word) }
       word.literal = nil
     default:
@@ -203,30 +184,28 @@ extension ShellLexer {
     return bytes.indices.contains(range.upperBound) ? bytes[range.upperBound] : UInt8(ascii: "\n")
   }
 
-  func allowed(
-    _ references: References, _ command: CommandState, _ word: ShellWord
-  ) -> References {
-    guard !word.isRedirectionTarget, command.code.isExpected(in: word.literal) else { return references }
-    return .refused(
-      message: "this text is read by another shell, which would run what the value holds",
-      help: "hand the value over as an argument: sh -c 'command \"$1\"' sh ${…}")
-  }
+  private static let refusedInCode = References.refused(
+    message: "this text is read by another shell, which would run what the value holds",
+    help: "hand the value over as an argument: sh -c 'command \"$1\"' sh ${…}")
 
-  static func use(
-    _ reference: Reference, _ range: Range<Int>, _ word: ShellWord, _ command: CommandState, quoted: Bool,
-    follower: UInt8?
-  ) -> ShellTemplate.Use {
+  /// Reads what starts at a `$` inside a word.
+  mutating func dollar(
+    in word: ShellWord, _ command: CommandState, _ references: References, quoted: Bool, follower: UInt8?
+  ) {
+    let isCode = !word.isRedirectionTarget && command.code.isExpected(in: word.literal)
     let caseOperand = command.isLoopHead && command.wordCount > 0
     let startsWord = word.mayBeEmpty && !word.isRedirectionTarget && !caseOperand
     let isArgument = command.wordCount > 0 && !command.isLoopHead || word.isRedirectionTarget
     let isBeforeRedirection = [UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "$")].contains(follower)
-    return ShellTemplate.Use(
-      reference: reference,
-      context: quoted
-        ? .doubleQuoted(startsWord: startsWord, afterDoubleDash: command.seenDoubleDash)
-        : .bare(startsWord: startsWord, afterDoubleDash: command.seenDoubleDash),
-      offset: range.lowerBound, length: range.count, word: word.number,
-      quotesLetters: !isArgument && !word.hasPunctuation,
-      quotesDigits: isBeforeRedirection && !word.hasPunctuation)
+    dollar(isCode ? Self.refusedInCode : references) { reference, range in
+      ShellTemplate.Use(
+        reference: reference,
+        context: quoted
+          ? .doubleQuoted(startsWord: startsWord, afterDoubleDash: command.seenDoubleDash)
+          : .bare(startsWord: startsWord, afterDoubleDash: command.seenDoubleDash),
+        offset: range.lowerBound, length: range.count, word: word.number,
+        quotesLetters: !isArgument && !word.hasPunctuation,
+        quotesDigits: isBeforeRedirection && !word.hasPunctuation)
+    }
   }
 }

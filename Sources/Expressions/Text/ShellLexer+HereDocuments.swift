@@ -61,7 +61,7 @@ extension ShellLexer {
         report(
           "the delimiter of a here-document is read as it is written", at: start..<position + 1,
           help: "write a plain word such as EOF")
-        copyLine()
+        copy(restOfLine.count)
         return nil
       case UInt8(ascii: "\n"): return unusableDelimiter(from: start)
       default: text.append(next)
@@ -83,7 +83,7 @@ extension ShellLexer {
   mutating func body(of document: HereDocument) {
     let start = position
     while !isAtEnd {
-      let line = bytes[position...].prefix { $0 != UInt8(ascii: "\n") }
+      let line = restOfLine
       let stripped = document.stripsTabs ? line.drop { $0 == UInt8(ascii: "\t") } : line
       if stripped.elementsEqual(document.delimiter.utf8) {
         script?.document(bytes[start..<position])
@@ -99,16 +99,14 @@ extension ShellLexer {
   }
 
   private mutating func quotedLine() {
-    let start = position
     refuseReferences(
-      "a reference in a here-document with a quoted delimiter stays as it is written",
-      help: "write the delimiter without quotes", escapes: false, from: start, what: "this line"
-    ) { $0.byte() == UInt8(ascii: "\n") || $0.isAtEnd }
+      until: "\n", "a reference in a here-document with a quoted delimiter stays as it is written",
+      help: "write the delimiter without quotes")
   }
 
   /// Refuses a delimiter after a line that ends with a backslash, because shells read this differently.
   private mutating func refuseContinuedDelimiter(of document: HereDocument) {
-    let line = bytes[position...].prefix { $0 != UInt8(ascii: "\n") }.drop { $0 == UInt8(ascii: "\t") }
+    let line = restOfLine.drop { $0 == UInt8(ascii: "\t") }
     guard line.elementsEqual(document.delimiter.utf8) else { return }
     report(
       "shells disagree on whether this line ends the here-document", at: position..<position + 1,

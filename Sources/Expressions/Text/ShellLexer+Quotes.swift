@@ -4,9 +4,9 @@ extension ShellLexer {
     copy()
     let inside = position
     refuseReferences(
-      "a reference inside single quotes stays as it is written",
-      help: "close the quote around it: '…'${…}'…'", escapes: false, from: start, what: "this quote"
-    ) { $0.byte() == UInt8(ascii: "'") }
+      until: "'", "a reference inside single quotes stays as it is written",
+      help: "close the quote around it: '…'${…}'…'")
+    if isAtEnd { report("this quote is never closed", at: start..<start + 1, help: "close it") }
     if position > inside { word.mayBeEmpty = false }
     script?.text(bytes[inside..<position], isQuoted: true)
     script?.quotes(false)
@@ -22,10 +22,9 @@ extension ShellLexer {
     let start = position
     copy(2)
     refuseReferences(
-      "a reference is not allowed inside $'…'", help: "close the quote around it: $'…'${…}$'…'",
-      escapes: false,
-      from: start, what: "this quote"
-    ) { $0.byte() == UInt8(ascii: "'") }
+      until: "'", "a reference is not allowed inside $'…'",
+      help: "close the quote around it: $'…'${…}$'…'")
+    if isAtEnd { report("this quote is never closed", at: start..<start + 1, help: "close it") }
     if byte(-1) == UInt8(ascii: "\\") {
       report(
         "shells disagree on where this $'…' ends", at: start..<position,
@@ -62,10 +61,7 @@ extension ShellLexer {
         word.literal = nil
         backticks()
       case UInt8(ascii: "$"):
-        let state = word
-        dollar(allowed(references, command, state)) { (reference, range) in
-          Self.use(reference, range, state, command, quoted: true, follower: nil)
-        }
+        dollar(in: word, command, references, quoted: true, follower: nil)
         word.literal = nil
       default:
         character(next, &word)

@@ -15,10 +15,7 @@ struct ShellLexer {
 
   private static let depthLimit = 40
 
-  init(_ text: String) { bytes = Array(text.utf8) }
-
-  /// Also records the commands.
-  init(_ bytes: [UInt8], script: ShellScriptBuilder) {
+  init(_ bytes: [UInt8], script: ShellScriptBuilder? = nil) {
     self.bytes = bytes
     self.script = script
   }
@@ -45,9 +42,7 @@ struct ShellLexer {
     position = end
   }
 
-  mutating func copyLine() {
-    while let byte = byte(), byte != UInt8(ascii: "\n") { copy() }
-  }
+  var restOfLine: ArraySlice<UInt8> { bytes[position...].prefix { $0 != UInt8(ascii: "\n") } }
 
   mutating func flush() {
     if !literal.isEmpty { parts.append(.text(String(decoding: literal, as: UTF8.self))) }
@@ -56,11 +51,6 @@ struct ShellLexer {
 
   mutating func report(_ message: String, at range: Range<Int>, help: String?) {
     problems.append(TemplateProblem(message, at: range, help: help))
-  }
-
-  mutating func append(_ use: ShellTemplate.Use) {
-    flush()
-    parts.append(.reference(use))
   }
 
   /// Runs `body` one level deeper. If the limit is reached, skips the rest of the text.
@@ -98,7 +88,8 @@ struct ShellLexer {
     case .reference(let reference, let range):
       switch references {
       case .allowed:
-        append(place(reference, range))
+        flush()
+        parts.append(.reference(place(reference, range)))
         script?.piece(.reference(reference), written: bytes[range])
       case .refused(let message, let help): report(message, at: range, help: help)
       }
@@ -152,13 +143,11 @@ struct ShellLexer {
     return true
   }
 
-  /// Copies bytes until `isEnd` is true, and refuses references on the way.
+  /// Copies bytes up to the next `end` or the end of the text, and refuses references on the way.
   mutating func refuseReferences(
-    _ message: String, help: String, escapes: Bool, from start: Int, what: String,
-    isEnd: (ShellLexer) -> Bool
+    until end: Unicode.Scalar, escapes: Bool = false, _ message: String, help: String
   ) {
-    while !isAtEnd {
-      if isEnd(self) { return }
+    while !isAtEnd, byte() != UInt8(ascii: end) {
       if byte() == UInt8(ascii: "$"), case .reference(_, let range) = DollarForm.at(position, in: bytes) {
         report(message, at: range, help: help)
         position = range.upperBound
@@ -169,8 +158,6 @@ struct ShellLexer {
         copy(escapes && byte() == UInt8(ascii: "\\") ? 2 : 1)
       }
     }
-    if isEnd(self) { return }
-    report("\(what) is never closed", at: start..<start + 1, help: "close it")
   }
 
   /// `$${name…}`: an expansion by the shell. Quotes inside it depend on the text around it.
@@ -244,10 +231,9 @@ struct ShellLexer {
     let start = position
     copy()
     refuseReferences(
-      "a reference is not allowed in backticks", help: "write $(…) instead of `…`", escapes: true,
-      from: start,
-      what: "this backtick"
-    ) { $0.byte() == UInt8(ascii: "`") }
+      until: "`", escapes: true, "a reference is not allowed in backticks",
+      help: "write $(…) instead of `…`")
+    if isAtEnd { report("this backtick is never closed", at: start..<start + 1, help: "close it") }
     copy()
     script?.backticks(bytes[start..<position], at: start)
   }

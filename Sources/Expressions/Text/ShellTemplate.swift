@@ -37,7 +37,7 @@ package struct ShellTemplate: Hashable, Sendable {
   }
 
   package static func parse(_ text: String) -> (template: ShellTemplate, problems: [TemplateProblem]) {
-    var lexer = ShellLexer(text)
+    var lexer = ShellLexer(Array(text.utf8))
     lexer.lex()
     return (ShellTemplate(parts: lexer.parts, written: text), lexer.problems)
   }
@@ -116,17 +116,17 @@ extension ShellTemplate.Use {
       return mayStandBare(value) ? value : shellQuoted(value)
     case .doubleQuoted(let startsWord, let afterDoubleDash):
       if isFirst { try refuseOption(value, startsWord, afterDoubleDash) }
-      return escaped(value, Self.specialInDoubleQuotes)
+      return backslashed(value, ["\\", "$", "`", "\""])
     case .hereDocument:
       // `${IFS+}` is always empty. It keeps a line from being the delimiter, and keeps tabs at the start of the line.
       let lines = value.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
-      return lines.map { "${IFS+}" + escaped(String($0), Self.specialInHereDocument) }
-        .joined(separator: "\n")
+      return lines.map { "${IFS+}" + backslashed(String($0), ["\\", "$", "`"]) }.joined(separator: "\n")
     }
   }
 
-  private static let specialInDoubleQuotes = Set("\\$`\"".utf8)
-  private static let specialInHereDocument = Set("\\$`".utf8)
+  private func backslashed(_ text: String, _ special: [Unicode.Scalar]) -> String {
+    escaped(text) { special.contains($0) ? "\\\($0)" : nil }
+  }
 
   private func refuseOption(
     _ value: String, _ startsWord: Bool, _ afterDoubleDash: Bool
@@ -144,13 +144,4 @@ extension ShellTemplate.Use {
     let isWord = value.utf8.allSatisfy(\.isLetter)
     return value.utf8.allSatisfy(isPlain) && !(isWord && quotesLetters)
   }
-}
-
-private func escaped(_ text: String, _ special: Set<UInt8>) -> String {
-  var bytes: [UInt8] = []
-  for byte in text.utf8 {
-    if special.contains(byte) { bytes.append(UInt8(ascii: "\\")) }
-    bytes.append(byte)
-  }
-  return String(decoding: bytes, as: UTF8.self)
 }

@@ -11,16 +11,6 @@ package struct TextTemplate: Hashable, Sendable {
     parts.compactMap { if case .reference(let reference, _, _) = $0 { reference } else { nil } }
   }
 
-  /// The text, if it contains no references.
-  package var literal: String? {
-    var result = ""
-    for part in parts {
-      guard case .text(let text) = part else { return nil }
-      result += text
-    }
-    return result
-  }
-
   /// Leaves invalid references out of the template, so that all problems can be reported.
   package static func parse(_ text: String) -> (template: TextTemplate, problems: [TemplateProblem]) {
     let bytes = Array(text.utf8)
@@ -33,12 +23,7 @@ package struct TextTemplate: Hashable, Sendable {
       literal = []
     }
     while position < bytes.count {
-      guard bytes[position] == UInt8(ascii: "$") else {
-        literal.append(bytes[position])
-        position += 1
-        continue
-      }
-      switch DollarForm.at(position, in: bytes) {
+      switch bytes[position] == UInt8(ascii: "$") ? DollarForm.at(position, in: bytes) : .plain {
       case .escapedBrace:
         literal += "${".utf8
         position += 3
