@@ -67,6 +67,16 @@ import Testing
     #expect(value == 200)
   }
 
+  @Test(arguments: [
+    ("", ".a|", "."), ("\"", "\\(.)", "\""), ("{", "a:1,", "}"), (". as [", "$a,", "$b] | ."),
+  ])
+  func evaluatesLongChainsOnASmallStack(start: String, link: String, end: String) {
+    let text = start + String(repeating: link, count: 5000) + end
+    var value: Value?
+    #expect(onSmallStack { value = try? Query.compile(text).firstValue(.null) })
+    #expect(value != nil)
+  }
+
   @Test func stopsAtEachLimit() throws {
     var limits = QueryLimits()
     limits.steps = 100

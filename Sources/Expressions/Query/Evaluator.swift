@@ -9,12 +9,15 @@ final class Evaluator {
   let limits: QueryLimits
   private var steps = 0
   private var depth = 0
+  /// The nested calls of `passOn`. They use the stack too, but do not count for the limit of depth.
+  private var chain = 0
   private var lastStop = Evaluator.wholeQuery
   var expressions: [Value: RegularExpression] = [:]
 
   static let wholeQuery = 0
   /// Deeper evaluations continue on a larger stack, because a thread of Swift's pool has only 512 KB.
   private static let shallowDepth = 40
+  private static let shallowChain = 100
   private static let deepStackBytes = 256 << 20
 
   /// Whether to pass on the last value of a part only after the part has returned, which keeps long chains flat. Later
@@ -113,13 +116,22 @@ final class Evaluator {
 
   /// The same as `evaluate`, but it may pass on the last value late.
   func values(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
-    if case .literal(let value) = node.kind { return try emit(value) }
+    if case .literal(let value) = node.kind, mayChain { return try passOn(value, emit) }
     try deferringLast(node, item, scope, emit)
+  }
+
+  /// A longer chain must go through `evaluate`, which moves it to the large stack.
+  private var mayChain: Bool { chain < Self.shallowChain || depth >= Self.shallowDepth }
+
+  private func passOn(_ value: Value, _ emit: Emit) throws {
+    chain += 1
+    defer { chain -= 1 }
+    try emit(value)
   }
 
   /// Passes on each value when the next one arrives, and the last one after the node has returned.
   private func deferringLast(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
-    guard defersLast, node.height > 1 else { return try evaluate(node, item, scope, emit) }
+    guard defersLast, node.height > 1, mayChain else { return try evaluate(node, item, scope, emit) }
     var waiting: Value?
     do {
       try evaluate(node, item, scope) { next in
@@ -128,9 +140,9 @@ final class Evaluator {
       }
     } catch {
       // Pass on the last value before the error.
-      if let ready = waiting { try emit(ready) }
+      if let ready = waiting { try passOn(ready, emit) }
       throw error
     }
-    if let ready = waiting { try emit(ready) }
+    if let ready = waiting { try passOn(ready, emit) }
   }
 }
