@@ -11,12 +11,13 @@ enum Native {
   static let table: [String: Function] = {
     let simple = [typeFunctions, mathFunctions, textFunctions, arrayFunctions, entryFunctions, dateFunctions]
     let others = [flowFunctions, iterationFunctions, orderFunctions, patternFunctions]
-    return (simple.map { $0.mapValues(function) } + others).reduce([:]) { $0.merging($1) { $1 } }
+    return (simple.map { $0.mapValues(function) } + others).reduce(into: [:]) { $0.merge($1) { $1 } }
   }()
 
   /// The last argument is the outer loop, as in jq.
   static func function(_ compute: @escaping ValueFunction) -> Function {
     { call, emit in
+      if call.arguments.isEmpty { return try emit(compute(call.item, [], call.evaluator)) }
       try call.combinations(of: call.arguments.indices.reversed()) {
         try emit(compute(call.item, $0, call.evaluator))
       }

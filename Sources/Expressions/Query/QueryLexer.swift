@@ -75,7 +75,9 @@ struct QueryLexer {
       if scanner.take("$") { return .variable(qualifiedName()) }
       if scanner.take("@") { return .format("@" + name()) }
     }
-    if let symbol = Self.symbols.first(where: { scanner.take($0) }) { return .symbol(symbol) }
+    for symbol in Self.symbols where symbol.utf8.first == byte && scanner.take(symbol) {
+      return .symbol(symbol)
+    }
     let scalar = Unicode.Scalar(byte)
     let shown = (0x21..<0x7F).contains(byte) ? "'\(scalar)'" : "this character"
     throw QueryError(

@@ -106,7 +106,8 @@ extension QueryParser {
   mutating func string() throws(QueryError) -> Node {
     let start = current.span.start
     let format = try format()
-    let formatting = Native.function { _, values, evaluator in .string(try format.apply(values[0], evaluator))
+    let formatting: Native.Function = { call, emit in
+      try call.values(0) { try emit(.string(format.apply($0, call.evaluator))) }
     }
     guard case .string(let pieces) = current.kind else {
       return try node(.builtIn(formatting, arguments: [Node(.identity, .hidden)]), from: start)
