@@ -76,7 +76,7 @@ extension Bench {
     }
   }
 
-  func owed() throws -> [String: String] {
+  func stillToUndo() throws -> [String: String] {
     Dictionary(try replay().machine.stillToUndo.map { ($0.task.step.rawValue, $0.reason) }) { first, _ in
       first
     }

@@ -115,7 +115,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
       (.undone, .differs(["missing: n3"]), 6), (.undone, .unknown(reason: "no member is reachable"), 6),
       (.nothingToUndo(why: "it never came"), .restored, 5),
     ])
-  func owed(_ outcome: UndoOutcome, _ restoration: Restoration, _ exit: Int) throws {
+  func stillToUndo(_ outcome: UndoOutcome, _ restoration: Restoration, _ exit: Int) throws {
     var run = try machine()
     try run.start("first")
     try run.finish("first", .failed(reason: "no"))

@@ -131,11 +131,11 @@ final class Simulation {
 
   /// Resumes the run in a new process, from the content of the disk.
   func resume(_ death: Controller.Death? = nil, fault: MountedDisk.Fault? = nil) throws -> End {
-    try takeUp(death, fault: fault)
+    try reopen(death, fault: fault)
   }
 
   /// `rollsBack`: roll the run back, even if it has ended.
-  private func resume(
+  private func reopen(
     _ death: Controller.Death? = nil, fault: MountedDisk.Fault? = nil, rollsBack: Bool = false
   ) throws -> End {
     world.controller?.die()
@@ -210,7 +210,7 @@ final class Simulation {
         if world.happens(300) { world.losePower() }
         end = life < lives ? try resume(death(), fault: fault()) : try resume()
       case .ended(let exit) where isWantedBack(exit):
-        end = try life < lives ? takeUp(death(), fault: fault(), rollsBack: true) : takeUp(rollsBack: true)
+        end = try life < lives ? reopen(death(), fault: fault(), rollsBack: true) : reopen(rollsBack: true)
       case .ended(.interrupted): end = try resume(life < lives ? death() : nil)
       case .ended, .neverBegan: return end
       }
