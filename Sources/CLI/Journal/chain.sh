@@ -4,6 +4,7 @@ LC_ALL=C
 number=0
 previous=0000000000000000000000000000000000000000000000000000000000000000
 seen=${2:+no}
+# shellcheck disable=SC2094 # both programs only read the file
 if ! tr -d '\000' < "$1" | cmp -s - "$1"; then echo "it holds bytes that are zero"; exit 1; fi
 while IFS= read -r line; do
   body=${line%,\"hash\":*}
