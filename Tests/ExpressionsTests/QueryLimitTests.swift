@@ -77,6 +77,13 @@ import Testing
     #expect(value != nil)
   }
 
+  @Test func replacesThousandsOfMatchesOnASmallStack() {
+    let text = Value.string(String(repeating: "a", count: 4000))
+    var value: Value?
+    #expect(onSmallStack { value = try? Query.compile(#"gsub("a"; "b") | length"#).firstValue(text) })
+    #expect(value == 4000)
+  }
+
   @Test func stopsAtEachLimit() throws {
     var limits = QueryLimits()
     limits.steps = 100

@@ -35,10 +35,18 @@ extension Native {
 
   /// The last replacement is the outer loop, as in jq.
   private static func combine(_ edits: ArraySlice<Edit>, _ rest: Value, _ call: Call, _ emit: Emit) throws {
-    guard let last = edits.last else { return try emit(rest) }
-    for replacement in last.replacements {
-      let head = try call.evaluator.add(.string(last.kept), replacement)
-      try combine(edits.dropLast(), try call.evaluator.add(head, rest), call, emit)
+    // No recursion: a node's output may have thousands of matches.
+    var open = [(edits: edits, head: Value.null, rest: rest)]
+    while let (edits, head, rest) = open.popLast() {
+      try call.evaluator.charge()
+      let text = try call.evaluator.add(head, rest)
+      guard let last = edits.last else {
+        try emit(text)
+        continue
+      }
+      open += try last.replacements.map {
+        (edits.dropLast(), try call.evaluator.add(.string(last.kept), $0), text)
+      }.reversed()
     }
   }
 
