@@ -13,7 +13,7 @@ import Testing
     var head: String
     /// The exit code, if the run had ended.
     var exit: Int?
-    var owed = 0
+    var stillToUndo = 0
     var kinds: Set<String>
     var testDescription: String { name }
   }
@@ -25,7 +25,7 @@ import Testing
       kinds: ["signed", "intended", "finished"]),
     Sample(
       name: "v1/owed", head: "14:e3da1bc9e0d23d60d2adf35dbd4e8b95630bd51c8e93cca35e9190b1fe0b24a1", exit: 6,
-      owed: 1,
+      stillToUndo: 1,
       kinds: ["confirmed", "unwinding", "undo-intended", "undo-finished", "compared"]),
     Sample(
       name: "v1/resumed", head: "11:22582c2c99d7315b3fda5340307e47050e58002cea142ba8c87b6f134c89b468",
