@@ -1,3 +1,4 @@
+import Model
 import Lab
 import Platform
 import TestSupport
