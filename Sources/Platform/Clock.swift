@@ -34,41 +34,31 @@ package struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertibl
   /// Clamps to the years 0000 to 9999, because the year has four digits.
   package func write(into out: inout [UInt8]) {
     let clamped = min(max(millisecondsSince1970, -62_167_219_200_000), 253_402_300_799_999)
-    let millisecond = (clamped % 1000 + 1000) % 1000
-    let time = unsafe calendar(time_t((clamped - millisecond) / 1000))
-    let start = out.count
-    out.append(contentsOf: Self.zero)
-    func write(_ number: Int32, endingAt end: Int) {
-      var (rest, place) = (number, start + end)
-      while rest > 0 {
-        out[place] += UInt8(rest % 10)
-        (rest, place) = (rest / 10, place - 1)
-      }
+    let (second, millisecond) = floorDivide(clamped, 1000)
+    let (day, secondOfDay) = floorDivide(second, 86_400)
+    let date = CivilDate(daysSince1970: day)
+    unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { text in
+      unsafe writePadded(date.year, digits: 4, at: 0, then: "-", into: text)
+      unsafe writePadded(date.month, digits: 2, at: 5, then: "-", into: text)
+      unsafe writePadded(date.day, digits: 2, at: 8, then: "T", into: text)
+      unsafe writePadded(secondOfDay / 3600, digits: 2, at: 11, then: ":", into: text)
+      unsafe writePadded(secondOfDay / 60 % 60, digits: 2, at: 14, then: ":", into: text)
+      unsafe writePadded(secondOfDay % 60, digits: 2, at: 17, then: ".", into: text)
+      unsafe writePadded(millisecond, digits: 3, at: 20, then: "Z", into: text)
+      unsafe out.append(contentsOf: text)
     }
-    write(unsafe time.tm_year + 1900, endingAt: 3)
-    write(unsafe time.tm_mon + 1, endingAt: 6)
-    write(unsafe time.tm_mday, endingAt: 9)
-    write(unsafe time.tm_hour, endingAt: 12)
-    write(unsafe time.tm_min, endingAt: 15)
-    write(unsafe time.tm_sec, endingAt: 18)
-    write(Int32(millisecond), endingAt: 22)
   }
-
-  private static let zero = Array("0000-00-00T00:00:00.000Z".utf8)
 
   /// Reads exactly the form that `description` writes; nil for anything else, such as the 30th of February.
   package init?(_ text: String) {
     let digits = text.utf8.filter { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
     guard text.utf8.count == 24, digits.count == 17 else { return nil }
-    func number(_ range: Range<Int>) -> Int32 {
-      digits[range].reduce(0) { $0 * 10 + Int32($1 - UInt8(ascii: "0")) }
+    func number(_ range: Range<Int>) -> Int64 {
+      digits[range].reduce(0) { $0 * 10 + Int64($1 - UInt8(ascii: "0")) }
     }
-    var time = unsafe tm()
-    unsafe (time.tm_year, time.tm_mon, time.tm_mday) = (
-      number(0..<4) - 1900, number(4..<6) - 1, number(6..<8)
-    )
-    unsafe (time.tm_hour, time.tm_min, time.tm_sec) = (number(8..<10), number(10..<12), number(12..<14))
-    self.init(millisecondsSince1970: Int64(unsafe timegm(&time)) * 1000 + Int64(number(14..<17)))
+    let days = CivilDate(year: number(0..<4), month: number(4..<6), day: number(6..<8)).daysSince1970
+    let seconds = days * 86_400 + number(8..<10) * 3600 + number(10..<12) * 60 + number(12..<14)
+    self.init(millisecondsSince1970: seconds * 1000 + number(14..<17))
     guard description == text else { return nil }
   }
 }
@@ -97,16 +87,58 @@ extension Timestamp {
 
   /// The moment at which the local clock shows this date and time.
   private var takenAsLocal: Timestamp {
-    var parts = unsafe calendar(time_t(millisecondsSince1970 / 1000))
+    var seconds = time_t(millisecondsSince1970 / 1000)
+    var parts = unsafe tm()
+    unsafe gmtime_r(&seconds, &parts)
     unsafe parts.tm_isdst = -1
     return Timestamp(millisecondsSince1970: Int64(unsafe mktime(&parts)) * 1000)
   }
 }
 
-/// The date and time in UTC.
-private func calendar(_ secondsSince1970: time_t) -> tm {
-  var seconds = secondsSince1970
-  var parts = unsafe tm()
-  unsafe gmtime_r(&seconds, &parts)
-  return unsafe parts
+/// The proleptic Gregorian calendar, counted in eras of 400 years. They start in March, so that the leap day is last.
+/// `gmtime_r` cannot replace it: with some values of `TZ`, it counts leap seconds.
+private struct CivilDate {
+  var year: Int64
+  var month: Int64
+  var day: Int64
+
+  init(year: Int64, month: Int64, day: Int64) {
+    self.year = year
+    self.month = month
+    self.day = day
+  }
+
+  init(daysSince1970: Int64) {
+    let (era, dayOfEra) = floorDivide(daysSince1970 + 719_468, 146_097)
+    let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
+    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
+    let marchMonth = (5 * dayOfYear + 2) / 153
+    day = dayOfYear - (153 * marchMonth + 2) / 5 + 1
+    month = marchMonth < 10 ? marchMonth + 3 : marchMonth - 9
+    year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
+  }
+
+  var daysSince1970: Int64 {
+    let (era, yearOfEra) = floorDivide(month <= 2 ? year - 1 : year, 400)
+    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
+    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+  }
+}
+
+/// Writes at a fixed place in the text, so that the caller can append the whole text at once.
+private func writePadded(
+  _ number: Int64, digits: Int, at start: Int, then separator: Unicode.Scalar,
+  into text: UnsafeMutableBufferPointer<UInt8>
+) {
+  var rest = number
+  for place in (start..<start + digits).reversed() {
+    unsafe text[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
+    rest /= 10
+  }
+  unsafe text[start + digits] = UInt8(truncatingIfNeeded: separator.value)
+}
+
+private func floorDivide(_ dividend: Int64, _ divisor: Int64) -> (quotient: Int64, remainder: Int64) {
+  let (quotient, remainder) = dividend.quotientAndRemainder(dividingBy: divisor)
+  return remainder < 0 ? (quotient - 1, remainder + divisor) : (quotient, remainder)
 }

@@ -60,8 +60,12 @@ package enum PatientOutput {
   private static func writePending() {
     while true {
       let bytes = take()
-      if bytes.isEmpty { usleep(10_000) }
-      do { try StandardStream.error.write(bytes) } catch { return state.withLock { $0.isGone = true } }
+      do {
+        if bytes.isEmpty { usleep(10_000) } else { try StandardStream.error.write(bytes) }
+      } catch {
+        state.withLock { $0.isGone = true }
+        return
+      }
     }
   }
 }

@@ -15,10 +15,7 @@ package func createFile(_ path: String, with bytes: [UInt8], mode: mode_t = 0o60
 private func put(_ bytes: [UInt8], at path: String, mode: mode_t, keepingOther: Bool) throws(SystemError) {
   let directory = try openDirectory(Path.parent(of: path))
   let name = Path.name(of: path)
-  guard fileKind(path, followingLinks: false) != .symbolicLink else {
-    throw SystemError(
-      "replace", path, code: ELOOP, reason: "it is a symbolic link, and belay never writes through one")
-  }
+  try refuseSymbolicLink(name, in: directory, shownAs: path)
   let temporary = ".\(name).\(randomHex(digits: 12)).tmp"
   let file = try directory.open(child: temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: mode)
   do throws(SystemError) {
@@ -50,4 +47,18 @@ package func append(_ lines: [String], to path: String) throws(SystemError) {
   let file = try FileDescriptor.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC)
   try file.writeAll(Array((start + lines.map { $0 + "\n" }.joined()).utf8))
   try file.sync()
+}
+
+private func refuseSymbolicLink(
+  _ name: String, in directory: borrowing FileDescriptor, shownAs path: String
+) throws(SystemError) {
+  var status = stat()
+  guard unsafe fstatat(directory.rawValue, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
+    if errno == ENOENT { return }
+    throw SystemError.last("examine", path)
+  }
+  guard status.st_mode & S_IFMT != S_IFLNK else {
+    throw SystemError(
+      "replace", path, code: ELOOP, reason: "it is a symbolic link, and belay never writes through one")
+  }
 }

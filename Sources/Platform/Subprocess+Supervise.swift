@@ -64,7 +64,8 @@ private final class PipeEnd {
 
   /// belay may run with stdin closed. A pipe numbered 0 to 2 gets a higher number, or the child would overwrite it.
   init(_ given: Int32) {
-    descriptor = given < 3 ? max(given, fcntl(given, F_DUPFD, 3)) : given
+    let higher = given < 3 ? fcntl(given, F_DUPFD_CLOEXEC, 3) : -1
+    descriptor = higher >= 0 ? higher : given
     if descriptor != given { Glibc.close(given) }
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
   }
