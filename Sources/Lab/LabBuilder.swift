@@ -18,7 +18,8 @@ struct LabBuilder {
     }
     progress("every node answers ssh; waiting until the cluster takes changes of its members")
     try await wait(
-      for: record.members, to: "become ready", atMost: .seconds(record.standIn == nil ? 60 : 240)
+      for: record.members, to: "get \(record.system) ready",
+      atMost: .seconds(record.standIn == nil ? 60 : 480)
     ) {
       try await record.standIn == nil ? refusalOfEtcd(on: $0) : failure(of: "standin ready", on: $0)
     }
@@ -94,16 +95,17 @@ struct LabBuilder {
     for nodes: [LabRecord.Node], to goal: String, atMost limit: Duration,
     _ obstacle: (LabRecord.Node) async throws -> String?
   ) async throws {
+    let deadline = ContinuousClock.now + limit
     for node in nodes {
       var last: String?
-      _ = try await poll(atMost: limit, every: .milliseconds(200)) {
+      _ = try await poll(atMost: deadline - .now, every: .milliseconds(200)) {
         last = try await obstacle(node)
         return last == nil
       }
       if let last {
         throw LabError(
           "\(node.name) did not \(goal) in time; it said last: \(last)",
-          help: "its boot log is \(files.log(of: node.name))")
+          help: "its log is \(files.log(of: node.name))")
       }
     }
   }

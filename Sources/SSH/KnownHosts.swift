@@ -43,6 +43,7 @@ struct KnownHosts {
       1..., text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false))
     {
       var fields = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
+      if fields.first?.hasPrefix("#") == true { continue }
       let marker = fields.first?.hasPrefix("@") == true ? fields.removeFirst() : nil
       guard fields.count >= 3, !fields[0].hasPrefix("#"),
         [nil, "@revoked", "@cert-authority"].contains(marker)
@@ -67,7 +68,10 @@ struct KnownHosts {
     var keys = named[name] ?? []
     for line in patterns where matches(line.hosts, name) { keys.append(line.key) }
     let bytes = Array(name.utf8)
-    for index in hashed.indices where hashed[index].name.matches(bytes) { keys.append(hashed[index].key) }
+    for index in hashed.indices
+    where hashed[index].name.matches(bytes) && hashed[index].key.fingerprint != nil {
+      keys.append(hashed[index].key)
+    }
     return keys
   }
 

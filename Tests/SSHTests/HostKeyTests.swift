@@ -67,11 +67,11 @@ extension SSHTests {
       #expect(failure?.message.contains("no host key of a type") == true)
     }
 
-    @Test func refusesARevokedKey() async throws {
+    @Test(arguments: ["*", "#old,*"]) func refusesARevokedKey(hosts: String) async throws {
       let server = try SSHDFixture()
       let known = try server.knownHosts()
       try FixtureFiles.write(
-        known + "@revoked * " + known.split(separator: " ").dropFirst().joined(separator: " "),
+        known + "@revoked \(hosts) " + known.split(separator: " ").dropFirst().joined(separator: " "),
         to: server.knownHostsFile)
       let failure = await failure(of: server.transport())
       #expect(failure?.kind == .hostKeyChanged)
