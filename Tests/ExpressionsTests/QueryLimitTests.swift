@@ -6,6 +6,8 @@ import Testing
 /// No query may hang, crash or fill the memory, whatever it says.
 @Suite(.serialized) struct QueryLimitTests {
   @Test(arguments: [
+    "def f: \"\\(f)" + String(repeating: "\\(.)", count: 200) + "\"; f",
+    "def f: {" + String(repeating: "a:1,", count: 1000) + "b:f}; f",
     "def f: f; f", "def f: f, 1; f", "def f: [f]; f", "def f(x): f(x | x); f(.)", "def f: 1 + f; f",
     "def f: {a: f}; f", "def f: \"\\(f)\"; f", "def f: . as $x | f; f", "def f: try f; f",
     "def f: if true then f else 1 end; f", "def f(g): g | f(g); f(.)", "[range(1e9)]", "[range(0; 1; 1e-12)]",
@@ -73,8 +75,8 @@ import Testing
   func evaluatesLongChainsOnASmallStack(start: String, link: String, end: String) {
     let text = start + String(repeating: link, count: 5000) + end
     var value: Value?
-    #expect(onSmallStack { value = try? Query.compile(text).firstValue(.null) })
-    #expect(value != nil)
+    #expect(onSmallStack { value = try? Query.compile("[\(text)] | length").firstValue(.null) })
+    #expect(value == 1)
   }
 
   @Test func replacesThousandsOfMatchesOnASmallStack() {

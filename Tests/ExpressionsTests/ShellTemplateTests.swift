@@ -193,7 +193,6 @@ import Testing
     #expect(problems.isEmpty)
     #expect(template.references.map(\.path) == [["node", "name"], ["a", "b-c", "0"]])
     #expect(template.render { "<\($0.text)>" } == "name: '<node.name>' ${HOME} $x <a.b-c.0>é")
-    #expect(!template.references.isEmpty)
     #expect(TextTemplate.parse("plain $${x}").template.parts == [.text("plain ${x}")])
   }
 

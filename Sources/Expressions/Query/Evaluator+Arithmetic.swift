@@ -94,9 +94,9 @@ extension Evaluator {
       try charge(text.utf8.count >> 3)
       return .array(text.unicodeScalars.map { .string(String($0)) })
     }
-    let parts = pieces(of: text, between: byteRanges(of: separator, in: text))
-    try charge(parts.count)
-    return .array(parts)
+    let ranges = byteRanges(of: separator, in: text, limit: limits.steps)
+    try charge(ranges.count + 1)
+    return .array(pieces(of: text, between: ranges))
   }
 
   // MARK: Sizes

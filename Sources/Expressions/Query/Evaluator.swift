@@ -9,7 +9,7 @@ final class Evaluator {
   let limits: QueryLimits
   private var steps = 0
   private var depth = 0
-  /// The nested calls of `passOn`. They use the stack too, but do not count for the limit of depth.
+  /// The nested calls of `passOn`. They use less stack than an evaluation, so three times as many are allowed.
   private var chain = 0
   private var lastStop = Evaluator.wholeQuery
   var expressions: [Value: RegularExpression] = [:]
@@ -126,6 +126,9 @@ final class Evaluator {
   private func passOn(_ value: Value, _ emit: Emit) throws {
     chain += 1
     defer { chain -= 1 }
+    guard chain / 3 <= limits.depth else {
+      throw exceeded("the query nests more than \(limits.depth) evaluations")
+    }
     try emit(value)
   }
 
