@@ -63,10 +63,9 @@ struct EvidenceBundle {
   private func instructions(for plan: Plan) -> String {
     func has(_ name: String) -> Bool { files.contains { $0.name.hasPrefix(name) } }
     func quoted(_ text: String) -> String { "`\(visible(text).replacing("`", with: "'"))`" }
-    // By the beginning of their headings in verify.md.
-    let optionalSections = [
-      "The files are": has("sources/"), "The seals fit": has("seals/"),
-      "The plan was made": plan.approval != nil || has("approvals/"),
+    let conditions = [
+      "{if sources} ": has("sources/"), "{if seals} ": has("seals/"),
+      "{if approvals} ": plan.approval != nil || has("approvals/"),
     ]
     let signers =
       has("allowed_signers")
@@ -75,7 +74,12 @@ struct EvidenceBundle {
     let noSeal =
       "There is no seal in this bundle: without a `HEAD` of your own, a journal that was cut or rewritten as a whole looks sound."
     let body = String(decoding: PackageResources.verify_md, as: UTF8.self).split(separator: "\n## ")
-      .filter { section in optionalSections.first { section.hasPrefix($0.key) }?.value ?? true }
+      .compactMap { section in
+        guard let (mark, holds) = conditions.first(where: { section.hasPrefix($0.key) }) else {
+          return section
+        }
+        return holds ? section.dropFirst(mark.count) : nil
+      }
       .joined(separator: "\n## ").replacing("{head}", with: head.description)
       .replacing("{signers}", with: signers).replacing("{seals}", with: has("seals/") ? "" : noSeal)
     return "# How to check the evidence of run \(quoted(run.rawValue))\n\n\(body)\n"
@@ -125,8 +129,11 @@ struct EvidenceBundle {
     do throws(SystemError) {
       let list = try readFile(
         Path.normalized(path, from: replay.start.directory), limit: AllowedSigners.sizeLimit)
-      if sha256(list).hex == used { return files.append(("allowed_signers", list)) }
-      leftOut.append("\(path): the list of signers has changed since belay checked the approvals")
+      if sha256(list).hex == used {
+        files.append(("allowed_signers", list))
+      } else {
+        leftOut.append("\(path): the list of signers has changed since belay checked the approvals")
+      }
     } catch {
       leftOut.append(error.description)
     }
