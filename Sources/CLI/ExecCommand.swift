@@ -29,6 +29,7 @@ extension Command {
     }
     await transport.close()
     let groups = Dictionary(grouping: replies, by: \.answer).mapValues { $0.map(\.node) }
+    // The most frequent answer comes first: `--diff` compares the others with it.
     let answers = replies.map(\.answer).withoutRepetitions.map { (answer: $0, nodes: groups[$0] ?? []) }
       .sorted { $0.nodes.count > $1.nodes.count }
     for (index, (answer, nodes)) in answers.enumerated() {

@@ -99,7 +99,10 @@ package struct Receipt: Sendable, Hashable {
       case (_, "forgotten"): .unknown(reason: "the node deleted its receipt after \(daysKept) days")
       default: .unknown(reason: "its process on the node died before it ended")
       }
-    return (state, ["never", "outranked"].contains(words[1]) ? CapturedOutput() : rest)
+    switch state {
+    case .never, .outranked: return (state, CapturedOutput())
+    default: return (state, rest)
+    }
   }
 
   /// Must match receipt.sh.
@@ -107,7 +110,7 @@ package struct Receipt: Sendable, Hashable {
 }
 
 extension Receipt.Progress {
-  /// Nil if the node is unreachable.
+  /// Nil if the node gave no readable answer.
   package init?(_ result: CommandResult) {
     let bytes = result.stdout.bytes
     guard result.exit.isSuccess, let newline = bytes.firstIndex(of: UInt8(ascii: "\n")) else { return nil }

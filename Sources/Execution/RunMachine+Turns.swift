@@ -24,8 +24,9 @@ extension RunMachine {
 
   /// The finished turns. They stay done after a failure or Ctrl-C. Only `belay rollback` undoes them.
   package var keptTurns: [PlannedTurn] {
+    guard reopening == nil else { return [] }
     let open = Set(openTurns)
-    return reopening == nil ? turns(withStep: isDoneAct).filter { !open.contains($0) } : []
+    return turns(withStep: isDoneAct).filter { !open.contains($0) }
   }
 
   /// Whether the step is an act that was done on at least one node. False if the operator left out its turn.

@@ -12,7 +12,8 @@ extension RunMachine {
   }
 
   func stateAfterFailure(of task: TaskKey, _ reason: String) -> TaskState {
-    let mayRetry = phase == .forward && retries[task, default: 0] < step(task.step)?.retries?.times ?? 0
+    let limit = step(task.step)?.retries?.times ?? 0
+    let mayRetry = phase == .forward && retries[task, default: 0] < limit
     return mayRetry ? .retryable(reason: reason) : .failed(reason: reason, mayHaveActed: true)
   }
 

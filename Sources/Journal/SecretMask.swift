@@ -37,6 +37,7 @@ package struct SecretMask: Sendable {
   package func apply(_ bytes: [UInt8]) -> [UInt8] {
     if isEmpty || bytes.count < shortestForm { return bytes }
     var out: [UInt8] = []
+    // Zero until the first match: no form is empty.
     var endOfMatch = 0
     for start in bytes.indices {
       let forms = formsByFirstByte[Int(bytes[start])]

@@ -77,11 +77,11 @@ struct DecimalDigits: Comparable {
       isNegative = sign == UInt8(ascii: "-")
       rest = rest.dropFirst()
     }
-    let whole = rest.prefix(while: isDigit)
+    let whole = rest.prefix(while: \.isDigit)
     rest = rest.dropFirst(whole.count)
     digits.append(contentsOf: whole)
     if rest.first == UInt8(ascii: ".") {
-      let fraction = rest.dropFirst().prefix(while: isDigit)
+      let fraction = rest.dropFirst().prefix(while: \.isDigit)
       rest = rest.dropFirst(1 + fraction.count)
       digits.append(contentsOf: fraction)
     }
@@ -97,7 +97,7 @@ struct DecimalDigits: Comparable {
     guard let mark = text.first else { return 0 }
     var digits = text.dropFirst()
     if digits.first == UInt8(ascii: "-") || digits.first == UInt8(ascii: "+") { digits = digits.dropFirst() }
-    guard mark | 0x20 == UInt8(ascii: "e"), !digits.isEmpty, digits.allSatisfy(isDigit),
+    guard mark | 0x20 == UInt8(ascii: "e"), !digits.isEmpty, digits.allSatisfy(\.isDigit),
       digits.drop(while: { $0 == UInt8(ascii: "0") }).count <= 9
     else { return nil }
     return Int(String(decoding: text.dropFirst(), as: UTF8.self))

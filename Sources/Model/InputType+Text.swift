@@ -42,7 +42,7 @@ extension InputType {
   /// Accepts numbers of any size, because identifiers may need 64 bits or more.
   private func wholeNumber(_ text: String) -> Value? {
     let digits = text.utf8.drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }
-    guard digits.count <= 1000, digits.allSatisfy(isDigit) else { return nil }
+    guard digits.count <= 1000, digits.allSatisfy(\.isDigit) else { return nil }
     return Value(number: text.utf8)
   }
 

@@ -194,7 +194,7 @@ package struct JSONReader: ~Copyable {
   private mutating func fourHexDigits() throws(JSONError) -> UInt16 {
     let text = String(decoding: bytes[position...].prefix(4), as: UTF8.self)
     // `UInt16(_:radix:)` would also accept a sign.
-    guard text.utf8.count == 4, text.utf8.allSatisfy({ isDigit($0) || isLetter($0) }),
+    guard text.utf8.count == 4, text.utf8.allSatisfy({ $0.isDigit || $0.isLetter }),
       let digits = UInt16(text, radix: 16)
     else { throw failure("expected four hexadecimal digits after \\u") }
     position += 4
@@ -215,7 +215,7 @@ private func isNumberByte(_ byte: UInt8) -> Bool {
 private func isJSONNumber(_ text: ArraySlice<UInt8>) -> Bool {
   var rest = text
   func digits() -> Int {
-    let count = rest.prefix(while: isDigit).count
+    let count = rest.prefix(while: \.isDigit).count
     rest = rest.dropFirst(count)
     return count
   }

@@ -2,7 +2,7 @@
 package enum Names {
   /// Names of inputs, steps, outputs and loop variables. They must work in `${…}` and `$…`.
   package static func isIdentifier(_ text: String) -> Bool {
-    isName(text, maxLength: 64, first: "_", later: "_") && !text.utf8.prefix(1).contains(where: isDigit)
+    isName(text, maxLength: 64, first: "_", later: "_") && !text.utf8.prefix(1).contains(where: \.isDigit)
   }
 
   /// Names of nodes and clusters. They must be safe in a shell and a terminal, and must not look like an option.
@@ -23,7 +23,7 @@ package enum Names {
   package static func isKebab(_ text: String) -> Bool {
     guard text.utf8.count <= 64, let first = text.utf8.first, isLowercase(first) else { return false }
     return text.split(separator: "-", omittingEmptySubsequences: false).allSatisfy { word in
-      !word.isEmpty && word.utf8.allSatisfy { isLowercase($0) || isDigit($0) }
+      !word.isEmpty && word.utf8.allSatisfy { isLowercase($0) || $0.isDigit }
     }
   }
 

@@ -54,11 +54,15 @@ extension AllowedSigners.Entry {
   /// Splits at blanks, but not between double quotes.
   private static func words(_ text: String) -> [String] {
     var isQuoted = false
-    let words = text.split { character in
-      if character == "\"" { isQuoted.toggle() }
-      return !isQuoted && (character == " " || character == "\t")
+    var words = [""]
+    for character in text {
+      switch character {
+      case "\"": isQuoted.toggle()
+      case " " where !isQuoted, "\t" where !isQuoted: words.append("")
+      default: words[words.count - 1].append(character)
+      }
     }
-    return words.map { $0.filter { $0 != "\"" } }.filter { !$0.isEmpty }
+    return words.filter { !$0.isEmpty }
   }
 }
 

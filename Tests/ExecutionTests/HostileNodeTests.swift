@@ -58,9 +58,9 @@ import Testing
       }
     }
     #expect(
-      run.text(paint: paint).contains("a       b\n")
-        && run.text(paint: paint).contains("|   ok     forged  act"), "\(run.text)")
-    #expect(run.text(paint: paint).contains("$cluster.learners | map(.name) is [\"x\\n"), "\(run.text)")
+      texts[1].contains("a       b\n")
+        && texts[1].contains("|   ok     forged  act"), "\(texts[1])")
+    #expect(texts[1].contains("$cluster.learners | map(.name) is [\"x\\n"), "\(texts[1])")
   }
 
   /// An act's own limit may be a second. An undo that was stopped by it would leave the node half changed.

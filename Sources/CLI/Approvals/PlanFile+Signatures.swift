@@ -63,8 +63,9 @@ extension PlanFile {
         "the author's signature does not prove that \(approval.author ?? "somebody") made \(path): \(why); "
           + "nothing was changed", help: PlanFile.remake)
     }
-    let files = Result { try SignatureFolder(beside: path).files() }
-    for file in try files.mapError({ Stop(.refused, "\($0); nothing was changed") }).get() {
+    let files = try Result { try SignatureFolder(beside: path).files() }
+      .mapError { Stop(.refused, "\($0); nothing was changed") }.get()
+    for file in files {
       switch file.content {
       case .success(let text): try await take(text, .approve, from: file.name)
       case .failure(let error): unusable.append((file.name, error.reason))

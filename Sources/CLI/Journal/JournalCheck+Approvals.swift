@@ -72,7 +72,8 @@ extension JournalCheck {
   {
     let what =
       signature.purpose == .author ? "the author's signature under the plan" : "an approval of the plan"
-    switch try await SSHKeygen().verify(signature.signature, of: signature.message, ifListed: allowed) {
+    switch try await SSHKeygen().verify(signature.signature, of: signature.message, allowedOrAnyKey: allowed)
+    {
     case .bad(let why):
       found.append("\(what), by \(signature.person) as the journal says, is not valid: \(why)")
       return nil
@@ -107,7 +108,7 @@ extension JournalCheck {
 
 extension SSHKeygen {
   /// Without a list of signers, this finds only the key.
-  func verify(_ signature: String, of message: String, ifListed allowed: AllowedSigners?) async throws
+  func verify(_ signature: String, of message: String, allowedOrAnyKey allowed: AllowedSigners?) async throws
     -> SignatureFinding
   {
     guard let allowed else { return try await check(signature, of: message) }

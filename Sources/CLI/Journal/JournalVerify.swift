@@ -82,7 +82,8 @@ struct JournalCheck {
       found.append("the seal is of run \(seal.run), and this journal is of run \(run)")
     }
     let keygen = SSHKeygen(forJournals: ())
-    switch try await keygen.verify(seal.signature, of: seal.message, ifListed: signers.map(Self.list)) {
+    switch try await keygen.verify(seal.signature, of: seal.message, allowedOrAnyKey: signers.map(Self.list))
+    {
     case .bad(let why): found.append("the signature of the seal is not valid: \(why)")
     case .good(let principals, let fingerprint):
       let who = principals.first.map { "by \($0), key \(fingerprint)" } ?? "with key \(fingerprint)"

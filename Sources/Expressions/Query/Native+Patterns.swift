@@ -23,6 +23,7 @@ extension Native {
   ) -> Function {
     { call, emit in
       try call.combinations(of: call.arguments.indices.reversed()) { values in
+        // Called as `(pattern; flags)`, `(pattern)` or `([pattern, flags])`.
         let parts = values.count == 2 || values[0].stringValue != nil ? values : values[0].arrayValue ?? []
         guard let pattern = parts.first else { throw failure("\(values[0].typeName) not a string or array") }
         let flags = parts.dropFirst().first ?? .null

@@ -111,7 +111,7 @@ private func findMoveBeforeBackupCheck(_ runbook: LintRunbook) -> [LintFinding] 
 private func restored(_ command: LintCommand) -> ShellCommand.Word? {
   guard command.program == "tar", command.option("-x", "--extract") != nil else { return nil }
   let cluster = command.arguments.firstIndex { $0.text.hasPrefix("-") && $0.text.hasSuffix("f") }
-  return command.value("-f", "--file") ?? cluster.flatMap(command.word)
+  return command.value("-f", "--file") ?? cluster.flatMap(command.word(after:))
 }
 
 private func reads(_ command: LintCommand, _ archive: ShellCommand.Word) -> Bool {

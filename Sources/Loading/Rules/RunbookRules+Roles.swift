@@ -13,13 +13,14 @@ extension RunbookRules {
 
   /// A loop or a call supports only the keys that control when and for which nodes it runs.
   private func checkKeysOfComposite(_ step: Step) {
+    let kind = step.call == nil ? "for" : "use"
     let own =
       step.call == nil
       ? ["for", "empty", "serial", "on_failure", "steps", "needs", "when"]
       : ["use", "with", "out", "needs", "when"]
     for key in keys(of: step) where !own.contains(key) {
       problems.error(
-        "misplaced-key", "\"\(key)\" is not allowed in a step with \"\(own[0])\"",
+        "misplaced-key", "\"\(key)\" is not allowed in a step with \"\(kind)\"",
         at: place(of: key, in: step),
         help: "such a step has \(own.joined(separator: ", ")); the rest belongs to the steps that it runs")
     }
