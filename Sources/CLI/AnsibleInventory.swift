@@ -1,7 +1,7 @@
-import Planning
-import Report
 import Model
+import Planning
 import Platform
+import Report
 
 /// The hosts of an Ansible inventory, as `ansible-inventory --list` prints them. So groups, ranges and group_vars mean
 /// exactly what Ansible means.

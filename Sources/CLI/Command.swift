@@ -1,7 +1,7 @@
-import Platform
-import Report
 import Loading
 package import Model
+import Platform
+import Report
 
 /// One command with its help, its flags and its code.
 struct Command: Sendable {

@@ -1,5 +1,5 @@
-import Report
 import Model
+import Report
 
 extension Command {
   static let completions = Command(

@@ -1,5 +1,5 @@
-import Loading
 import Execution
+import Loading
 import Model
 import Planning
 import SSH

@@ -1,6 +1,6 @@
-import Report
 import Execution
 import Model
+import Report
 import SSH
 import Transport
 

@@ -1,7 +1,7 @@
-import Planning
 import Execution
 import Loading
 import Model
+import Planning
 import Report
 
 extension Command {

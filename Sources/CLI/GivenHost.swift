@@ -1,6 +1,6 @@
-import Report
 import Model
 import Platform
+import Report
 import SSH
 
 extension GivenHost {

@@ -1,6 +1,6 @@
-import Report
 import Loading
 import Model
+import Report
 
 enum Version {
   static var line: String { "belay \(text)" }

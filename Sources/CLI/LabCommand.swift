@@ -1,7 +1,7 @@
-import Report
 import Lab
 import Model
 import Platform
+import Report
 
 extension Command {
   static let lab = Command(

@@ -1,7 +1,7 @@
-import Report
 import Model
 import Planning
 import Platform
+import Report
 
 /// The inputs on the command line, before belay knows their types.
 struct NamedInputs {

@@ -1,8 +1,8 @@
-import Report
 import Execution
 import Journal
 import Model
 import Platform
+import Report
 
 /// Tells a command or a URL of the inventory about a run (`notify:`), in a session of its own and with a time limit. So
 /// this neither delays the run nor ends with it. All output and errors go to a log.

@@ -1,7 +1,7 @@
-import Postgres
 import Execution
 import Journal
 import Model
+import Postgres
 import Report
 
 extension RunStore {

@@ -1,10 +1,10 @@
-import Planning
-import Postgres
-import Report
 import Execution
 import Journal
 import Model
+import Planning
 import Platform
+import Postgres
+import Report
 
 /// The directory `.belay/` or `$BELAY_HOME`, with journals and locks.
 struct RunStore: Sendable {

@@ -1,6 +1,6 @@
-import Report
 import Loading
 import Model
+import Report
 
 extension Session {
   /// The help of a verb or a runbook, from its own file; nil if there is none. If several systems have the verb, those of

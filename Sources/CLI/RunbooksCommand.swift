@@ -1,6 +1,6 @@
-import Report
 import Loading
 import Model
+import Report
 
 extension Command {
   static let runbooks = Command(

@@ -1,7 +1,7 @@
 import Execution
-import Platform
 import Journal
 import Model
+import Platform
 import Report
 
 extension Flag {

@@ -1,8 +1,8 @@
-import Report
 import Journal
 import Model
 import Planning
 import Platform
+import Report
 import Signing
 
 extension Flag {

@@ -1,5 +1,5 @@
-import Expressions
 import Execution
+import Expressions
 import Journal
 import Model
 import Planning

@@ -1,8 +1,7 @@
 import Loading
+import Model
 import Platform
 import Report
-import Loading
-import Model
 
 extension Session {
   func inventoryPaths(_ arguments: Arguments) -> [String] {

@@ -1,8 +1,8 @@
-import Postgres
 import Journal
-import Model
 import Loading
+import Model
 import Platform
+import Postgres
 import Report
 import Synchronization
 

@@ -1,7 +1,7 @@
-import Report
 import Execution
 import Model
 import Platform
+import Report
 import SSH
 import Transport
 

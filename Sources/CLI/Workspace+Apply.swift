@@ -1,12 +1,12 @@
-import Hashing
-import Transport
-import Postgres
 import Execution
+import Hashing
 import Journal
 import Model
 import Planning
 import Platform
+import Postgres
 import Report
+import Transport
 
 extension Workspace {
   /// Closes the connections after `body`, even if it throws.

@@ -1,6 +1,6 @@
-import Report
 import Model
 import Planning
+import Report
 
 extension Workspace {
   /// The guards that the operator overrides: those of `system.yaml` and of its groups, never the quorum guard.

@@ -1,10 +1,10 @@
-import Report
 import Execution
 import Hashing
 import Loading
 import Model
 import Planning
 import Platform
+import Report
 import SSH
 import Transport
 

@@ -1,5 +1,5 @@
-import NodeScripts
 package import Model
+import NodeScripts
 package import Transport
 
 /// Whether a node has what a run needs: a login, programs, a writable directory, room, and the right time.

@@ -1,5 +1,5 @@
-import Model
 package import Acts
+import Model
 import Platform
 package import Transport
 

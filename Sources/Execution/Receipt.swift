@@ -1,5 +1,5 @@
-import NodeScripts
 package import Model
+import NodeScripts
 package import Transport
 
 /// A node's record of one attempt at an act. The node claims it once, runs the act in a process that outlives the

@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 /// `# belay: allow RULE because REASON`: the author accepts a lint warning. The comment applies to the step, question
 /// or node that it is in or directly above.

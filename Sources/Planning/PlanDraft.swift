@@ -1,5 +1,5 @@
-import Expressions
 import Acts
+import Expressions
 import Model
 
 /// The steps of a plan, before the guards have judged them.

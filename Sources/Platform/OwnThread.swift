@@ -1,5 +1,5 @@
-internal import Glibc
 import CLinux
+internal import Glibc
 
 /// Runs the work on a new thread that takes no signals and may block. Returns errno if no thread can be started.
 package func onOwnThread(_ work: @escaping @Sendable () -> Void) -> Int32? {

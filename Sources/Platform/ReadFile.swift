@@ -1,5 +1,5 @@
-import Model
 internal import Glibc
+import Model
 
 /// Reads a whole regular file of at most `limit` bytes. Never waits for a pipe or a device.
 /// `throughLink`: whether the path may be a symbolic link. `shared`: whether all users may have write access.

@@ -1,5 +1,5 @@
-import Model
 internal import Glibc
+import Model
 
 extension Subprocess {
   /// How long a process group may take to end after SIGTERM, before it gets SIGKILL.

@@ -1,5 +1,5 @@
-package import Model
 internal import Glibc
+package import Model
 internal import Synchronization
 
 /// A program to run on this machine, with a list of arguments. No shell reads them, unless the program is one.

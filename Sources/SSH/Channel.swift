@@ -1,6 +1,6 @@
-import Model
 internal import CSSH
 import Glibc
+import Model
 import Transport
 
 /// The channel of one command or tunnel, and what has arrived on it. It keeps its session alive.

@@ -1,7 +1,7 @@
-import Platform
 internal import CSSH
 import Glibc
 import Model
+import Platform
 import Transport
 
 /// Sendable, as only the event loop uses a key once it is read.

@@ -1,5 +1,5 @@
-import Platform
 import Model
+import Platform
 import Transport
 
 /// The error messages for everything that can prevent a session.

@@ -1,6 +1,6 @@
 import Execution
-import Hashing
 import Glibc
+import Hashing
 import Journal
 import Model
 import Planning

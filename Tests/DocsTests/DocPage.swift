@@ -1,5 +1,5 @@
-import Model
 import Loading
+import Model
 import Platform
 
 /// A page of the documentation, parsed for the tests.

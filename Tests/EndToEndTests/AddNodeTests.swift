@@ -1,7 +1,7 @@
-import TestSupport
 import Lab
 import Model
 import Platform
+import TestSupport
 import Testing
 
 /// One test after the other: clusters hold elections while they are tested.

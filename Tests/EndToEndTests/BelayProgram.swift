@@ -1,5 +1,5 @@
-import Lab
 import Glibc
+import Lab
 import Model
 import Platform
 import TestSupport

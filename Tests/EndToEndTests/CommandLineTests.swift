@@ -1,7 +1,7 @@
-import TestSupport
-import Model
 import Lab
+import Model
 import Platform
+import TestSupport
 import Testing
 
 /// User errors that belay finds before it contacts a node. Needs no lab and no root.

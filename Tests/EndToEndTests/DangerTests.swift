@@ -1,6 +1,6 @@
-import TestSupport
 import Model
 import Platform
+import TestSupport
 import Testing
 
 /// Before belay changes anything, the operator must type a phrase that names the loss.

@@ -1,8 +1,8 @@
-import TestSupport
-import Model
-import Lab
 import Glibc
+import Lab
+import Model
 import Platform
+import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {

@@ -1,7 +1,7 @@
-import TestSupport
 import Lab
 import Model
 import Platform
+import TestSupport
 import Testing
 
 extension EndToEndTests.OnOneLab {

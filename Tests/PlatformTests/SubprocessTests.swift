@@ -1,5 +1,5 @@
-import Model
 import Glibc
+import Model
 @testable import Platform
 import Testing
 

@@ -1,5 +1,5 @@
-import Model
 import Journal
+import Model
 import Platform
 import TestSupport
 import Testing

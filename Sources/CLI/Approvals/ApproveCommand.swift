@@ -1,5 +1,5 @@
-import Planning
 import Model
+import Planning
 import Report
 import Signing
 

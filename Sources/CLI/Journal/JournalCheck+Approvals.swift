@@ -1,10 +1,10 @@
-import Report
 import Execution
 import Hashing
 import Journal
 import Model
 import Planning
 import Platform
+import Report
 import Signing
 
 /// Verifies the signatures of the plan in a journal again.

@@ -1,5 +1,5 @@
-import Report
 import Model
+import Report
 
 extension Flag {
   static let bundle = Flag(name: "bundle", help: "all that an auditor needs, as one tar file")

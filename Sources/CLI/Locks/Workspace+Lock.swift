@@ -1,8 +1,8 @@
-import Postgres
 import Execution
 import Model
 import Planning
 import Platform
+import Postgres
 import Report
 import Synchronization
 

@@ -1,7 +1,7 @@
-import Report
 import Model
 import Planning
 import Platform
+import Report
 
 extension Command {
   static let quorum = Command(

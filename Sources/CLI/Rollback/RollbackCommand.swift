@@ -1,10 +1,10 @@
-import Loading
-import Report
 import Acts
 import Execution
+import Loading
 import Model
 import Planning
 import Platform
+import Report
 
 extension Flag {
   static let showOnly = Flag(name: "plan", help: "show what would be undone; changes nothing")

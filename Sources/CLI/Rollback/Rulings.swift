@@ -1,6 +1,6 @@
-import Planning
 import Execution
 import Model
+import Planning
 import Platform
 
 extension Flag {

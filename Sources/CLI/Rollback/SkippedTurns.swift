@@ -1,7 +1,7 @@
-import Report
 import Execution
 import Model
 import Planning
+import Report
 
 extension Flag {
   static let skip = Flag(

@@ -1,9 +1,9 @@
-import Report
 import Execution
 import Loading
 import Model
 import Planning
 import Platform
+import Report
 import Transport
 
 /// Saved answers of a cluster, next to its `system.yaml`. `belay check` runs the system's `view` on them. The files are

@@ -1,7 +1,7 @@
 import Execution
-import Planning
 import Loading
 import Model
+import Planning
 import Platform
 import Report
 import SSH

@@ -1,7 +1,7 @@
-import Postgres
 import Journal
 import Model
 import Platform
+import Postgres
 import Report
 
 extension Flag {

@@ -1,10 +1,10 @@
-import Planning
 import Execution
-import Postgres
 import HTTP
 import Journal
 import Model
+import Planning
 import Platform
+import Postgres
 import Report
 import Signing
 

@@ -1,5 +1,5 @@
-import NodeScripts
 package import Model
+import NodeScripts
 package import Transport
 
 /// Asks the script that keeps the lock on each node.

@@ -1,5 +1,5 @@
-import Model
 internal import COnig
+import Model
 
 /// Why a regular expression does not compile, or gives up.
 package struct PatternError: Error {

@@ -1,5 +1,5 @@
-import Model
 import Expressions
+import Model
 
 /// Words that are also part of their opposite.
 private let opposites = [

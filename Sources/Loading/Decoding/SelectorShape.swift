@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 extension Shape where Result == Located<Selector> {
   static var selector: Shape {

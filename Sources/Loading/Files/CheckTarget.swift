@@ -1,5 +1,5 @@
-import YAML
 package import Model
+import YAML
 
 /// A file for `belay check`, with its format.
 package enum CheckTarget: Hashable, Sendable {

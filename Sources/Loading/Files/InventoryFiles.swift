@@ -1,5 +1,5 @@
-import YAML
 package import Model
+import YAML
 
 /// Loads the inventories at these paths. For a directory, loads all YAML files in it.
 /// `printed`: the output of the paths that are programs.

@@ -1,7 +1,7 @@
-import Platform
-import YAML
 internal import Glibc
 package import Model
+import Platform
+import YAML
 
 /// Reads a whole text file. Limits size and time, because the path may lead to anything.
 package func readTextFile(_ path: String) throws(FileProblem) -> SourceFile {

@@ -1,5 +1,5 @@
-import YAML
 package import Model
+import YAML
 
 extension RunbookLibrary {
   package var verbs: [String] { Set(entries().compactMap(verb)).sorted() }

@@ -1,5 +1,5 @@
-import YAML
 package import Model
+import YAML
 
 /// Finds runbooks, systems and templates in `<directory>/<system>/<name>.yaml`. The first directory with a match wins.
 package struct RunbookLibrary: Sendable {

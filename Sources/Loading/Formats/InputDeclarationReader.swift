@@ -1,6 +1,6 @@
-import YAML
 import Expressions
 import Model
+import YAML
 
 extension InputDeclaration {
   /// The types without their state and choices.

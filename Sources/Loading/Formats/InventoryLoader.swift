@@ -1,6 +1,6 @@
 import Lint
-import YAML
 package import Model
+import YAML
 
 /// Reads inventories and combines their clusters. `home` replaces `~`.
 package func loadInventory(_ files: [SourceFile], home: String?) -> LoadResult<Inventory> {

@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 extension InventoryReader {
   /// `groups: { zone-a: [n1, n2], zone-b: ["n[3-5]"] }`

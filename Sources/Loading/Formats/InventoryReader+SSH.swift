@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 extension InventoryReader {
   func readSSH(_ keys: inout MappingReader, inheriting outer: SSHSettings) -> SSHSettings {

@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 /// Reads `rolling:`. It becomes an ordinary loop with belay's steps around those of the author, so all rules, plans and
 /// guards apply to it.

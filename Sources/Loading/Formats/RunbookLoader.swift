@@ -1,7 +1,7 @@
-import Lint
 import Acts
-import YAML
+import Lint
 package import Model
+import YAML
 
 /// Finds the other files that a runbook may name.
 struct RunbookSurroundings {

@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 /// Steps that contain other steps: `for` repeats its own, `use` runs those of another runbook.
 extension StepReader {

@@ -1,6 +1,6 @@
 import Acts
-import YAML
 import Model
+import YAML
 
 struct StepReader {
   let id: Located<String>

@@ -1,6 +1,6 @@
-import YAML
 import Expressions
 import Model
+import YAML
 
 extension Shape where Result == DurationText {
   /// A duration, or a reference to an input that holds one.

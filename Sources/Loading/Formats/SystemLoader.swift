@@ -1,7 +1,7 @@
-import Lint
-import YAML
 import Expressions
+import Lint
 package import Model
+import YAML
 
 /// Reads and checks a `system.yaml`. `name` is the name of its directory, or nil.
 package func loadSystem(_ file: SourceFile, name: SystemName? = nil) -> LoadResult<ClusterSystem> {

@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 /// Reads `dialects: { documented: {}, actual: { node: {…}, observe: {…} } }`. Each dialect lists only its differences.
 extension SystemReader {

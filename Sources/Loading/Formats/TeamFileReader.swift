@@ -1,5 +1,5 @@
-import YAML
 package import Model
+import YAML
 
 /// `belay.yaml`: settings for all operators in a directory.
 package struct TeamFile: Sendable {

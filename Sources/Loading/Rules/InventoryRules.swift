@@ -1,5 +1,5 @@
-import YAML
 import Model
+import YAML
 
 /// Adds to each cluster the clusters that its own dependencies need. Reports unknown names and cycles.
 func followDependencies(_ clusters: [Cluster], _ problems: Problems) -> [Cluster] {

@@ -1,6 +1,6 @@
 import Acts
-import YAML
 package import Model
+import YAML
 
 /// The system and the clusters of a runbook, as far as known. Rules skip checks that need a missing part.
 package struct RunbookContext: Sendable {

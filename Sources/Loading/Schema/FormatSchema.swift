@@ -1,6 +1,6 @@
 import Acts
-import YAML
 package import Model
+import YAML
 
 /// The formats that operators write. Their JSON Schemas come from the loaders.
 package enum WrittenFormat: String, CaseIterable, Sendable {

@@ -1,5 +1,5 @@
-import Planning
 import Model
+import Planning
 
 /// A plan as one HTML file, without scripts and without requests.
 package struct PlanHTML {

@@ -1,5 +1,5 @@
-import Planning
 import Model
+import Planning
 
 /// A plan for a pull request: acts are open, checks are folded. Foreign text cannot become markup.
 package struct PlanMarkdown {

@@ -1,5 +1,5 @@
-import Planning
 import Model
+import Planning
 
 /// A run as one HTML file for an incident review, without scripts and without requests.
 package struct RunHTML {

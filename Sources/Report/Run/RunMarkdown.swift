@@ -1,5 +1,5 @@
-import Planning
 import Model
+import Planning
 
 /// A run for a ticket or a pull request: outputs are folded. Foreign text cannot become markup.
 package struct RunMarkdown {

@@ -1,5 +1,5 @@
-import Platform
 import Model
+import Platform
 
 /// Runs as metrics, for the textfile collector of Prometheus' node exporter.
 package struct RunMetrics {

@@ -1,6 +1,6 @@
-import Planning
 import Execution
 import Model
+import Planning
 import Platform
 
 /// One attempt of a task or of its undo.

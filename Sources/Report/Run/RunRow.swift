@@ -1,6 +1,6 @@
-import Planning
 package import Execution
 package import Model
+import Planning
 package import Platform
 
 /// One run in a list. The store of a team keeps it with the run, so a list needs no journals.

@@ -1,7 +1,7 @@
-import Platform
-import Planning
 package import Execution
 package import Model
+import Planning
+import Platform
 
 extension RunMachine {
   /// Nil if the run has not ended.

@@ -1,7 +1,7 @@
-import Planning
 package import Execution
 internal import Hashing
 import Model
+import Planning
 import Platform
 
 /// A run as OpenTelemetry spans, in the JSON form of OTLP. One span stands for the run, and one for each attempt of a
