@@ -124,7 +124,7 @@ package struct JSONReader: ~Copyable {
   private mutating func smallNumber() -> Double? {
     var end = position
     var whole = 0
-    while end < bytes.count, end - position < 10, isDigit(bytes[end]) {
+    while end < bytes.count, end - position < 10, bytes[end].isDigit {
       whole = whole * 10 + Int(bytes[end] &- UInt8(ascii: "0"))
       end += 1
     }

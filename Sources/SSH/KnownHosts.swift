@@ -45,7 +45,7 @@ struct KnownHosts {
       var fields = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
       if fields.first?.hasPrefix("#") == true { continue }
       let marker = fields.first?.hasPrefix("@") == true ? fields.removeFirst() : nil
-      guard fields.count >= 3, !fields[0].hasPrefix("#"),
+      guard fields.count >= 3,
         [nil, "@revoked", "@cert-authority"].contains(marker)
       else { continue }
       let hosts = fields[0]
