@@ -8,6 +8,7 @@ import Testing
   @Test(arguments: [
     "def f: \"\\(f)" + String(repeating: "\\(.)", count: 200) + "\"; f",
     "def f: {" + String(repeating: "a:1,", count: 1000) + "b:f}; f",
+    "false as $x | until($x; $x)", "1 as $x | last(while($x; $x))", "1 as $x | last(repeat($x))",
     "def f: f; f", "def f: f, 1; f", "def f: [f]; f", "def f(x): f(x | x); f(.)", "def f: 1 + f; f",
     "def f: {a: f}; f", "def f: \"\\(f)\"; f", "def f: . as $x | f; f", "def f: try f; f",
     "def f: if true then f else 1 end; f", "def f(g): g | f(g); f(.)", "[range(1e9)]", "[range(0; 1; 1e-12)]",
@@ -84,6 +85,12 @@ import Testing
     var value: Value?
     #expect(onSmallStack { value = try? Query.compile(#"gsub("a"; "b") | length"#).firstValue(text) })
     #expect(value == 4000)
+  }
+
+  @Test func takesApartManyRowsWithinTheLimit() throws {
+    let rows = Value.array(Array(repeating: ["name": "a", "labels": .null, "value": 1], count: 80_000))
+    #expect(
+      try Query.compile("reduce .[] as {$name, $labels, $value} (0; . + $value)").firstValue(rows) == 80_000)
   }
 
   @Test func stopsAtEachLimit() throws {

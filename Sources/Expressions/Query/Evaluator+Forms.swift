@@ -110,7 +110,7 @@ extension Evaluator {
   ) throws {
     guard let variable = pattern.first else { return try body(scope) }
     try values(variable.value, item, scope) { value in
-      try charge()
+      if pattern.count == 1 { try charge() }
       try bind(pattern.dropFirst(), item, Environment(variable.id, .value(value), scope), body)
     }
   }

@@ -117,6 +117,9 @@ final class Evaluator {
   /// The same as `evaluate`, but it may pass on the last value late.
   func values(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     if case .literal(let value) = node.kind, mayChain { return try passOn(value, emit) }
+    if case .local(let id, _) = node.kind, mayChain, case .value(let value)? = scope?.find(id)?.binding {
+      return try passOn(value, emit)
+    }
     try deferringLast(node, item, scope, emit)
   }
 
