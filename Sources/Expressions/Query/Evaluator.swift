@@ -17,7 +17,7 @@ final class Evaluator {
   static let wholeQuery = 0
   /// Deeper evaluations continue on a larger stack, because a thread of Swift's pool has only 512 KB.
   private static let shallowDepth = 40
-  private static let shallowChain = 100
+  private static let shallowChain = 50
   private static let deepStackBytes = 256 << 20
 
   /// Whether to pass on the last value of a part only after the part has returned, which keeps long chains flat. Later
