@@ -38,7 +38,7 @@ extension Value {
 
 /// Same result as `jsonNumber`, but faster for whole numbers.
 package func writeJSONNumber(_ number: Double, into out: inout [UInt8]) {
-  if let whole = Int64(exactly: number), whole.magnitude < 1 << 53, whole != 0 {
+  if let whole = Int64(exactly: number), whole.magnitude < 1 << 53, whole != 0 || number.sign == .plus {
     if whole < 0 { out.append(UInt8(ascii: "-")) }
     out.append(decimal: whole.magnitude)
   } else {
