@@ -4,6 +4,7 @@ Each runs without delay and with a round trip of 100 ms. The difference, divided
 program needs.
 """
 
+import itertools
 import pathlib
 import shutil
 import subprocess
@@ -26,8 +27,9 @@ def run(tools, lab, runs):
     *members, new = lab.addresses
     settings = on(lab, new, "cat /etc/default/etcd 2>/dev/null || true")
     reset(lab, members[0], new, settings)
-    found = {}
-    for round_trip in (0, ROUND_TRIP):
+    costs = {}
+    # Near and far take turns, so that a busy minute of the machine hits both.
+    for turn, round_trip in itertools.product(range(runs), (0, ROUND_TRIP)):
         with Relays(lab.addresses, lab.port, round_trip) as relays:
             config = ssh_config(lab, relays)
             environment = tools.environment | {
@@ -36,19 +38,15 @@ def run(tools, lab, runs):
                 "ANSIBLE_SSH_ARGS": f"-F {config} -o ControlMaster=auto -o ControlPersist=60s",
                 "ANSIBLE_PIPELINING": "true",
             }
-
-            def once(command):
-                try:
-                    return measure.run(tools.measure, command, environment)
-                finally:
-                    if "plan" not in command:
-                        reset(lab, members[0], new, settings)
-
-            # Only belay has a limit to meet, so the others run once.
-            found[f"{round_trip * 1000:.0f}"] = {
-                name: measure.summary([once(command) for _ in range(runs if name in (PLAN, RUN) else 1)])
-                for name, command in programs(tools, lab, members, new, config).items()}
-    return found
+            for name, command in programs(tools, lab, members, new, config).items():
+                # Only belay has a limit to meet, so the others run once.
+                if turn > 0 and name not in (PLAN, RUN):
+                    continue
+                cost = measure.run(tools.measure, command, environment)
+                costs.setdefault(f"{round_trip * 1000:.0f}", {}).setdefault(name, []).append(cost)
+                if name != PLAN:
+                    reset(lab, members[0], new, settings)
+    return {delay: {name: measure.summary(all_runs) for name, all_runs in table.items()} for delay, table in costs.items()}
 
 
 def added(found, program):
