@@ -29,11 +29,7 @@ wipe:
 observe:
   timeout: 8s
   ask:                      # these run on every member, in parallel
-    status:                 # IDs in hexadecimal, as other etcdctl commands expect them
-      run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status
-      parse:
-        lines: '^\S+, (?<id>[0-9a-f]+), (?<version>[^,]*), (?:[^,]*, )+?(?<leads>true|false), (?<learner>true|false), (?<term>\d+), (?<index>\d+), '
-    facts:                  # the same in decimal, with the leader and the cluster
+    facts:                  # the member's own state, the leader and the cluster's alarms
       run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
@@ -43,40 +39,29 @@ observe:
         etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list
       parse:
         lines: '^(?<id>[0-9a-f]+), (?<status>\w+), (?<etcd_name>[^,]*), (?<peer_url>\S*), (?<client_url>\S*), (?<learner>true|false)$'
-    numbers:
-      run: |
-        s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
-        case $s in *', false, true, '*) exit 0 ;; esac
-        etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list -w fields |
-          sed -n 's/^"ID" : //p'
-      parse:
-        lines: '^(?<number>\d+)$'
     health:                 # needs the quorum, so it proves that a voter serves
       run: |
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
         case $s in *', false, true, '*) exit 0 ;; esac
         etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint health
-    alarms:
-      run: |
-        s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
-        case $s in *', false, true, '*) exit 0 ;; esac
-        etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s alarm list
   view: |                   # a learner answers for itself but may not list the members
-    .status[0] as $status | .facts as $facts | .list as $list | .numbers as $numbers
-    | (if ($list | length) > 0 and ($list | length) == ($numbers | length)
-       then [range($list | length)] | map($list[.] + {number: $numbers[.].number})
-       else null end) as $members
+    # `facts` has decimal IDs, and other commands of etcdctl use hexadecimal ones. Arithmetic is exact for 32 bits at a time.
+    def hex:
+      reduce (explode[] - 48) as $digit ([0, 0];
+        (.[1] * 10 + $digit) as $low | [.[0] * 10 + ($low / 4294967296 | floor), $low % 4294967296])
+      | [.[] as $half | range(7; -1; -1) | (($half / pow(16; .) | floor) % 16) as $d | "0123456789abcdef"[$d:$d + 1]]
+      | join("") | sub("^0+"; "");
+    .facts as $facts | ($facts.Leader | hex) as $leader
+    | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, learner: (.learner == "true")}] else null end) as $members
     | {
         cluster: $facts.ClusterID,
-        self: $status.id,
-        term: ($status.term | tonumber),
-        index: ($status.index | tonumber),
-        healthy: (if $status.learner == "true" then $facts.Leader != "0" else .health != null end),
-        leader: (if $members == null then null
-                 else [$members[] | select(.number == $facts.Leader) | .id][0] end),
-        members: (if $members == null then null
-                  else [$members[] | . + {name: .etcd_name, learner: (.learner == "true")}] end),
-        own: {version: $status.version, alarms: .alarms}
+        self: ($facts.MemberID | hex),
+        term: ($facts.RaftTerm | tonumber),
+        index: ($facts.RaftIndex | tonumber),
+        healthy: (if $facts.IsLearner == "true" then $facts.Leader != "0" else .health != null end),
+        leader: [$members[]? | .id | select(. == $leader)][0],
+        members: $members,
+        own: {version: $facts.Version, alarms: ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", "))}
       }
   lists_dead: true          # only `member remove` takes a member from the list
   compare: '{status, version, alarms}'
