@@ -43,7 +43,7 @@ extension PostgresStore {
     do {
       for name in [Self.planName] + signatures {
         let file = name == Self.planName ? files.file(ofPlan: id) : Path.join(folder, name)
-        let text = String(decoding: try readFile(file, limit: Self.planByteLimit), as: UTF8.self)
+        let text = try readText(file, limit: Self.planByteLimit)
         let isKept = try !link.rows(Schema.addPlanFile, [id, name, text]).isEmpty
         // The same plan may be saved twice. A signature has one form only.
         guard isKept || name == Self.planName else {

@@ -6,14 +6,14 @@ enum Writer {
   static func token(in directory: String) throws(SystemError) -> String {
     let path = Path.join(directory, "writer")
     if fileKind(path) == nil {
-      let random = randomBytes(16).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+      let random = randomHex(digits: 32)
       try makeDirectory(directory)
       // In a copy of the directory, belay would write with the same token.
       let ignore = Path.join(directory, ".gitignore")
       if fileKind(ignore) == nil { try replaceFile(ignore, with: Array("*\n".utf8)) }
       try createFile(path, with: Array("\(Host.name)/\(random)".utf8))
     }
-    return String(decoding: try readFile(path, limit: 1 << 10), as: UTF8.self)
+    return try readText(path, limit: 1 << 10)
   }
 
   /// The writer of a run whose records were moved to this directory. No machine has this token.

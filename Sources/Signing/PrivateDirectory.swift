@@ -7,7 +7,7 @@ final class PrivateDirectory: Sendable {
   private let path: String
 
   init() throws(SSHKeygen.Problem) {
-    let name = randomBytes(12).map { String($0, radix: 16) }.joined()
+    let name = randomHex(digits: 24)
     let base = Host.environment("TMPDIR").flatMap { Path.isAbsolute($0) ? $0 : nil } ?? "/tmp"
     path = Path.join(base, "belay-\(name)")
     guard unsafe mkdir(path, 0o700) == 0 else {

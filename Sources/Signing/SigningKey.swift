@@ -118,7 +118,7 @@ extension SigningKey {
   private static func read(_ path: String) throws(SSHKeygen.Problem) -> PublicKey {
     let text: String
     do {
-      text = String(decoding: try readFile(path, limit: 1 << 16), as: UTF8.self)
+      text = try readText(path, limit: 1 << 16)
     } catch {
       throw SSHKeygen.Problem(
         error.description, help: "its public part is written by: ssh-keygen -y -f KEY > KEY.pub")

@@ -42,7 +42,7 @@ struct LabProcesses: Sendable {
   }
 
   private func text(_ pid: Int32, _ file: String) -> String {
-    String(decoding: (try? readFile("/proc/\(pid)/\(file)", limit: 4 << 20)) ?? [], as: UTF8.self)
+    (try? readText("/proc/\(pid)/\(file)", limit: 4 << 20)) ?? ""
   }
 
   private func environment(of pid: Int32) -> [Substring] { text(pid, "environ").split(separator: "\0") }
