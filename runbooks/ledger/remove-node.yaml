@@ -63,6 +63,10 @@ steps:
     rollback:
       effect: { add-voter: "${node}" }
       run: join ${node.rpc} ${steps.known.id}
+      verify: >-            # it may rejoin as a learner, and the guard refuses the next undo until it votes
+        ($before.voters | all(.name != $inputs.node.name or (.healthy | not)))
+        or ($cluster.voters | any(.name == $inputs.node.name))
+      within: 1m
 
   stop:
     act: Stop and disable Ledger on the node
