@@ -15,6 +15,7 @@ steps:
     act: Let a replica take over from ${node}, if it is a master
     at: ${node}
     run: hand_over
+    timeout: 10m
     idempotent: true
     rollback: 'true'                        # any copy of a shard may be its master
 

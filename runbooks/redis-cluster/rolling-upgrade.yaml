@@ -27,4 +27,5 @@ rolling:
       idempotent: true
       rollback:
         run: '! systemctl is-active --quiet ${member.service} || hand_over'
+        timeout: 10m
         verify: $here.member.slots == "" and ($here.member.healthy or $here.member.role == null)

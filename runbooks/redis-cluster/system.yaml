@@ -19,10 +19,31 @@ before_run: |                 # the password stays on the node
     REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) cli -e -p ${here.port} "$@"
   }
   at() { place=$1; shift; redis -h "$(echo "$place" | cut -d : -f 1)" -p "$(echo "$place" | cut -d : -f 2)" "$@"; }
+  # A replica can hold one election in four times cluster-node-timeout. Asked earlier, it blocks writes and times out.
+  # Or it reuses its old votes, and is the master for a moment: the writes of that moment are lost.
+  await_election() {          # REPLICA SECONDS: its last election is at least that old
+    limit=$(at "$1" config get cluster-node-timeout 2>/dev/null | sed -n 2p)
+    [ -n "$limit" ] || limit=15000
+    left=$((limit * 4 / 1000 + 4 - $2))
+    # belay: allow fixed-sleep because Redis does not tell when the next election is possible
+    [ "$left" -le 0 ] || { echo "waiting $left s until $1 can be elected again"; sleep "$left"; }
+  }
   hand_over() {               # without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     info=$(redis info replication) || return
     heir=$(echo "$info" | sed -n 's/^slave[0-9]*:ip=\([^,]*\),port=\([0-9]*\),state=online.*/\1:\2/p' | head -n 1)
-    [ -z "$heir" ] || at "$heir" cluster failover
+    [ -n "$heir" ] || return 0
+    if at "$heir" cluster info | grep -q auth-req_sent; then
+      age=$(at "$heir" client list type master | sed -n 's/.* age=\([0-9]*\) .*/\1/p')
+      await_election "$heir" "$((age + 0))"
+    fi
+    for attempt in 1 2; do    # the masters refuse their votes if this master has failed over shortly before
+      [ "$attempt" = 1 ] || await_election "$heir" 10
+      redis info replication | grep -q '^role:slave' && return
+      at "$heir" cluster failover || return
+      for _ in $(seq 100); do redis info replication | grep -q '^role:slave' && return; sleep 0.1; done
+    done
+    echo "$heir did not become the master; its log says why" >&2
+    return 1
   }
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
     nodes=$(redis cluster nodes) || return

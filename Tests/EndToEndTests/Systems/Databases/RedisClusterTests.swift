@@ -40,6 +40,23 @@ extension EndToEndTests.Databases {
       try await lab.expectUndoneJoin(of: "n7", whenFailing: "redis-server", belay)
     }
 
+    @Test("a master moves back and forth faster than Redis allows elections", .timeLimit(.minutes(10)))
+    func backAndForth() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      try await belay.run("move-leader n5 --yes", exits: 0)
+      let cli = "REDISCLI_AUTH=lab redis-cli -e"
+      let follow =
+        "timeout 30 sh -c 'until \(cli) info replication | grep -q link_status:up; do sleep 0.1; done'"
+      _ = try await lab.whileWriting {
+        for name in ["n2", "n5", "n2"] { try await belay.run("move-leader \(name) --yes", exits: 0) }
+        // After a restart, n5 has forgotten its election. The other masters still remember their votes.
+        _ = try await lab.output("n2", "\(cli) cluster failover")
+        _ = try await lab.output("n5", "\(follow) && systemctl restart redis-server && \(follow)")
+        try await belay.run("move-leader n2 --yes", exits: 0)
+      }
+    }
+
     @Test("a new master gets slots and gives them back, under load", .timeLimit(.minutes(10)))
     func reshard() async throws {
       let lab = try StandInLab.lab
