@@ -7,7 +7,13 @@ struct ActContext {
   /// When belay last checked that the act is safe.
   let time: ContinuousClock.Instant
   /// Nil if belay did not observe the cluster for this act.
-  var observation: Observation?
+  let observation: Observation?
+
+  init(_ shared: Scope, time: ContinuousClock.Instant, observation: Observation? = nil) {
+    var own = shared
+    if let observation { own.now = observation }
+    (scope, self.time, self.observation) = (own, time, observation)
+  }
 
   var membership: Membership? { observation?.membership }
   var reasonForNoMembership: String { Observation.reasonForNoMembership(scope.now) }

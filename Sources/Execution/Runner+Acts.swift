@@ -56,7 +56,7 @@ extension Runner {
     if let reason = rehearsed(step, .before) { return finish(key, .failed(reason: reason)) }
     do {
       let sent = try await send(order, to: node, for: step, under: receipt(key), context: context)
-      await recordAnswer(key, of: step, with: sent, from: node)
+      await recordAnswer(key, of: step, with: sent, from: node, context)
     } catch {
       // The transport throws only if the command did not start. But the journal has its intent, so belay checks the
       // receipt to be sure.
@@ -64,12 +64,13 @@ extension Runner {
     }
   }
 
-  private func recordAnswer(_ key: TaskKey, of step: PlannedStep, with sent: Sent, from node: NodeName) async
-  {
+  private func recordAnswer(
+    _ key: TaskKey, of step: PlannedStep, with sent: Sent, from node: NodeName, _ context: ActContext
+  ) async {
     switch sent.state {
     case .done(exit: 124): finish(key, .failed(reason: timeout(of: step)), sent.output)
     case .done(let exit):
-      var judged = checker.judge(step, step.tasks[key.index], sent.ended(exit), in: scope)
+      var judged = checker.judge(step, step.tasks[key.index], sent.ended(exit), in: context.scope)
       if let reason = rehearsed(step, .at), judged.outcome == .done {
         judged.outcome = .failed(reason: reason)
       }

@@ -32,9 +32,10 @@ extension Runner {
   func observe(purpose: String) async -> ActContext {
     guard let observer else { return unobserved }
     var observation: Observation
+    var start: ContinuousClock.Instant
     var count = 0
     repeat {
-      let start = world.clock.now
+      start = world.clock.now
       observation = await observer.observeSettled()
       count += 1
       // An observation takes this long only if the machine slept. Then its first answers are too old.
@@ -45,10 +46,9 @@ extension Runner {
         break
       }
     } while canAct
-    remember(observation)
-    let context = ActContext(scope: scope, time: world.clock.now, observation: observation)
+    remember(observation, from: start)
     record(.observed(purpose: purpose, observation: observation))
-    return context
+    return ActContext(scope, time: world.clock.now, observation: observation)
   }
 
   /// Observes the cluster before the run reports success, because a member may have failed since the last observation.
@@ -57,8 +57,9 @@ extension Runner {
       exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.pause == nil
       || machine.isBetweenTurns
     guard isFinished, machine.hasActed, let observer else { return }
+    let start = world.clock.now
     let observation = if let freshObservation { freshObservation } else { await observer.observe() }
-    remember(observation)
+    remember(observation, from: start)
     record(.observed(purpose: "at the end", observation: observation))
   }
 
@@ -82,7 +83,7 @@ extension Runner {
     }
     // An interrupted check proves nothing.
     guard canAct, machine.takenOver == nil else { return }
-    if let observation = attempt.observation { remember(observation, from: attempt.observedAt) }
+    remember(attempt)
     finish(key, attempt.outcome, attempt.output)
     if task.work == .query, eventCount == eventsBefore + 1 { freshObservation = attempt.observation }
   }

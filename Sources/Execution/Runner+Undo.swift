@@ -55,8 +55,8 @@ extension Runner {
       !self.canAct || self.machine.takenOver != nil
     }
     guard canAct, machine.takenOver == nil else { return }
+    remember(attempt)
     if let observation = attempt.observation {
-      remember(observation, from: attempt.observedAt)
       record(.observed(purpose: "after undoing \(step.id)", observation: observation))
     }
     let failure = UndoOutcome.stillToUndo(reason: "the undo ran, but its check failed: \(attempt.reason)")
@@ -195,12 +195,13 @@ extension Runner {
     var restoration = Restoration.unknown(reason: "the cluster was not observed")
     var inARow = 0
     while canAct {
+      let start = world.clock.now
       let observation = await observer.observe()
       if observation.reachedNoNode, await hadNoNetwork(isKnown: true) {
         patience = Patience(world.comparing, clock: world.clock)
         continue
       }
-      remember(observation)
+      remember(observation, from: start)
       let now = observer.comparison.judge(observation, against: before)
       inARow = now == restoration ? inARow + 1 : 1
       restoration = now

@@ -85,7 +85,7 @@ package actor Runner {
   var plan: Plan { machine.plan }
 
   /// For an act that needs no observation of its own.
-  var unobserved: ActContext { ActContext(scope: scope, time: world.clock.now) }
+  var unobserved: ActContext { ActContext(scope, time: world.clock.now) }
 
   /// Its list of expected members includes the changes of this run.
   var observer: Observer? { world.observer?.expecting(machine.changes) }
@@ -231,11 +231,16 @@ package actor Runner {
     return machine.step(key.step)?.effect != nil
   }
 
-  /// Keeps the newest observation. Steps run in parallel, so an older observation may arrive after a newer one.
-  func remember(_ observation: Observation, from time: ContinuousClock.Instant? = nil) {
-    let time = time ?? world.clock.now
-    guard observedAt.map({ $0 <= time }) ?? true else { return }
-    (scope.now, observedAt) = (observation, time)
+  /// Keeps the observation that began last. Steps run in parallel, so a slow observation may end after a newer one.
+  func remember(_ observation: Observation, from start: ContinuousClock.Instant) {
+    guard observedAt.map({ $0 <= start }) ?? true else { return }
+    (scope.now, observedAt) = (observation, start)
+  }
+
+  func remember(_ attempt: StepChecker.Attempt) {
+    if let observation = attempt.observation, let start = attempt.observedAt {
+      remember(observation, from: start)
+    }
   }
 
   private func perform(_ action: RunAction) async {

@@ -23,7 +23,7 @@ package struct StepChecker: Sendable {
     package var left: Double?
     /// The values that `expect:` compared, if it is not true.
     var found: String?
-    /// This attempt's observation of the cluster, and its time; nil if it made none.
+    /// This attempt's observation of the cluster, and when it began; nil if it made none.
     package var observation: Observation?
     var observedAt: ContinuousClock.Instant?
 
@@ -78,11 +78,11 @@ package struct StepChecker: Sendable {
   package func attempt(_ step: PlannedStep, _ task: PlannedTask, in given: Scope) async -> Attempt {
     var scope = given.inside(step.locals)
     guard mustObserve(step, task, in: scope), let observer else { return await ask(step, task, in: scope) }
+    let start = clock.now
     let observation = await observer.observe()
-    let time = clock.now
     scope.now = observation
     var attempt = await ask(step, task, in: scope)
-    (attempt.observation, attempt.observedAt) = (observation, time)
+    (attempt.observation, attempt.observedAt) = (observation, start)
     return attempt
   }
 

@@ -97,15 +97,19 @@ private final class LeapingClock: RunClock {
     #expect(bench.acts().contains("undo-two") == !isWorse)
   }
 
-  /// `slow` looks before leadership moves, and ends after `seen` has looked again.
-  @Test func aCheckThatEndsLateBringsNothingOldBack() async throws {
+  /// `slow` observes the cluster before leadership moves, and ends after `seen` has observed it again.
+  @Test(
+    "a slow step does not bring an old observation back",
+    arguments: ["run: sleep 2, expect: $cluster.agreed", "run: 'true', when: $cluster.agreed"])
+  func slowStep(keys: String) async throws {
     let move = #"sed -i 's/"leader":"n1"/"leader":"n2"/' ${here.home}/view.json"#
     let bench = try Bench(
       """
-      slow: { verify: Slow, needs: [], at: n1, run: sleep 2, expect: $cluster.agreed }
+      first: { act: First, at: n1, run: "true", rollback: { run: "true" } }
+      slow: { verify: Slow, needs: [first], at: n1, \(keys) }
       move:
         act: Another leads
-        needs: []
+        needs: [first]
         at: members
         run: |
           sleep 0.5
@@ -114,7 +118,15 @@ private final class LeapingClock: RunClock {
       seen: { verify: Seen, needs: [move], expect: $cluster.leader == "n2" }
       last: { verify: Last, needs: [slow, seen], at: leader, run: "true" }
       """)
-    #expect(try await bench.start(bench.transport()) == .done)
+    let lateAnswers = Mutex(keys.contains("when") ? Set(Bench.names) : [])
+    let transport = bench.transport { request in
+      guard request.isObservation, !request.isAct, lateAnswers.withLock({ $0.remove(request.node) }) != nil
+      else { return .none }
+      try? await Task.sleep(for: .seconds(2))
+      return .answer(
+        CommandResult(exit: .status(0), stdout: .init(bytes: Array(Bench.view(of: request.node).utf8))))
+    }
+    #expect(try await bench.start(transport) == .done)
     let places = try bench.events().compactMap { event -> NodeName? in
       if case .intended(let task, let node, _, _) = event, task.step == StepID("last") { node } else { nil }
     }
