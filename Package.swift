@@ -11,7 +11,7 @@ let strict: [SwiftSetting] = [
 ]
 
 /// `texts`: files that are compiled in.
-func room(
+func module(
   _ name: String, _ dependencies: [Target.Dependency] = [], texts: [String] = [],
   settings: [SwiftSetting] = strict
 ) -> Target {
@@ -54,41 +54,41 @@ let package = Package(
     .systemLibrary(name: "CPQ", providers: [.apt(["libpq-dev"])]),
     .systemLibrary(name: "CHTTP", providers: [.apt(["libmicrohttpd-dev"])]),
     .systemLibrary(name: "CLinux"),
-    room("Model"),
-    room("Platform", ["Model", "CLinux"]),
-    room("Hashing", ["CCrypto"]),
-    room("Transport", ["Model"]),
-    room("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
-    room("YAML", ["Model", "CYAML"]),
-    room(
+    module("Model"),
+    module("Platform", ["Model", "CLinux"]),
+    module("Hashing", ["CCrypto"]),
+    module("Transport", ["Model"]),
+    module("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
+    module("YAML", ["Model", "CYAML"]),
+    module(
       "Loading", ["Model", "Expressions", "YAML", "Acts", "Lint", "Platform"],
       texts: ["Pages/errors.md", "Pages/lint.md"]),
-    room("Editing", ["Model", "YAML"]),
-    room(
+    module("Editing", ["Model", "YAML"]),
+    module(
       "NodeScripts", ["Model"],
       texts: [
         "checkup", "file", "lock", "measured", "move", "path", "receipt", "record", "service", "state",
         "wipe",
       ].map { "\($0).sh" }),
-    room("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
-    room("Lint", ["Model", "Expressions", "YAML", "Acts"]),
-    room("Planning", ["Model", "Expressions", "Hashing", "Acts"]),
-    room("Journal", ["Model", "Hashing", "Platform"]),
-    room("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
-    room(
+    module("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
+    module("Lint", ["Model", "Expressions", "YAML", "Acts"]),
+    module("Planning", ["Model", "Expressions", "Hashing", "Acts"]),
+    module("Journal", ["Model", "Hashing", "Platform"]),
+    module("Postgres", ["Model", "Hashing", "Platform", "Journal", "CPQ"]),
+    module(
       "Execution",
       [
         "Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform", "Acts",
         "NodeScripts",
       ]),
-    room("SSH", ["Model", "Transport", "Platform", "CSSH", "CCrypto"]),
-    room("Signing", ["Model", "Hashing", "Platform"]),
-    room("HTTP", ["CHTTP"]),
-    room("Lab", ["Model", "Platform"], texts: ["Loopback/systemctl.sh", "Machines/machine.sh"]),
-    room(
+    module("SSH", ["Model", "Transport", "Platform", "CSSH", "CCrypto"]),
+    module("Signing", ["Model", "Hashing", "Platform"]),
+    module("HTTP", ["CHTTP"]),
+    module("Lab", ["Model", "Platform"], texts: ["Loopback/systemctl.sh", "Machines/machine.sh"]),
+    module(
       "Report", ["Model", "Acts", "Platform", "Hashing", "Planning", "Execution"],
       texts: ["HTML/plan.css", "HTML/run.css", "HTML/team.css"]),
-    room(
+    module(
       "CLI",
       [
         "Model", "Platform", "Hashing", "Transport", "Expressions", "Loading", "Planning", "Journal",

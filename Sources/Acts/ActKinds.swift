@@ -7,7 +7,7 @@ package let builtInActs: [any WrittenAct.Type] = [
 ]
 
 /// The kinds of task. Saved plans and journals contain these names.
-package enum TaskWork: Codable, Hashable, Sendable, SchemaCases {
+package enum TaskKind: Codable, Hashable, Sendable, SchemaCases {
   case command(PlannedCommand)
   case file(PlannedFile)
   case service(PlannedService)

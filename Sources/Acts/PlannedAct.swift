@@ -9,10 +9,10 @@ package protocol PlannedAct: Sendable {
 
   /// True if the act is allowed only on nodes outside the cluster.
   var isRefusedOnMembers: Bool { get }
-  func order(in site: ActSite) throws -> NodeOrder
+  func prepare(in site: ActSite) throws -> PreparedCommand
 
   /// It must work even if the act ended halfway.
-  func undo(in site: ActSite) throws -> NodeOrder
+  func prepareUndo(in site: ActSite) throws -> PreparedCommand
   /// The command that deletes the act's backup after a successful run or a complete rollback; nil if the node keeps it.
   func cleanUpCommand(in site: ActSite) -> String?
   /// Why the act cannot be undone without that backup; nil if it can.
@@ -48,7 +48,7 @@ package struct StateBefore {
 }
 
 /// The command that an act or an undo sends to its node.
-package struct NodeOrder: Sendable {
+package struct PreparedCommand: Sendable {
   /// The text for the journal and the terminal.
   package var display: String
   package var command: String

@@ -39,9 +39,9 @@ struct RemoteFile {
 
   /// Restores the previous content, mode and owner, or deletes the file if there was none. During the run, a missing
   /// backup means that the act never wrote. Later, the undo refuses a file that is neither of the two versions.
-  func undo(in site: ActSite, checksum: () throws -> String) rethrows -> NodeOrder {
+  func prepareUndo(in site: ActSite, checksum: () throws -> String) rethrows -> PreparedCommand {
     guard let ended = site.ended else {
-      return NodeOrder(display: undoDisplay, command: call("restore", site, [expected]))
+      return PreparedCommand(display: undoDisplay, command: call("restore", site, [expected]))
     }
     let (words, stdin): ([String], [UInt8]) =
       switch previous {
@@ -50,7 +50,7 @@ struct RemoteFile {
       case .lost(let why, _): (["lost", previousDigest, "", "", why], [])
       }
     let command = call("late", site, [try checksum(), ended.areBackupsDeleted ? "yes" : ""] + words)
-    return NodeOrder(display: undoDisplay, command: command, stdin: stdin)
+    return PreparedCommand(display: undoDisplay, command: command, stdin: stdin)
   }
 
   func cleanUpCommand(in site: ActSite) -> String { call("forget", site, []) }

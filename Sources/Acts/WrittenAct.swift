@@ -16,7 +16,7 @@ package protocol WrittenAct: BuiltInAct {
   /// belay checks an act twice: while loading, and for each node while planning. `text` fills in the references that
   /// are known by then. `wipeable` is nil if the system is not known yet.
   func problems(wipeable: [String]?, _ text: (ScalarText) -> String) -> [Diagnostic]
-  func planned(on site: some PlanningSite) -> TaskWork
+  func planned(on site: some PlanningSite) -> TaskKind
 }
 
 extension WrittenAct {
@@ -24,12 +24,12 @@ extension WrittenAct {
   package var reasonForNoUndo: String? { nil }
   package func problems(wipeable: [String]?, _ text: (ScalarText) -> String) -> [Diagnostic] { [] }
 
-  package static func read(_ keys: inout MappingReader, _ files: RunbookFiles) -> StepBody? {
+  package static func read(_ keys: inout MappingReader, _ files: RunbookFiles) -> StepKind? {
     keys.optional(key, shape(files)).map { .builtIn($0) }
   }
 }
 
-extension StepBody {
+extension StepKind {
   package var builtInAct: (any WrittenAct)? {
     if case .builtIn(let act) = self { act as? any WrittenAct } else { nil }
   }

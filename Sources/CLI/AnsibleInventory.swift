@@ -65,7 +65,7 @@ struct AnsibleInventory {
     return own + children.flatMap { members(of: $0, seen: seen.union([group])) }
   }
 
-  /// What became of a variable of a host, for the operator to check.
+  /// A note on how belay imported a host variable. The operator should check it.
   struct Note: Hashable {
     var name: String
     var text: String

@@ -5,7 +5,7 @@ import Platform
 import SSH
 
 extension ClientConfig {
-  /// What `ssh` says of each node. Each question is a process, so one answer serves all nodes with the same settings,
+  /// The settings of `ssh` for each node. Each question is a process, so one answer serves all nodes with the same settings,
   /// and many answers are kept in the directory `cache`.
   static func all(
     of nodes: [Node], cache: String? = Host.homeDirectory.map { Path.join($0, ".cache/belay") }

@@ -30,7 +30,7 @@ extension Session {
   }
 }
 
-/// What commands use that look at a cluster without a runbook.
+/// The connections and the observer of a cluster, for commands without a runbook.
 struct ClusterAccess {
   var lock: ClusterLock
   /// Nil if there is no system with the cluster's name.

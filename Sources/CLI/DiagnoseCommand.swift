@@ -49,7 +49,7 @@ extension Command {
         help: "`belay run` runs it")
     }
     return try await workspace.closingAfter {
-      let observation = await workspace.observer?.observeSettled(patience: .seconds(3))
+      let observation = await workspace.observer?.observeSettled(within: .seconds(3))
       try observation?.refuseIfUnreachable()
       let diagnosis = Diagnosis(
         planner: workspace.planner, transport: workspace.transport, observer: workspace.observer,

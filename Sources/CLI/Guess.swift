@@ -11,7 +11,7 @@ enum Guess {
     "inventory import": "type `belay init --ansible hosts.ini GROUP`",
   ]
 
-  /// What to type in place of a flag that `flags` lack: the same of another tool, or a mistyped one.
+  /// Advice for an unknown flag. It may belong to another tool, or be mistyped.
   static func flag(_ name: String, among flags: [Flag]) -> String? {
     guard let hints = hints[name] else {
       return didYouMean(name, among: flags.map { "--\($0.name)" }, write: \.self)

@@ -72,7 +72,7 @@ final class LiveRun: Sendable {
       let size = StandardStream.error.size
       let lines = progress.withLock { $0.area(at: Self.seconds(.now), width: size.columns - 1) }
       // A slow terminal skips frames, so that it does not fall behind.
-      if !PatientOutput.isBehind { session.showBelow(Array(lines.suffix(size.rows - 1))) }
+      if !BackgroundOutput.isBehind { session.showBelow(Array(lines.suffix(size.rows - 1))) }
       try? await Task.sleep(for: .milliseconds(250))
     }
   }

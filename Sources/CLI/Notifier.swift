@@ -42,7 +42,7 @@ struct Notifier: Sendable {
   }
 
   func take(_ event: RunEvent) {
-    if case .unwinding(let reason) = event { tell(.rollback, "rolling back: \(reason)") }
+    if case .rollingBack(let reason) = event { tell(.rollback, "rolling back: \(reason)") }
   }
 
   func ask(_ question: ApprovalQuestion) {

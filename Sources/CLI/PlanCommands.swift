@@ -29,7 +29,7 @@ extension Command {
     let digest = try plan.digest().hex
     session.print(
       try plan.shown(form, digest: digest, paint: session.outputPaint, isVerbose: arguments.has(.verbose)))
-    guard plan.isApplyable else { return .refused }
+    guard plan.isApplicable else { return .refused }
     if isSaved {
       var file = try workspace.file(of: plan)
       if let key { file.authorSignature = try await file.sign(.author, with: key).signature }
@@ -71,11 +71,11 @@ extension Command {
       session.say(
         try plan.shown(
           .text, digest: plan.digest().hex, paint: session.paint, isVerbose: arguments.has(.verbose)))
-      if plan.isApplyable { try plan.refuseWithoutApproval() }
+      if plan.isApplicable { try plan.refuseWithoutApproval() }
     }
     // A refused plan needs no confirmation phrase, and a given phrase is not an error.
     func confirmDanger(of plan: Plan) throws -> [String] {
-      plan.isApplyable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
+      plan.isApplicable ? try session.confirmDanger(plan.dangerPhrases, arguments) : []
     }
     return try await workspace.closingAfter {
       if arguments.has(.yes), queueing == nil {
@@ -90,7 +90,7 @@ extension Command {
       try show(plan)
       let booking = try queueing?.book(plan, on: workspace.cluster)
       // Lock the cluster only after the operator has answered, because that may take long.
-      if plan.isApplyable, plan.changesSomething, !arguments.has(.yes) { try session.confirm(plan) }
+      if plan.isApplicable, plan.changesSomething, !arguments.has(.yes) { try session.confirm(plan) }
       let confirmed = try confirmDanger(of: plan)
       if let booking { return try booking.add(workspace.file(of: plan), confirmed: confirmed) }
       return try await workspace.holdingCluster(acts: plan.changesNodes) { hold in

@@ -110,7 +110,7 @@ struct RunStore: Sendable {
 
   /// Whether this machine has the lock holder's journal, and the run has ended since it took the lock.
   /// `own`: the run that asks.
-  func hasEnded(_ holding: LockView.Holding, on cluster: ClusterName, own: RunID) -> Bool {
+  func hasEnded(_ holding: LockObservation.Holding, on cluster: ClusterName, own: RunID) -> Bool {
     // A worker died before its first record. The store now refuses its records, so it can start no act.
     if let entry = TeamStore.current?.queued(holding.run), !entry.hasBegun {
       return entry.state != .running || entry.run == own

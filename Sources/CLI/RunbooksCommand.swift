@@ -59,7 +59,7 @@ private struct RunbookListing {
     func paths(_ steps: [Step], under path: String) -> [Value] {
       steps.flatMap { step -> [Value] in
         let own = path + step.id.rawValue
-        return switch step.body {
+        return switch step.kind {
         case .loop(let loop): paths(loop.steps, under: own + ".")
         case .call(let call): paths(call.runbook.steps, under: own + ".")
         case .run, .builtIn, .query: step.role == .act && isWanted(step) ? [.string(own)] : []

@@ -60,7 +60,7 @@ struct Session: Sendable {
   }
 
   static func toTerminal(_ text: String) {
-    if !PatientOutput.say(text) { try? StandardStream.error.write(text) }
+    if !BackgroundOutput.say(text) { try? StandardStream.error.write(text) }
   }
 
   /// Ends the line of a question that gets no answer, so that other output begins on a new line.

@@ -67,7 +67,7 @@ private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: S
   return unfinished + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
 }
 
-extension LockView {
+extension LockObservation {
   fileprivate var summary: String {
     switch state {
     case "unknown": "unknown: only \(answered) of \(members.count) members answered"

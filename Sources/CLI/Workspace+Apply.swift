@@ -18,7 +18,7 @@ extension Workspace {
   func planAgain(as reviewed: PlanFile) async throws -> Plan {
     let fresh = try await plan()
     // Without an observation, all members would seem to have changed. The new plan already says why belay refuses it.
-    if fresh.before?.membership == nil, reviewed.plan.before?.membership != nil, !fresh.isApplyable {
+    if fresh.before?.membership == nil, reviewed.plan.before?.membership != nil, !fresh.isApplicable {
       return fresh
     }
     guard try fresh.digest().hex == reviewed.digest else {
@@ -123,14 +123,14 @@ extension Workspace {
       try? TeamStore.current?.queue?.handOver(run, to: Host.userName)
     }
     // A paused or closed terminal must not stop the run.
-    PatientOutput.begin()
+    BackgroundOutput.begin()
     SignalWatch.handle { signal, count in
       if count > 1 {
         session.say(
           "stopped at once; continue with: belay resume \(run), or undo it with: belay rollback \(run)")
         notifier?.tell(
           .stopped, "stopped at once by \(signal)", next: "belay resume \(run)", exit: .interrupted)
-        PatientOutput.drain()
+        BackgroundOutput.drain()
         exitNow(ExitCode.interrupted.rawValue)
       }
       session.endQuestion()
@@ -170,7 +170,7 @@ extension Workspace {
     TraceExport()?.send(replayed, after: earlierEvents)
     notifier?.end(replayed.machine, replayed.summary(exit: code), code)
     session.say(replayed.closing(exit: code, paint: session.paint))
-    PatientOutput.drain()
+    BackgroundOutput.drain()
     session.closeRecords(with: replayed.json(exit: code))
     return code
   }
@@ -198,7 +198,7 @@ extension RunLog.Replay {
 
 extension Plan {
   func stopIfRefused() throws {
-    if isApplyable { return }
+    if isApplicable { return }
     throw Stop(.refused, "refused, nothing was changed: \(refusals.map(\.reason).joined(separator: "; "))")
   }
 }

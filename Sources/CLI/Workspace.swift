@@ -196,7 +196,7 @@ extension Runbook {
 
 extension Step {
   var needsCluster: Bool {
-    switch body {
+    switch kind {
     case .loop: true
     case .call(let call): call.runbook.steps.contains(where: \.needsCluster)
     case .run, .builtIn, .query:

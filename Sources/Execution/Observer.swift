@@ -59,7 +59,7 @@ package struct Observer: Sendable {
 
   /// Observes again while the members disagree or have no leader, as during an election: they learn of a membership
   /// change one after the other.
-  package func observeSettled(patience: Duration = .seconds(8)) async -> Observation {
+  package func observeSettled(within limit: Duration = .seconds(8)) async -> Observation {
     // Asking a node that is off takes longer than an election, so the timeout starts after the first observation.
     var deadline: ContinuousClock.Instant?
     while true {
@@ -67,7 +67,7 @@ package struct Observer: Sendable {
       let isSettled = observation.membership.map { $0.leader != nil || !system.voting.hasLeader } ?? false
       let isOver = deadline.map { clock.now >= $0 } ?? false
       if isSettled || isOver || Task.isCancelled { return observation }
-      deadline = deadline ?? clock.now + patience
+      deadline = deadline ?? clock.now + limit
       await clock.sleep(for: .milliseconds(400))
     }
   }

@@ -33,7 +33,7 @@ extension PlannedTask {
   /// Whether the task's node or command depends on the state of the cluster when the task starts.
   var isBoundLate: Bool {
     if case .leader = place { return true }
-    if case .command(let command) = work { return command.dependsOnTheCluster }
+    if case .command(let command) = kind { return command.dependsOnTheCluster }
     return false
   }
 }

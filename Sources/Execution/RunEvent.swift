@@ -2,7 +2,7 @@ package import Model
 package import Planning
 
 /// One thing that happened in a run. The journal stores the events in order. A live run and a replay apply the same
-/// events, so both reach the same state. The name of each case is the `kind` of its record, and must not change.
+/// events, so both reach the same state. The coding key of each case is the `kind` of its record, and must not change.
 package enum RunEvent: Codable, Hashable, Sendable {
   /// belay evaluated the `when:` of a step during the run, because the plan could not know its values.
   case decided(step: StepID, runs: Bool)
@@ -22,7 +22,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
   /// Whether a failed act is retried, and why.
   case retried(task: TaskKey, again: Bool, why: String)
   /// The rollback starts.
-  case unwinding(reason: String)
+  case rollingBack(reason: String)
   case undoIntended(task: TaskKey, node: NodeName?, command: String, attempt: Int)
   case undoFinished(task: TaskKey, outcome: UndoOutcome, output: TaskOutput)
   /// Ctrl-C, a signal or a rehearsed failure: belay rolls the run back.
@@ -53,6 +53,14 @@ package enum RunEvent: Codable, Hashable, Sendable {
   /// belay compared the cluster after a rollback with the one before the run.
   case compared(restoration: Restoration)
   case ended(exit: Int, summary: RunSummary)
+
+  private enum CodingKeys: String, CodingKey {
+    case decided, observed, guarded, judged, intended, finished, postponed, settled, retried, undoIntended
+    case undoFinished, interrupted, signed, confirmed, awaiting, answered, resumed, moved, reopened, paused,
+      ruled
+    case skipped, locked, takenOver, compared, ended
+    case rollingBack = "unwinding"
+  }
 }
 
 /// One task of a step. A step has a task for each node and each element of `each:`.

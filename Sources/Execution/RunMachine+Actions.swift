@@ -6,7 +6,7 @@ extension RunMachine {
   package var actions: [RunAction] {
     if takenOver != nil { return [] }
     // A paused run starts nothing new.
-    return pause == nil ? dueActions : afterOpenTasks([.end(exit: ExitCode.interrupted.rawValue)])
+    return stopReason == nil ? dueActions : afterOpenTasks([.end(exit: ExitCode.interrupted.rawValue)])
   }
 
   /// The actions that are due if the run is not paused.
@@ -57,7 +57,7 @@ extension RunMachine {
       let batch = open.map(batch).max()
       return open.filter { undos[$0] == .pending && self.batch(of: $0) == batch }.map { .undo($0) }
     }
-    if halt != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
+    if rollingPause != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
     guard let restoration else { return [.compare] }
     let isClean = restoration == .restored && stillToUndo.isEmpty && undecided.isEmpty
     return [.end(exit: isClean ? 5 : 6)]
@@ -73,7 +73,7 @@ extension RunMachine {
   /// once, and their journals must stay readable.
   func mayHaveBegunUndo(_ task: TaskKey) -> Bool {
     if actions.contains(.undo(task)) { return true }
-    guard case .rollingBack = phase, pause == nil, takenOver == nil else { return false }
+    guard case .rollingBack = phase, stopReason == nil, takenOver == nil else { return false }
     return undos[task] == .pending && undosOfCurrentStep.contains(task)
   }
 

@@ -19,7 +19,9 @@ package struct DeferredActs: Hashable, Sendable {
 /// and ends with exit code 7. `belay resume` runs the act when its node is reachable again.
 extension RunMachine {
   /// Deferred acts that are still to do.
-  package var waiting: [TaskKey] { late.tasks.filter { tasks[$0] == .pending || isDeferred($0) }.sorted() }
+  package var waiting: [TaskKey] {
+    deferred.tasks.filter { tasks[$0] == .pending || isDeferred($0) }.sorted()
+  }
 
   private func isDeferred(_ task: TaskKey) -> Bool {
     if case .postponed? = tasks[task] { true } else { false }
@@ -39,31 +41,31 @@ extension RunMachine {
   /// Whether an earlier attempt may have had an effect. A rollback must undo this effect even if the last attempt had
   /// none.
   func actedBefore(_ task: TaskKey) -> Bool {
-    retries[task, default: 0] > 0 || late.doubtful.contains(task)
+    retries[task, default: 0] > 0 || deferred.doubtful.contains(task)
   }
 
   mutating func postpone(_ task: TaskKey, _ why: String) throws(IllegalEvent) {
     guard let step = step(task.step), step.unreachable == .later,
       actions.contains(.start(task)) || isDeferredAgain(task, of: step)
     else { throw IllegalEvent(reason: "\(task) cannot be deferred now") }
-    late.tasks.insert(task)
+    deferred.tasks.insert(task)
     tasks[task] = .postponed(reason: why)
   }
 
   /// A resume tries the deferred acts again.
   mutating func retryDeferredActs() {
     if isOnlyWaiting {
-      late.isCatchingUp = true
-      left = left ?? lastMembership
+      deferred.isCatchingUp = true
+      membershipAtStop = membershipAtStop ?? lastMembership
     }
     guard reopening == nil else { return }
-    for task in late.tasks where isDeferred(task) { tasks[task] = .pending }
+    for task in deferred.tasks where isDeferred(task) { tasks[task] = .pending }
   }
 
   /// A deferred act that failed is retried at the next resume. Its failure does not roll back the run, because
   /// everything else was finished long ago.
   mutating func deferAgain(_ task: TaskKey) {
-    guard late.tasks.contains(task) else { return }
+    guard deferred.tasks.contains(task) else { return }
     switch tasks[task] {
     case .failed(let reason, let mayHaveActed):
       // The next attempt gets a new receipt.
@@ -71,7 +73,7 @@ extension RunMachine {
       tasks[task] = .postponed(reason: reason)
     // The next attempt keeps the receipt, so that the act cannot run twice.
     case .undecidable(let reason):
-      late.doubtful.insert(task)
+      deferred.doubtful.insert(task)
       tasks[task] = .postponed(reason: reason)
     default: break
     }
@@ -85,7 +87,7 @@ extension RunMachine {
     while let id = before.popLast() {
       guard seen.insert(id).inserted, let needed = self.step(id) else { continue }
       let own = needed.tasks.indices.filter { needed.tasks[$0].place.node == node }
-      let open = late.tasks.sorted().first {
+      let open = deferred.tasks.sorted().first {
         $0.step == id && !isDone($0) && (own.isEmpty || own.contains($0.index))
       }
       if let open { return open }
@@ -97,13 +99,13 @@ extension RunMachine {
   /// Whether an earlier deferred act on this node is being retried now. Then this act must wait, even if the
   /// steps between them are done.
   func followsRetriedDeferredAct(_ step: PlannedStep, _ task: TaskKey) -> Bool {
-    guard step.unreachable == .later, !late.tasks.isEmpty else { return false }
+    guard step.unreachable == .later, !deferred.tasks.isEmpty else { return false }
     return deferredActBefore(step, on: step.tasks[task.index].place.node).map { !isDeferred($0) } ?? false
   }
 
   /// Earlier versions of belay deferred such an act again at each resume, and their journals must stay readable.
   private func isDeferredAgain(_ task: TaskKey, of step: PlannedStep) -> Bool {
-    phase == .forward && tasks[task] == .pending && late.tasks.contains(task)
+    phase == .forward && tasks[task] == .pending && deferred.tasks.contains(task)
       && followsRetriedDeferredAct(step, task)
   }
 
@@ -122,16 +124,18 @@ extension RunMachine {
 
   /// Why a deferred act must no longer run: its node has become a member again. Nil if it may run.
   func reasonNotToRunDeferred(_ task: TaskKey, on node: NodeName, now membership: Membership?) -> String? {
-    guard late.isCatchingUp, late.tasks.contains(task), !late.wanted.contains(task) else { return nil }
+    guard deferred.isCatchingUp, deferred.tasks.contains(task), !deferred.wanted.contains(task) else {
+      return nil
+    }
     guard let membership else {
-      return late.hadOtherRuns
+      return deferred.hadOtherRuns
         ? "another run has changed the cluster since, and belay cannot find out whether \(node) is a member again"
         : nil
     }
     // If the cluster's list omits dead members, the node may have come back by itself. Then the act is still wanted,
     // unless another run may have added it.
-    guard membership.listsDead == true || late.hadOtherRuns,
-      let now = membership.member(of: node), left?.member(of: node)?.id != now.id
+    guard membership.listsDead == true || deferred.hadOtherRuns,
+      let now = membership.member(of: node), membershipAtStop?.member(of: node)?.id != now.id
     else { return nil }
     return
       "\(node) is a member of the cluster again, and this act could harm it. If the act is no longer needed, add "

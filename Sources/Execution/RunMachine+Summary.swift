@@ -4,7 +4,7 @@ import Planning
 extension RunMachine {
   /// What happened, what was undone, what is still to undo, and the next command.
   package func summary(exit: ExitCode, run: RunID) -> RunSummary {
-    let reason = pause ?? interruption ?? firstFailure ?? "nothing failed"
+    let reason = stopReason ?? interruption ?? firstFailure ?? "nothing failed"
     let backwards = rollbackOrder(of: Set(undone.map(\.step)), in: plan.steps.map(\.id)).map(\.rawValue)
     if exit == .interrupted, let step = waitingFor {
       return RunSummary(
@@ -22,11 +22,11 @@ extension RunMachine {
       let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
       return RunSummary(
         happened: "\(actCount) done, and \(waiting.count) waiting until belay can reach \(nodes)"
-          + (pause.map { ": \($0)" } ?? ""),
+          + (stopReason.map { ": \($0)" } ?? ""),
         todo: deferredWork.map(\.text) + inventoryTodo,
         next: "belay resume \(run), when \(nodes) can be reached"
       )
-    case .interrupted where pause != nil:
+    case .interrupted where stopReason != nil:
       return RunSummary(
         happened: "stopped, completed acts are kept: \(reason)", undone: backwards,
         next: reopening == nil
@@ -34,7 +34,7 @@ extension RunMachine {
     case .interrupted where !hasActed:
       return RunSummary(
         happened: "stopped before the first act, nothing was changed: \(reason)", next: "belay resume \(run)")
-    case .interrupted where halt != nil: return summaryOfPause(reason, undone: backwards, run: run)
+    case .interrupted where rollingPause != nil: return summaryOfPause(reason, undone: backwards, run: run)
     case .done:
       var happened =
         actCount == "0 acts"

@@ -4,7 +4,7 @@ package import Planning
 /// Loops with `on_failure: pause`. The steps for one node are a turn. If a step fails, or at Ctrl-C, the run undoes
 /// only the turns that are not finished, and pauses. `belay resume` begins these turns again.
 extension RunMachine {
-  package enum Halt: Hashable, Sendable {
+  package enum RollingPause: Hashable, Sendable {
     /// The run undoes the unfinished turns, and then stops.
     case stopping
     /// An operator has resumed the run. When everything is undone, the unfinished turns begin again.
@@ -42,7 +42,8 @@ extension RunMachine {
 
   /// Whether the run is paused and no turn is half done. Other runs may then lock the cluster.
   package var isBetweenTurns: Bool {
-    halt == .stopping && running.isEmpty && undecided.isEmpty && undos.values.allSatisfy { $0 == .undone }
+    rollingPause == .stopping && running.isEmpty && undecided.isEmpty
+      && undos.values.allSatisfy { $0 == .undone }
   }
 
   /// Nodes whose turn is still to come, but that were replaced or removed while the run was paused.
@@ -54,9 +55,9 @@ extension RunMachine {
   }
 
   /// The operator has resumed a paused run, so belay retries failed undos and checks unknown outcomes again.
-  mutating func resumeAfterHalt() {
-    guard halt != nil else { return }
-    halt = .goingOn
+  mutating func resumeRollingChange() {
+    guard rollingPause != nil else { return }
+    rollingPause = .goingOn
     for (task, state) in undos { if case .stillToUndo = state { undos[task] = .pending } }
     checkOutcomesAgain()
     beginTurnsAgain()
@@ -64,7 +65,8 @@ extension RunMachine {
 
   /// Leaves out a turn. Its node stays as it is, even if an undo has failed there.
   mutating func skip(_ turn: StepID, _ why: String) throws(IllegalEvent) {
-    try require(halt != nil && openTurns.contains(where: { $0.id == turn }), "\(turn) cannot be left out now")
+    try require(
+      rollingPause != nil && openTurns.contains(where: { $0.id == turn }), "\(turn) cannot be left out now")
     skippedTurns[turn] = why
     for step in plan.steps where step.turn?.id == turn {
       for task in step.taskKeys {
@@ -76,7 +78,7 @@ extension RunMachine {
 
   /// Goes forward again once nothing is left to undo.
   mutating func beginTurnsAgain() {
-    guard halt == .goingOn else { return }
+    guard rollingPause == .goingOn else { return }
     for (task, state) in undos where state == .pending && !mayBeUndone(task) { undos[task] = nil }
     guard unknown.isEmpty, undecided.isEmpty, undos.values.allSatisfy({ $0 == .undone }) else { return }
     let open = Set(openTurns)
@@ -88,7 +90,7 @@ extension RunMachine {
         for task in step.taskKeys { startOver(task) }
       }
     }
-    halt = nil
+    rollingPause = nil
     phase = .forward
   }
 

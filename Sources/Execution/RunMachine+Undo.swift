@@ -22,7 +22,7 @@ extension RunMachine {
       phase == .forward && running.isEmpty && unknown.isEmpty && retryable.isEmpty && runningUndos.isEmpty,
       "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback")
     let kept = keptTurns
-    halt = kept.isEmpty ? nil : .stopping
+    rollingPause = kept.isEmpty ? nil : .stopping
     phase = .rollingBack(reason: reason)
     refusedUndos = []
     for step in plan.steps where step.role == .act && step.undo.acts && wouldUndo(step, keeping: kept) {

@@ -17,7 +17,7 @@ package struct RunMachine: Sendable {
     case postponed(reason: String)
     case failed(reason: String, mayHaveActed: Bool)
     case unknown(reason: String)
-    /// It failed, and may be retried if it had no effect.
+    /// It failed and has retries left. The runner decides whether a retry is safe.
     case retryable(reason: String)
     /// belay checked an unknown outcome and still cannot tell. An operator must decide.
     case undecidable(reason: String)
@@ -32,13 +32,14 @@ package struct RunMachine: Sendable {
   package internal(set) var phase = Phase.forward
   package internal(set) var tasks: [TaskKey: TaskState] = [:]
   package internal(set) var undos: [TaskKey: UndoState] = [:]
-  /// Undos that were refused before they were sent. They are retried after the membership has changed.
+  /// Undos that belay refused and did not send. They are due again after another undo has changed the membership.
   var refusedUndos: Set<TaskKey> = []
+  /// Whether each conditional step runs. False: it is skipped.
   package internal(set) var decisions: [StepID: Bool] = [:]
-  /// Set after a Ctrl-C that rolls back.
+  /// Why the run must roll back: Ctrl-C, a signal, a rehearsed failure or `belay rollback`.
   package private(set) var interruption: String?
   package private(set) var restoration: Restoration?
-  /// The node of each task's last attempt. It has recorded the outcome, even if another node is the leader now.
+  /// The node that ran each task's last attempt. The receipt is there, even if the leader has changed since.
   package private(set) var sentTo: [TaskKey: NodeName] = [:]
   package private(set) var attempts: [TaskKey: Int] = [:]
   package internal(set) var retries: [TaskKey: Int] = [:]
@@ -59,29 +60,30 @@ package struct RunMachine: Sendable {
   package private(set) var signatures: [PlanSignature] = []
   /// Whether any act was started. If not, the run has changed nothing.
   package private(set) var hasActed = false
-  /// The machine on which belay runs now; nil unless the run has moved.
+  /// The machine that took the run over; nil while the run is on its first machine.
   package private(set) var host: String?
   /// Acts that ran `at: controller` on another machine, with that machine's name. Only that machine has their
   /// receipts and files.
   package private(set) var elsewhere: [TaskKey: String] = [:]
-  /// Set after a Ctrl-C that keeps the finished acts, or when no node is reachable.
-  package private(set) var pause: String?
+  /// Why the run stops without a rollback: the operator keeps the finished acts, or no node is reachable.
+  package private(set) var stopReason: String?
   /// The operator's reason for `belay rollback`. After that, the run can only roll back, even when it is resumed.
   package private(set) var reopening: String?
-  /// How often an operator declared that a task did not run. Each time, the task starts again with a new receipt.
+  /// How often each task started again with a new receipt, not counting retries: after `--settle STEP=never`, in a
+  /// resumed turn, or as a deferred act that had failed.
   package internal(set) var restarts: [TaskKey: Int] = [:]
-  package internal(set) var late = DeferredActs()
-  /// Set after a rolling change has failed. It undoes its unfinished turns and pauses. A turn is all steps for one node.
-  package internal(set) var halt: Halt?
+  package internal(set) var deferred = DeferredActs()
+  /// Set while a rolling change undoes its unfinished turns, or is paused. A turn is all steps for one node.
+  package internal(set) var rollingPause: RollingPause?
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
-  /// How often each task was undone before its turn began again.
+  /// The number of undo attempts from before the task's turn began again.
   var earlierUndos: [TaskKey: Int] = [:]
   /// Whether the run has succeeded. belay then deleted the backups on its nodes.
   package private(set) var hasEndedWell = false
   package private(set) var lastMembership: Membership?
-  /// The membership at the end of the run.
-  package internal(set) var left: Membership?
+  /// The membership when the run ended or paused. A later undo uses it to detect replaced members.
+  package internal(set) var membershipAtStop: Membership?
   package private(set) var outputs = StepOutputs()
   /// The beginning of each finished step's last output, for approval questions.
   private(set) var printed: [StepID: String] = [:]
@@ -115,25 +117,24 @@ package struct RunMachine: Sendable {
     case .guarded, .judged: break
     case .observed(_, let observation): lastMembership = observation.membership ?? lastMembership
     case .reopened(_, let why): try reopen(why)
-    case .paused(let reason): pause = pause ?? reason
+    case .paused(let reason): stopReason = stopReason ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
     case .ruled(let task, let ruling, let operatorName, let because):
       try settle(task, ruling, "\(operatorName) says so: \(because)")
-      if late.isCatchingUp {
-        if ruling == .never { late.wanted.insert(task) }
+      if deferred.isCatchingUp {
+        if ruling == .never { deferred.wanted.insert(task) }
         deferAgain(task)
       }
       beginTurnsAgain()
-    // A resume makes the run go on. An undo that was in flight is due again, and first checks whether anything is left
-    // to undo.
+    // An undo that was running is due again. The runner reads its receipt first, so it does not run twice.
     case .resumed:
       retryDeferredActs()
       interruption = reopening
-      pause = nil
+      stopReason = nil
       waitingFor = nil
       takenOver = nil
       for task in runningUndos { undos[task] = .pending }
-      resumeAfterHalt()
+      resumeRollingChange()
     case .moved(let old, let new):
       for (task, node) in sentTo where node == .controller && elsewhere[task] == nil { elsewhere[task] = old }
       elsewhere = elsewhere.filter { $0.value != new }
@@ -145,8 +146,8 @@ package struct RunMachine: Sendable {
       try require(
         plan.lockedClusters.contains(fence.cluster) && fence.token > known,
         "this run cannot have token \(fence.token) of \(fence.cluster) now")
-      // Each run that takes the lock raises the token by one.
-      if fence.cluster == plan.cluster, known > 0, fence.token > known + 1 { late.hadOtherRuns = true }
+      // The token rises by one each time the lock is taken. A larger gap means that another run had the lock.
+      if fence.cluster == plan.cluster, known > 0, fence.token > known + 1 { deferred.hadOtherRuns = true }
       fences[fence.cluster] = fence
     case .takenOver(let reason):
       takenOver = takenOver ?? reason
@@ -195,10 +196,10 @@ package struct RunMachine: Sendable {
       retries[task, default: 0] += again ? 1 : 0
       tasks[task] = again ? .pending : .failed(reason: why, mayHaveActed: true)
       undoToleratedFailure(task)
-    case .interrupted(let reason) where late.isCatchingUp: pause = pause ?? reason
+    case .interrupted(let reason) where deferred.isCatchingUp: stopReason = stopReason ?? reason
     case .interrupted(let reason): interruption = interruption ?? reason
     case .postponed(let task, _, let why): try postpone(task, why)
-    case .unwinding(let reason): try startRollback(reason)
+    case .rollingBack(let reason): try startRollback(reason)
     case .undoIntended(let task, let node, let command, _):
       try require(mayHaveBegunUndo(task), "the undo of \(task) is not due")
       undos[task] = .running
@@ -229,16 +230,16 @@ package struct RunMachine: Sendable {
     }
     try require(hasActed, "the run changed nothing, so there is nothing to undo")
     if hasEnded {
-      left = lastMembership
+      membershipAtStop = lastMembership
     } else if isOnlyWaiting || isBetweenTurns {
-      left = left ?? lastMembership
+      membershipAtStop = membershipAtStop ?? lastMembership
     }
-    halt = nil
-    late.isCatchingUp = false
+    rollingPause = nil
+    deferred.isCatchingUp = false
     reopening = why
     phase = .forward
     interruption = why
-    pause = nil
+    stopReason = nil
     takenOver = nil
     waitingFor = nil
     restoration = nil
@@ -270,7 +271,7 @@ package struct RunMachine: Sendable {
 
   /// If a step tolerates the failure of an act, belay undoes this act at once.
   private mutating func undoToleratedFailure(_ task: TaskKey) {
-    if late.isCatchingUp { return deferAgain(task) }
+    if deferred.isCatchingUp { return deferAgain(task) }
     guard case .failed(_, mayHaveActed: true)? = tasks[task], step(task.step)?.role == .act,
       isTolerated(task), undos[task] == nil
     else { return }

@@ -32,20 +32,20 @@ extension Runner {
         return refuse(key, "\(node) is a member of the cluster")
       }
       let scope = context.scope.inside(step.locals).at(node, loop: task.loop)
-      let order: NodeOrder
-      do { order = try self.order(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
+      let prepared: PreparedCommand
+      do { prepared = try self.prepare(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
       guard await holdsLock(or: { refuse(key, $0) }) else { return }
-      if isFresh(context) { return await journalAndSend(order, to: node, step, key, context) }
+      if isFresh(context) { return await journalAndSend(prepared, to: node, step, key, context) }
     }
     refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
   }
 
   private func journalAndSend(
-    _ order: NodeOrder, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
+    _ prepared: PreparedCommand, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
   ) async {
     guard isStillToStart(key) else { return }
     if let reason = diskSpaceProblem() { return refuse(key, reason) }
-    record(.intended(task: key, node: node, command: order.display, attempt: nextAttempt(key)))
+    record(.intended(task: key, node: node, command: prepared.display, attempt: nextAttempt(key)))
     await syncJournal()
     guard canAct else { return }
     if let reason = await storeProblem(within: .seconds(1)) {
@@ -55,7 +55,7 @@ extension Runner {
     }
     if let reason = rehearsed(step, .before) { return finish(key, .failed(reason: reason)) }
     do {
-      let sent = try await send(order, to: node, for: step, under: receipt(key), context: context)
+      let sent = try await send(prepared, to: node, for: step, under: receipt(key), context: context)
       await recordAnswer(key, of: step, with: sent, from: node, context)
     } catch {
       // The transport throws only if the command did not start. But the journal has its intent, so belay checks the
@@ -140,11 +140,11 @@ extension Runner {
     return nil
   }
 
-  private func order(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> NodeOrder {
+  private func prepare(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> PreparedCommand {
     guard let act = task.act else { throw MissingValue(description: "an act without a command") }
     var site = site(key)
     (site.values, site.readFile) = (scope, readFileToCopy)
-    return try act.order(in: site).run(as: task.become)
+    return try act.prepare(in: site).run(as: task.become)
   }
 
   func site(_ key: TaskKey) -> ActSite { ActSite(run: world.run, task: "\(key)", secrets: world.secrets) }
@@ -212,21 +212,21 @@ extension Runner {
   func ask(_ receipt: Receipt, of step: PlannedStep, on node: NodeName?) async -> Receipt.Answer? {
     guard let node else { return nil }
     let limit = Duration.seconds(max(45, step.timeoutSeconds, step.undoTimeoutSeconds ?? 0) + 15)
-    var patience = Patience(limit, clock: world.clock)
+    var deadline = AwakeDeadline(limit, clock: world.clock)
     while canAct {
       let request = CommandRequest(
         node: node, command: receipt.askCommand, timeout: limit, rootFor: step.become)
-      let start = patience.now
+      let start = deadline.now
       if let result = try? await world.transport.run(request), case .status = result.exit {
         return Receipt.read(result)
       }
-      patience.forgive(patience.now - start, instead: limit)
-      if patience.isOver {
+      deadline.exclude(deadline.now - start, instead: limit)
+      if deadline.isOver {
         // If no node at all answers, belay's own network may be down.
         guard await hadNoNetwork() else { return nil }
-        patience = Patience(limit, clock: world.clock)
+        deadline = AwakeDeadline(limit, clock: world.clock)
       }
-      await patience.pause(.seconds(1))
+      await deadline.pause(.seconds(1))
     }
     return nil
   }

@@ -15,7 +15,7 @@ extension Runner {
     } catch {
       return "\(node) cannot be reached: \(error.message)"
     }
-    guard machine.late.isCatchingUp else { return nil }
+    guard machine.deferred.isCatchingUp else { return nil }
     let membership = await observe(purpose: "before \(step.id), which had to wait").membership
     return machine.reasonNotToRunDeferred(key, on: node, now: membership)
   }

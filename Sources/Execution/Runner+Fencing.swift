@@ -27,7 +27,7 @@ extension Runner {
   func hadNoNetwork(isKnown: Bool = false) async -> Bool {
     guard let observer = world.observer, canAct else { return false }
     var wasDown = isKnown
-    var patience = Patience(world.offline, clock: world.clock)
+    var deadline = AwakeDeadline(world.offline, clock: world.clock)
     while canAct {
       let observation = await observer.observe()
       if !observation.reachedNoNode {
@@ -37,10 +37,10 @@ extension Runner {
       wasDown = true
       if !isOffline { record(.observed(purpose: "no node is reachable", observation: observation)) }
       isOffline = true
-      if patience.isOver || machine.pause != nil {
+      if deadline.isOver || machine.stopReason != nil {
         cutOff("no node is reachable: the network of this machine may be down")
       } else {
-        await patience.pause(.seconds(1))
+        await deadline.pause(.seconds(1))
       }
     }
     return false

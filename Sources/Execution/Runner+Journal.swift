@@ -25,12 +25,12 @@ extension Runner {
   /// wait for a database. It may be the one under repair.
   func storeProblem(within limit: Duration) async -> String? {
     guard let store = world.store else { return nil }
-    let patience = Patience(limit, clock: world.clock)
+    let deadline = AwakeDeadline(limit, clock: world.clock)
     while true {
       switch await store.deliver(within: .seconds(1)) {
       case .done: return nil
       case .late(let why):
-        if isStopping || patience.isOver { return "the store does not have the run's records: \(why)" }
+        if isStopping || deadline.isOver { return "the store does not have the run's records: \(why)" }
       case .refused(let why):
         takenOver(by: why)
         return why

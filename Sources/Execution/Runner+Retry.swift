@@ -14,7 +14,7 @@ extension Runner {
       return record(.retried(task: key, again: false, why: "\(reason); \(obstacle)"))
     }
     await rest(seconds: retries.everySeconds)
-    guard canAct, machine.pause == nil, machine.dueActions.contains(.retry(key)) else { return }
+    guard canAct, machine.stopReason == nil, machine.dueActions.contains(.retry(key)) else { return }
     // The run may have failed or been interrupted during the pause.
     if machine.interruption != nil || machine.firstFailure != nil {
       return record(.retried(task: key, again: false, why: reason))

@@ -54,7 +54,7 @@ extension Runner {
   /// Observes the cluster before the run reports success, because a member may have failed since the last observation.
   func observeAtTheEnd(_ exit: Int) async {
     let isFinished =
-      exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.pause == nil
+      exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.stopReason == nil
       || machine.isBetweenTurns
     guard isFinished, machine.hasActed, let observer else { return }
     let start = world.clock.now
@@ -85,13 +85,13 @@ extension Runner {
     guard canAct, machine.takenOver == nil else { return }
     remember(attempt)
     finish(key, attempt.outcome, attempt.output)
-    if task.work == .query, eventCount == eventsBefore + 1 { freshObservation = attempt.observation }
+    if task.kind == .query, eventCount == eventsBefore + 1 { freshObservation = attempt.observation }
   }
 
   func nextAttempt(_ key: TaskKey) -> Int { (machine.attempts[key] ?? 0) + 1 }
 
   var isStopping: Bool {
-    !canAct || machine.interruption != nil || machine.pause != nil || machine.takenOver != nil
+    !canAct || machine.interruption != nil || machine.stopReason != nil || machine.takenOver != nil
   }
 
   var checker: StepChecker {

@@ -21,9 +21,9 @@ extension Runner {
     guard let node = preparation(in: context).node(of: key, step) else {
       return leavePending(key, "belay does not know on which node to undo it")
     }
-    let order: NodeOrder
+    let prepared: PreparedCommand
     do {
-      order = try preparation(in: context).order(for: key, step, on: node)
+      prepared = try preparation(in: context).prepare(for: key, step, on: node)
     } catch {
       return leavePending(key, "\(error)")
     }
@@ -33,9 +33,9 @@ extension Runner {
     if let reason = diskSpaceProblem(forUndo: true) { return leavePending(key, reason) }
     record(
       .undoIntended(
-        task: key, node: node, command: order.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
+        task: key, node: node, command: prepared.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
     guard canAct else { return }
-    let (outcome, output) = await carryOutUndo(order, on: node, step: step, key: key, context)
+    let (outcome, output) = await carryOutUndo(prepared, on: node, step: step, key: key, context)
     guard canAct, machine.takenOver == nil else { return }
     await finishUndo(key, step, outcome, output)
   }
@@ -48,7 +48,7 @@ extension Runner {
       return record(.undoFinished(task: key, outcome: outcome, output: output))
     }
     var task = step.tasks[key.index]
-    task.work = .query
+    task.kind = .query
     task.place = machine.undoSentTo[key].map { .node($0) } ?? task.place
     // A first Ctrl-C asks for this rollback, so it must not end the check.
     let attempt = await checker.check(step.polling(check), task, in: scope) {
@@ -76,7 +76,7 @@ extension Runner {
     // Long after the run, the member may have been removed or replaced.
     let mayBeReplaced = machine.reopening != nil && step.undo.effect != nil
     guard mustObserve || mayBeReplaced, observer != nil else { return nil }
-    var patience = Patience(world.comparing, clock: world.clock)
+    var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var isSure = false
     while true {
       context = await observe(purpose: "before undoing \(step.id)")
@@ -84,22 +84,22 @@ extension Runner {
       if membership == nil, mustObserve { return .stillToUndo(reason: context.reasonForNoMembership) }
       switch preparation(in: context).standing(of: key, step) {
       case .blocked(let why): return .stillToUndo(reason: why)
-      case .notYet where canAct && !patience.isOver: await patience.pause(Self.membershipDelay)
+      case .notYet where canAct && !deadline.isOver: await deadline.pause(Self.membershipDelay)
       case .nothing(let why), .notYet(let why):
         // Members may not have heard of the change yet, so observe twice.
         if isSure || !canAct { return .nothingToUndo(why: why) }
         isSure = true
-        await patience.pause(Self.membershipDelay)
+        await deadline.pause(Self.membershipDelay)
       case .due:
         guard let effect = step.undo.effect, let membership,
           let reason = guardReason(effect, on: membership, key: key, isUndo: true)
         else { return nil }
         let restarted = Set(machine.sentTo.values).union(machine.undoSentTo.values)
           .reduce(membership) { $0.applying(.start, to: $1) }
-        guard canAct, machine.actions.contains(.undo(key)), !patience.isOver, restarted != membership,
+        guard canAct, machine.actions.contains(.undo(key)), !deadline.isOver, restarted != membership,
           plan.allows(effect, on: restarted, world.nodes)
         else { return .stillToUndo(reason: reason) }
-        await patience.pause(.milliseconds(500))
+        await deadline.pause(.milliseconds(500))
       }
     }
   }
@@ -138,7 +138,7 @@ extension Runner {
   }
 
   private func carryOutUndo(
-    _ order: NodeOrder, on node: NodeName, step: PlannedStep, key: TaskKey, _ decided: ActContext
+    _ prepared: PreparedCommand, on node: NodeName, step: PlannedStep, key: TaskKey, _ decided: ActContext
   ) async -> (UndoOutcome, TaskOutput) {
     var context = decided
     var receipt = receipt(key, undoAttempt: machine.undoAttempts[key] ?? 1)
@@ -160,14 +160,16 @@ extension Runner {
         }
         context = unobserved
         if let outcome = await outcomeWithoutUndo(key, step, &context) { return (outcome, TaskOutput()) }
-        guard (try? preparation(in: context).order(for: key, step, on: node).command) == order.command else {
+        guard (try? preparation(in: context).prepare(for: key, step, on: node).command) == prepared.command
+        else {
           return (.stillToUndo(reason: "the cluster changed before belay could undo it"), TaskOutput())
         }
         guard await holdsLock(or: { reason = $0 }) else { break }
         mayHaveBegun = false
       }
       do {
-        let sent = try await send(order, to: node, for: step, under: receipt, context: context, isUndo: true)
+        let sent = try await send(
+          prepared, to: node, for: step, under: receipt, context: context, isUndo: true)
         switch sent.state {
         case .done(exit: 0): return (.undone, sent.output)
         case .done(exit: 124): return (.stillToUndo(reason: timeout(of: step, isUndo: true)), sent.output)
@@ -191,14 +193,14 @@ extension Runner {
   /// Compares the cluster with the one before the run: see `RestorationJudge`.
   func compare() async {
     guard let before = plan.before, let observer else { return record(.compared(restoration: .restored)) }
-    var patience = Patience(world.comparing, clock: world.clock)
+    var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var restoration = Restoration.unknown(reason: "the cluster was not observed")
     var inARow = 0
     while canAct {
       let start = world.clock.now
       let observation = await observer.observe()
       if observation.reachedNoNode, await hadNoNetwork(isKnown: true) {
-        patience = Patience(world.comparing, clock: world.clock)
+        deadline = AwakeDeadline(world.comparing, clock: world.clock)
         continue
       }
       remember(observation, from: start)
@@ -208,11 +210,11 @@ extension Runner {
       // If the run has changed the members for good, waiting does not help.
       let isFinal =
         if case .differs = restoration { machine.hasChangedMembersForGood && inARow == 3 } else { false }
-      if restoration == .restored || isFinal || patience.isOver {
+      if restoration == .restored || isFinal || deadline.isOver {
         record(.observed(purpose: "after the rollback", observation: observation))
         break
       }
-      await patience.pause(.milliseconds(500))
+      await deadline.pause(.milliseconds(500))
     }
     record(.compared(restoration: restoration))
   }

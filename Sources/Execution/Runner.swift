@@ -251,7 +251,7 @@ package actor Runner {
     case .ask(let step): await ask(step)
     case .settle(let key): await settle(key)
     case .retry(let key): await retry(key)
-    case .rollBack(let reason): record(.unwinding(reason: reason))
+    case .rollBack(let reason): record(.rollingBack(reason: reason))
     case .undo(let key): await undo(key)
     case .compare: await compare()
     case .end: break

@@ -39,21 +39,21 @@ package struct StepChecker: Sendable {
   package func check(
     _ step: PlannedStep, _ task: PlannedTask, in scope: Scope, isStopping: () async -> Bool
   ) async -> Attempt {
-    var patience = Patience(.seconds(step.poll?.withinSeconds ?? 0), clock: clock)
+    var deadline = AwakeDeadline(.seconds(step.poll?.withinSeconds ?? 0), clock: clock)
     // Each attempt has timeouts of its own. If one takes longer than this, belay was not running.
     let attemptMax = Duration.seconds(step.timeoutSeconds + 60)
     let wanted = step.poll?.steady ?? 1
     var inARow = 0
-    var headway = step.poll?.progress.map { Headway(patience: .seconds($0.stalledSeconds)) }
+    var detector = step.poll?.progress.map { StallDetector(limit: .seconds($0.stalledSeconds)) }
     while true {
-      let start = patience.now
+      let start = deadline.now
       var attempt = await attempt(step, task, in: scope)
       if step.poll != nil { tried(attempt) }
-      let absence = patience.forgive(patience.now - start, instead: attemptMax)
-      headway?.forgive(absence)
+      let absence = deadline.exclude(deadline.now - start, instead: attemptMax)
+      detector?.exclude(absence)
       inARow = attempt.outcome == .done ? inARow + 1 : 0
       if inARow >= wanted { return attempt }
-      let isOver = patience.isOver
+      let isOver = deadline.isOver
       let isStopped = await isStopping()
       if isOver || isStopped {
         if attempt.outcome == .done {
@@ -64,14 +64,14 @@ package struct StepChecker: Sendable {
         return attempt
       }
       // A check that holds and is only repeated for `steady:` has nothing left to do.
-      if let why = headway?.stall(left: attempt.left, at: patience.now), attempt.outcome != .done {
+      if let why = detector?.stall(left: attempt.left, at: deadline.now), attempt.outcome != .done {
         attempt.outcome = .failed(reason: "\(why); \(attempt.reason)")
         return attempt
       }
       // A slow network does not stretch the time for which `steady:` wants the check to hold.
-      let spent = inARow > 0 ? patience.now - start : .zero
-      let sleep = await patience.pause(max(.seconds(step.poll?.everySeconds ?? 1) - spent, .zero))
-      headway?.forgive(sleep)
+      let spent = inARow > 0 ? deadline.now - start : .zero
+      let sleep = await deadline.pause(max(.seconds(step.poll?.everySeconds ?? 1) - spent, .zero))
+      detector?.exclude(sleep)
     }
   }
 
@@ -87,15 +87,15 @@ package struct StepChecker: Sendable {
   }
 
   private func ask(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) async -> Attempt {
-    guard case .command(let command) = task.work else { return judge(step, task, nil, in: scope) }
+    guard case .command(let command) = task.kind else { return judge(step, task, nil, in: scope) }
     guard let node = scope.node(at: task.place) else {
       return Attempt(outcome: .failed(reason: "the cluster has no leader"), isAnswered: false)
     }
     do {
-      let order = try command.order(scope.at(node, loop: task.loop), secrets)
+      let prepared = try command.prepare(scope.at(node, loop: task.loop), secrets)
       let result = try await transport.run(
         CommandRequest(
-          node: node, command: order.command, stdin: order.stdin,
+          node: node, command: prepared.command, stdin: prepared.stdin,
           timeout: .seconds(step.timeoutSeconds),
           rootFor: command.become))
       var attempt = judge(step, task, result, in: scope)
@@ -115,11 +115,13 @@ package struct StepChecker: Sendable {
   /// Whether the step depends on the cluster's state at this moment.
   private func mustObserve(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) -> Bool {
     if case .leader = task.place { return true }
-    if case .command(let command) = task.work, command.dependsOnTheCluster { return true }
+    if case .command(let command) = task.kind, command.dependsOnTheCluster { return true }
     let settled: Set<String> = ["before", "inputs", "steps", "run"]
     return ([step.expect, step.poll?.progress?.left].compactMap(\.self) + step.out.values).contains { text in
       guard let query = try? Query.compile(text) else { return false }
-      return query.variables.contains { !settled.contains($0.name) || scope.isOfMember([$0.name] + $0.path) }
+      return query.variables.contains {
+        !settled.contains($0.name) || scope.needsObservation([$0.name] + $0.path)
+      }
     }
   }
 

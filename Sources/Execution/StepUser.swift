@@ -7,7 +7,7 @@ import Transport
 /// step's receipts under the cluster's lock and end another user's command when its time is up.
 extension PlannedStep {
   var become: String? {
-    if case .command(let command)? = tasks.first?.work { command.become } else { tasks.first?.become }
+    if case .command(let command)? = tasks.first?.kind { command.become } else { tasks.first?.become }
   }
 }
 

@@ -24,7 +24,7 @@ package struct Survey: Sendable {
   package func plan(with planner: Planner, hostKeys: [NodeName: [String]]) async throws -> Plan {
     transport.connect(toInputsOf: planner)
     var facts = PlanningFacts(hostKeys: hostKeys)
-    facts.observation = await checker.observer?.observeSettled(patience: .seconds(3))
+    facts.observation = await checker.observer?.observeSettled(within: .seconds(3))
     // Ends, because each round finishes at least one step or file.
     while true {
       let draft = try planner.plan(facts)

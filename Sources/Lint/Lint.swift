@@ -16,7 +16,7 @@ package func lint(_ runbook: Runbook, system: ClusterSystem?, clusters: [Cluster
 /// The first lines of all steps, including those in loops.
 private func lines(of steps: [Step]) -> [Int] {
   steps.flatMap { step -> [Int] in
-    if case .loop(let loop) = step.body { return [step.location.line] + lines(of: loop.steps) }
+    if case .loop(let loop) = step.kind { return [step.location.line] + lines(of: loop.steps) }
     return [step.location.line]
   }
 }

@@ -34,7 +34,7 @@ package struct LintRule: Sendable {
   }
 }
 
-/// What a rule found, and where.
+/// A problem that a rule found, with its place.
 struct LintFinding {
   /// The position is computed only if the finding is shown, because that takes time.
   let diagnostic: (LintRule) -> Diagnostic

@@ -92,7 +92,7 @@ struct LintRunbook {
     steps = runbook.plainSteps
     scripts = steps.flatMap { step -> [LintScript] in
       var scripts: [LintScript] = []
-      if case .run(let text) = step.body {
+      if case .run(let text) = step.kind {
         let part: LintScript.Part =
           switch step.role {
           case .act: .act

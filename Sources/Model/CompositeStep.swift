@@ -77,8 +77,8 @@ extension Sequence<BatchSize> {
 }
 
 extension Step {
-  package var loop: StepLoop? { if case .loop(let loop) = body { loop } else { nil } }
-  package var call: RunbookCall? { if case .call(let call) = body { call } else { nil } }
+  package var loop: StepLoop? { if case .loop(let loop) = kind { loop } else { nil } }
+  package var call: RunbookCall? { if case .call(let call) = kind { call } else { nil } }
 
   /// Whether the step only contains other steps.
   package var isComposite: Bool { loop != nil || call != nil }

@@ -13,7 +13,7 @@ package struct Step: Sendable {
   /// Nil means the step above. An empty list means that the step can start at once.
   package var needs: [Located<StepID>]?
   package var when: ScalarText?
-  package var body = StepBody.query
+  package var kind = StepKind.query
   package var parse = OutputFormat.text
   package var expect: ScalarText?
   package var out: [OutValue] = []
@@ -40,7 +40,7 @@ package struct Step: Sendable {
   package var mayBeEmpty = false
   package var location: SourceLocation
 
-  package var command: ScalarText? { if case .run(let command) = body { command } else { nil } }
+  package var command: ScalarText? { if case .run(let command) = kind { command } else { nil } }
   package var undoCommand: UndoCommand? { if case .command(let undo)? = rollback { undo } else { nil } }
 
   package init(id: StepID, role: Role, title: ScalarText, location: SourceLocation) {
@@ -56,7 +56,7 @@ package enum WhenUnreachable: String, CaseIterable, Codable, Sendable {
   case later
 }
 
-package enum StepBody: Sendable {
+package enum StepKind: Sendable {
   /// A shell command on each selected node.
   case run(ScalarText)
   case builtIn(any BuiltInAct)

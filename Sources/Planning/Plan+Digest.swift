@@ -55,9 +55,9 @@ extension PlannedStep {
     var step = self
     for index in tasks.indices {
       if case .leader = tasks[index].place { step.tasks[index].place = .leader(now: nil) }
-      if case .command(var command) = tasks[index].work {
+      if case .command(var command) = tasks[index].kind {
         command.forgetPreviews()
-        step.tasks[index].work = .command(command)
+        step.tasks[index].kind = .command(command)
       }
       step.tasks[index].undo?.forgetPreviews()
     }

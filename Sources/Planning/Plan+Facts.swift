@@ -5,7 +5,7 @@ extension Plan {
   /// The system's `before_run`, if any command of the plan begins with it.
   package var beforeRun: String? {
     for task in steps.lazy.flatMap(\.tasks) {
-      if case .command(let command) = task.work, let before = command.before { return before }
+      if case .command(let command) = task.kind, let before = command.before { return before }
       if let before = task.undo?.before { return before }
     }
     return nil
@@ -35,7 +35,7 @@ extension Plan {
         case .leader, .anyOf: found.append("where \(step.id) runs")
         case .node, .belay: break
         }
-        if case .command(let command) = task.work { found += command.late.keys.sorted().map { "${\($0)}" } }
+        if case .command(let command) = task.kind { found += command.late.keys.sorted().map { "${\($0)}" } }
         found += task.undo?.late.keys.sorted().map { "${\($0)}" } ?? []
       }
     }

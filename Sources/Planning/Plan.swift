@@ -37,8 +37,8 @@ package struct Plan: Codable, Hashable, Sendable {
   package var approval: PlanApproval?
   /// Every value is known already; nothing is looked up during the run.
   package var complete = false
-  /// There are no refusals.
-  package var applyable = false
+  /// `isApplicable`, for programs that read the JSON.
+  var applyable = false
   /// Planning could not find out something that it needed.
   package var errored = false
 
@@ -53,7 +53,7 @@ package struct Plan: Codable, Hashable, Sendable {
     }
   }
 
-  package var isApplyable: Bool { refusals.isEmpty }
+  package var isApplicable: Bool { refusals.isEmpty }
   package func step(_ id: StepID) -> PlannedStep? { steps.first { $0.id == id } }
 
   /// A refusal by a guard or a precondition, with the step that it concerns.
@@ -165,7 +165,7 @@ package struct PlannedStep: Codable, Hashable, Sendable {
 package struct PlannedTask: Codable, Hashable, Sendable {
   package var place: Place
   package var loop: LoopBinding?
-  package var work: TaskWork
+  package var kind: TaskKind
   package var undo: PlannedCommand?
   /// Tasks of a later batch wait for the earlier batches.
   package var batch = 0
@@ -173,7 +173,12 @@ package struct PlannedTask: Codable, Hashable, Sendable {
   package var become: String?
 
   /// Nil for a query.
-  package var act: (any PlannedAct)? { work.act(undo: undo) }
+  package var act: (any PlannedAct)? { kind.act(undo: undo) }
+
+  private enum CodingKeys: String, CodingKey {
+    case place, loop, undo, batch, become
+    case kind = "work"
+  }
 
   package enum Place: Codable, Hashable, Sendable, SchemaCases {
     case node(NodeName)

@@ -14,7 +14,7 @@ package struct Scope: LateValues {
   package var here: NodeName?
   package var loop: LoopBinding?
   package var run: RunID?
-  /// More values for findings: `it`, `nodes` and the results of each step.
+  /// Extra variables for the findings of `belay diagnose`: `$it`, `$nodes` and `$steps`.
   package var additions: [String: Value] = [:]
   private var stepNames: [String: StepID] = [:]
   /// The members by node. Cached because every task looks its own node up.
@@ -51,8 +51,8 @@ package struct Scope: LateValues {
     return scope
   }
 
-  /// Only the node on which a command runs. `node` is that node, also in a runbook with an input of this name.
-  package var ofNodeAlone: Scope {
+  /// The scope of the system's `before_run`. It has no inputs, so `${node}` is always the node that runs the command.
+  package var forBeforeRun: Scope {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = here
     return scope
@@ -64,22 +64,22 @@ package struct Scope: LateValues {
   // MARK: Names
 
   /// Resolves a name. Selectors, effects, texts and queries all use this function, so a name always means the
-  /// same node. The order is: additions of findings, loop variables, inputs, built-in words.
+  /// same node. The order is: variables of findings, loop variables, inputs, built-in names.
   private func meaning(of name: String) -> InputValue? {
     if let value = additions[name] { return .value(value) }
-    return given(name) ?? word(name)
+    return loopVariableOrInput(name) ?? builtIn(name)
   }
 
-  private func given(_ name: String) -> InputValue? {
+  private func loopVariableOrInput(_ name: String) -> InputValue? {
     if let loop, name == loop.variable { return .node(loop.node) }
     return inputs[name]
   }
 
-  private static let words = [
+  private static let builtInNames = [
     "node", "here", "leader", "each", "cluster", "before", "inputs", "steps", "run",
   ]
 
-  private func word(_ name: String) -> InputValue? {
+  private func builtIn(_ name: String) -> InputValue? {
     switch name {
     case "node", "here": here.map { .node($0) }
     case "leader": now?.membership?.leader?.node.map { .node($0) }
@@ -101,7 +101,7 @@ package struct Scope: LateValues {
     return found.map { ($0, path.dropFirst(depth)) }
   }
 
-  /// How many parts of a path form its root: two for `inputs.node` in `inputs.node.address`.
+  /// How many parts of a path name the variable: two for `inputs.NAME`, otherwise one.
   static func depthOfRoot(_ path: [String]) -> Int { path.first == "inputs" && path.count > 1 ? 2 : 1 }
 
   /// The value of `${path}`; nil if there is none yet.
@@ -119,17 +119,17 @@ package struct Scope: LateValues {
   /// The nodes that an input or a loop variable holds; nil if it holds none.
   func nodes(at path: [String]) -> [NodeName]? {
     guard path.count == 1, let name = path.first else { return nil }
-    return given(name)?.nodes
+    return loopVariableOrInput(name)?.nodes
   }
 
   /// Whether the path is an optional input that holds no node.
   func isNoNode(at path: [String]) -> Bool {
-    guard path.count == 1, let value = given(path[0]) else { return false }
+    guard path.count == 1, let value = loopVariableOrInput(path[0]) else { return false }
     return value == .nodes([]) || value == .value(.null)
   }
 
-  /// Whether a path such as `$inputs.node.member` includes the node's member record, which can change.
-  package func isOfMember(_ path: [String]) -> Bool {
+  /// Whether the path is a whole node or its `.member`. Such a value changes with the cluster.
+  package func needsObservation(_ path: [String]) -> Bool {
     guard let (meaning, rest) = find(path), meaning.nodes != nil else { return false }
     return rest.first ?? "member" == "member"
   }
@@ -143,7 +143,7 @@ package struct Scope: LateValues {
   /// The variables that queries see.
   package var bindings: [String: Value] {
     let loops = loop.map { [$0.variable] } ?? []
-    let names = Scope.words + inputs.keys + loops + additions.keys
+    let names = Scope.builtInNames + inputs.keys + loops + additions.keys
     return Dictionary(names.map { ($0, meaning(of: $0).map { value(of: $0) } ?? .null) }) { first, _ in first
     }
   }
@@ -171,7 +171,7 @@ package struct Scope: LateValues {
   }
 }
 
-/// A member as queries see it: the system's record, and belay's own conclusions.
+/// A member as queries see it: the fields from the view in system.yaml, plus its id, name, role and health.
 package func memberValue(_ member: Member) -> Value {
   var value = member.record
   value["id"] = .string(member.id.rawValue)
@@ -185,7 +185,8 @@ package func memberValue(_ member: Member) -> Value {
   return .object(value)
 }
 
-/// `$cluster`. It is healthy only if the members agree, one leads, all serve, and no missing member may be dead.
+/// `$cluster`. It is healthy if the members agree, all are healthy, and there is a leader (if the system has one).
+/// A missing member makes it unhealthy, unless the system has `lists_dead`.
 package func clusterValue(_ observation: Observation) -> Value {
   guard let membership = observation.membership else {
     return [

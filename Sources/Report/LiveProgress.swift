@@ -75,7 +75,7 @@ package struct LiveProgress: Sendable {
       verdicts[task.step, default: [:]][verdict.guardName] = verdict.reason
     case .observed(_, let observation):
       membership = observation.membership ?? membership
-    case .unwinding(let reason):
+    case .rollingBack(let reason):
       running = [:]
       // The line of the failed step has just said why.
       if reason == machine.firstFailure { return paint("rolling back", .strong) }
@@ -124,7 +124,7 @@ package struct LiveProgress: Sendable {
       if measurements[task.step]?.unit != unit { measurements[task.step] = Measurement(unit, whole: whole) }
       measurements[task.step]?.note(left, at: now)
     }
-    if case .copy(let copy) = tasks[task.index].work, let size = copy.content?.size,
+    if case .copy(let copy) = tasks[task.index].kind, let size = copy.content?.size,
       let arrived = progress.arrived
     {
       note(Double(max(0, size - arrived)), of: Double(size), .bytes)
@@ -224,7 +224,7 @@ package struct LiveProgress: Sendable {
       return interrupt == .keeps ? "rolling back; Ctrl-C pauses it" : "rolling back; Ctrl-C does not stop it"
     }
     if !machine.hasActed { return "Ctrl-C stops; nothing was changed yet" }
-    if interrupt == .keeps || machine.late.isCatchingUp { return "Ctrl-C stops, and keeps what is done" }
+    if interrupt == .keeps || machine.deferred.isCatchingUp { return "Ctrl-C stops, and keeps what is done" }
     let finished = machine.keptTurns
     let acted = plan.steps.filter { step in
       step.role == .act && machine.wouldUndo(step, keeping: finished)

@@ -53,7 +53,7 @@ package struct ProgressText: Sendable {
       guard observation.reachedNoNode else { return nil }
       return paint("waiting: ", .warning)
         + "no node can be reached; is the network of this machine down?"
-    case .unwinding(let reason):
+    case .rollingBack(let reason):
       return paint("rolling back", .strong) + ": " + lines(reason)
     case .undoIntended(let task, let node, let command, _):
       return "  " + paint("undo   ", .warning) + named(task, node, command, isUndo: true)

@@ -36,7 +36,7 @@ final class Mailbox: Sendable {
   func take() -> [Message] { messages.withLock { exchange(&$0, with: []) } }
 }
 
-/// What may still let belay in after libssh could not log in.
+/// The next thing to try after libssh could not log in.
 enum Remedy: Sendable {
   /// The node accepts this key, but the file is encrypted.
   case passphrase(of: String)

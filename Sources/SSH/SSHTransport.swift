@@ -8,29 +8,28 @@ package import Transport
 ///
 /// libssh: one thread for all nodes, one session for each node, and many commands at once on it.
 ///
-/// The thread owns every session and never blocks, and no other thread uses them. A task leaves a message for the
-/// thread and waits. So a command costs one wake-up of the thread and one of its task.
+/// Only that thread uses the sessions, and it never blocks. Callers post to its mailbox and await the result.
 package final class SSHTransport: CommandTransport {
   private let endpoints: [NodeName: SSHEndpoint]
   private let ordered: [SSHEndpoint]
   private let handshakeLimit: Int
-  /// Started by the first command: belay starts no thread if it only plans.
+  /// Nil until the first command or `connect(to:)` starts the thread.
   private let mailbox = Mutex<Mailbox?>(nil)
   private let openSSH = OpenSSHClient()
-  /// Logins of `openSSH` that began without a command.
+  /// Background logins that `connect(to:)` has started. `close()` cancels them.
   private let logins = Mutex<[Task<Void, Never>]>([])
   /// The client for each node that libssh could not log in to.
   private let choices = Mutex<[NodeName: SSHClient]>([:])
   private let otherUser: OtherUser
   private let askPassphrase: @Sendable (String) async -> String?
-  /// Whether the operator has unlocked a key file. Asked once for all nodes.
+  /// One passphrase prompt for each key file, shared by all nodes. True if the key was decrypted.
   private let unlocking = Mutex<[String: Task<Bool, Never>]>([:])
 
   /// - Parameters:
   ///   - handshakeLimit: How many nodes may be connecting at the same time.
-  ///   - password: Asks for the password of `sudo` or `su`, with this question. It is called once for each of them, and
-  ///     only if a node wants one.
-  ///   - passphrase: Asks for the passphrase of a key file, and only if a node accepts that key and no other.
+  ///   - password: Shows a prompt, and returns the password for `sudo` or `su`. Called once for each prompt, and only if
+  ///     a node needs the password.
+  ///   - passphrase: Asks for the passphrase of a key file. Called only if the node accepts this key, and no other worked.
   package init(
     endpoints: [SSHEndpoint], handshakeLimit: Int = 64,
     password: @escaping @Sendable (String) async -> String? = { _ in nil },
@@ -61,6 +60,7 @@ package final class SSHTransport: CommandTransport {
     }
     var (request, user) = (request, endpoint.become)
     let usual = user ?? endpoint.user
+    // A step with `become:` starts as root, and then switches to its user. BELAY_USER is the user of the other steps.
     if let wanted = request.rootFor, wanted != usual, usual != "root" {
       request.command = "export BELAY_USER=\(shellWord(usual))\n\(request.command)"
       user = endpoint.user == "root" ? nil : "root"
@@ -94,7 +94,7 @@ package final class SSHTransport: CommandTransport {
       (answer, remedy) = try await send(request, to: endpoint)
     }
     guard case .failure(let failure) = answer, remedy != nil, client == nil else { return try answer.get() }
-    // Kerberos, a security key, an unusual cipher: if `ssh` works, belay works.
+    // libssh could not log in. Try the program `ssh`: it also supports Kerberos, security keys and more ciphers.
     do throws(TransportFailure) {
       try await openSSH.logIn(to: endpoint)
     } catch {
@@ -105,7 +105,7 @@ package final class SSHTransport: CommandTransport {
     return try await openSSH.run(request, on: endpoint)
   }
 
-  /// The first answer stands: each new try would be one more failed login in the node's log.
+  /// Keeps the first choice for a node. Trying the other client again would add failed logins to the node's log.
   private func choose(_ client: SSHClient, for endpoint: SSHEndpoint) {
     choices.withLock { choices in
       if choices[endpoint.node] == nil { choices[endpoint.node] = client }

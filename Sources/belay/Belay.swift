@@ -13,7 +13,7 @@ import Platform
     SignalWatch.begin()
     Task.detached {
       let code = await CommandLineTool.run(words).rawValue
-      PatientOutput.drain()
+      BackgroundOutput.drain()
       exitNow(code)
     }
     waitForever()

@@ -107,7 +107,7 @@ import Testing
       target: "cat > '\(out).part' && mv '\(out).part' '\(out)'; echo told", run: RunID("r1"),
       runbook: plan.runbook,
       mask: .none, log: scratch.path(of: "notify.log"))
-    notifier.take(.unwinding(reason: "it's \"full\""))
+    notifier.take(.rollingBack(reason: "it's \"full\""))
     for _ in 0..<1000 where fileKind(out) == nil { try await Task.sleep(for: .milliseconds(10)) }
     let notice = try JSONReader.parse(try readFile(out, limit: 9999))
     #expect(notice["event"] == "rollback" && notice["text"] == "rolling back: it's \"full\"", "\(notice)")

@@ -65,11 +65,11 @@ import Testing
 
   @Test func everyRootIsThere() {
     let shown = Set(references.codeSpans)
-    for name in Scope.reservedNames.subtracting(["ENV", "__loc__"]).union(["node", "it", "nodes"]) {
+    for name in VisibleNames.reservedNames.subtracting(["ENV", "__loc__"]).union(["node", "it", "nodes"]) {
       #expect(
         shown.contains(name) || shown.contains("$\(name)"), "docs/references.md says nothing of \(name)")
     }
-    for name in Scope.builtInNodeFields { #expect(shown.contains(name), "a node's \(name)") }
+    for name in VisibleNames.builtInNodeFields { #expect(shown.contains(name), "a node's \(name)") }
   }
 
   // MARK: Queries

@@ -23,7 +23,7 @@ extension ExampleCluster {
       nodes: planner.nodeValues, inputs: inputs, before: facts.observation, now: facts.observation)
     for step in runbook.steps where step.role == .diagnose {
       // The output of a command is unknown here, so its values stay open.
-      guard case .query = step.body else { continue }
+      guard case .query = step.kind else { continue }
       var out = Value.Object()
       for value in step.out {
         out[value.name] = try Query.compile(value.query.text).firstValue(.null, scope.bindings)
@@ -32,7 +32,7 @@ extension ExampleCluster {
     }
     // The first plan shows which files the second one needs.
     for task in try planner.plan(facts).steps.flatMap(\.tasks) {
-      guard case .file(let file) = task.work, let probe = Probe.content(file.path).on(task.place.name) else {
+      guard case .file(let file) = task.kind, let probe = Probe.content(file.path).on(task.place.name) else {
         continue
       }
       facts.probes[probe] = .content(

@@ -111,7 +111,7 @@ struct ExampleRunner {
   private func result(_ block: DocBlock) throws {
     let path = block.arguments.first ?? ""
     let files = (plan?.steps ?? []).flatMap(\.tasks).compactMap { task -> PlannedFile? in
-      if case .file(let file) = task.work { file } else { nil }
+      if case .file(let file) = task.kind { file } else { nil }
     }
     guard let file = files.last(where: { $0.path == path }) else {
       throw FalseExample("no act writes \(path)")

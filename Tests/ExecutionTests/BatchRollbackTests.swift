@@ -20,7 +20,7 @@ import Testing
     }
     try run.start("check")
     try run.apply(.finished(task: key("check"), outcome: .failed(reason: "no"), output: TaskOutput()))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     return run
   }
 

@@ -34,7 +34,7 @@ extension Bench {
     for step in replay.machine.plan.steps {
       for (index, task) in step.tasks.enumerated() {
         let key = TaskKey(step.id, index)
-        guard case .file(let file) = task.work, let node = replay.machine.sentTo[key] else { continue }
+        guard case .file(let file) = task.kind, let node = replay.machine.sentTo[key] else { continue }
         files[key] = await transport.look(at: NodeProbe(.content(file.path), on: node), for: task.become)
       }
     }

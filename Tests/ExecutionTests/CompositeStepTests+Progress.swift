@@ -47,13 +47,13 @@ extension CompositeStepTests {
   }
 
   @Test func onlyANewMinimumIsProgress() {
-    var headway = Headway(patience: .seconds(10))
+    var detector = StallDetector(limit: .seconds(10))
     let start = ContinuousClock().now
     func stall(_ left: Double?, _ seconds: Int) -> Bool {
-      headway.stall(left: left, at: start + .seconds(seconds)) != nil
+      detector.stall(left: left, at: start + .seconds(seconds)) != nil
     }
     #expect(!stall(nil, 0) && !stall(100, 5) && !stall(100, 14) && !stall(99, 14) && !stall(150, 23))
-    #expect(stall(99, 24), "it went up and came back: no headway for ten seconds")
+    #expect(stall(99, 24), "it went up and came back: no detector for ten seconds")
     #expect(!stall(98, 25))
     #expect(stall(nil, 35))
   }

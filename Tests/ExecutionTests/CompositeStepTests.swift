@@ -6,7 +6,7 @@ import Testing
 
 /// Loops, calls, batches and tolerated failures, from the runbook's text to the commands on its nodes.
 @Suite struct CompositeStepTests {
-  private func order(_ bench: Bench) throws -> [String] {
+  private func prepare(_ bench: Bench) throws -> [String] {
     try bench.events().compactMap {
       if case .intended(let task, _, _, _) = $0 { task.step.rawValue } else { nil }
     }
@@ -38,7 +38,7 @@ import Testing
     #expect(try await bench.start(bench.transport()) == .done)
     #expect(bench.acts() == ["n1-said", "n2-said", "n3-said"])
     let steps = ["n1", "n2", "n3"].flatMap { node in ["ask", "act", "seen"].map { "rolling.\(node).\($0)" } }
-    #expect(try order(bench) == steps + ["after"])
+    #expect(try prepare(bench) == steps + ["after"])
   }
 
   @Test("guarantee 6: a loop that fails half-way is undone in reverse")
@@ -66,13 +66,13 @@ import Testing
     let bench = try Bench(
       Self.loop.replacing("{ member: members }", with: "{ member: spares }\n  empty: ok"))
     #expect(try await bench.start(bench.transport()) == .done)
-    #expect(try order(bench) == ["after"])
+    #expect(try prepare(bench) == ["after"])
   }
 
   @Test func aLoopThatIsSkippedIsSkippedWhole() async throws {
     let bench = try Bench(Self.loop.replacing("  steps:", with: "  when: $before.term > 5\n  steps:"))
     #expect(try await bench.start(bench.transport()) == .done)
-    #expect(try order(bench) == ["after"])
+    #expect(try prepare(bench) == ["after"])
     #expect(try bench.plan().steps.filter(\.isSkipped).count == 9)
   }
 
@@ -133,7 +133,7 @@ import Testing
     #expect(try await bench.start(bench.transport()) == .done)
     #expect(bench.acts() == ["usual", "x n1", "x n1"])
     #expect(
-      try order(bench) == ["first.write", "first.read", "second.write", "second.read", "second", "check"])
+      try prepare(bench) == ["first.write", "first.read", "second.write", "second.read", "second", "check"])
   }
 
   @Test("guarantee 6: a rollback also undoes the acts of a called runbook")

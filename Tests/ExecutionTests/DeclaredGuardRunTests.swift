@@ -48,7 +48,7 @@ import Testing
   @Test("guarantee 8: a guard refuses the act if the cluster has changed since planning")
   func refusedLate() async throws {
     let bench = try bench("sed -i s/true/false/ ${here.home}/view.json")
-    #expect(try bench.plan().isApplyable)
+    #expect(try bench.plan().isApplicable)
     let exit = try await bench.start(bench.transport())
     #expect(exit != .done)
     #expect(try verdicts(bench) == ["stop copies refuse n1,n2"])

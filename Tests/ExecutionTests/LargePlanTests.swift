@@ -45,11 +45,11 @@ import Testing
     let scratch = ScratchDirectory(inMemory: true)
     var plan = try Bench.planner(steps).plan(PlanningFacts(observation: Bench.observation))
     let task = plan.steps[0].tasks[0]
-    guard case .command(var command) = task.work else { throw FixtureError("no command") }
+    guard case .command(var command) = task.kind else { throw FixtureError("no command") }
     plan.steps[0].tasks = (0..<2000).map { number in
       command.display = "\(number) " + String(repeating: "x", count: 9000)
       var copy = task
-      copy.work = .command(command)
+      copy.kind = .command(command)
       return copy
     }
     #expect(try plan.encoded().count > JournalFormat.recordByteLimit)

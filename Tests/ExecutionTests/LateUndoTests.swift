@@ -15,7 +15,7 @@ import Testing
     try await before(machine)
     let transport = bench.transport()
     let plan = try await bench.survey(transport)
-    #expect(plan.isApplyable, "\(plan.refusals)")
+    #expect(plan.isApplicable, "\(plan.refusals)")
     #expect(try await bench.start(transport, plan: plan) == .done)
     return (bench, machine)
   }

@@ -31,8 +31,8 @@ private struct LockRace {
     var note: LockNote
     var stage = Stage.reading
     var toDo: [NodeName]
-    var seen: LockView
-    var ticket = LockView.Ticket(token: 0, over: 0)
+    var seen: LockObservation
+    var ticket = LockObservation.Ticket(token: 0, over: 0)
     /// Whether another controller has begun to take over, as a resume or an unlock may.
     var isChallenged = false
     var isDone: Bool { stage == .over }
@@ -81,7 +81,7 @@ private struct LockRace {
     controllers.append(
       Controller(
         claim: claim, run: claim.run, note: LockNote(by: "\(number)"), toDo: members,
-        seen: LockView(members: members)))
+        seen: LockObservation(members: members)))
   }
 
   private mutating func advance(_ index: Int) throws {
@@ -124,7 +124,7 @@ private struct LockRace {
   private mutating func conclude(_ index: Int) throws {
     let controller = controllers[index]
     controllers[index].toDo = members
-    controllers[index].seen = LockView(members: members)
+    controllers[index].seen = LockObservation(members: members)
     switch controller.stage {
     case .reading:
       guard let ticket = try? controller.seen.decide(controller.claim) else {

@@ -60,6 +60,6 @@ import Testing
       "look: { diagnose: Look, expect: $cluster.groups | all(.healthy) }\n"
         + Self.stop.replacing("effect: { stop: n2 }, ", with: ""))
     try show(groups, on: bench)
-    #expect(try await bench.survey(bench.transport()).isApplyable == isHealthy)
+    #expect(try await bench.survey(bench.transport()).isApplicable == isHealthy)
   }
 }

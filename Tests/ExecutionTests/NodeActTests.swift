@@ -13,18 +13,18 @@ import Testing
   private let site = ActSite(run: RunID("r1"), task: "act.0")
 
   private func perform(_ act: some PlannedAct, on machine: LocalShell) async throws -> SubprocessResult {
-    try await machine.run(try act.order(in: site).command)
+    try await machine.run(try act.prepare(in: site).command)
   }
 
   private func undo(_ act: some PlannedAct, on machine: LocalShell) async throws -> SubprocessResult {
-    try await machine.run(try act.undo(in: site).command)
+    try await machine.run(try act.prepareUndo(in: site).command)
   }
 
   @Test func aNewFileWithASecretCanBeRetried() async throws {
     let machine = try LocalShell(#require(Self.shells.first))
     let site = ActSite(run: RunID("r1"), task: "act.0", secrets: ["key": Secret("hunter22")])
     let act = PlannedFile(path: "f", content: Secret.shown, previous: .absent, parts: [.secret("key")])
-    let order = try act.order(in: site)
+    let order = try act.prepare(in: site)
     for _ in 0..<2 { #expect(try await machine.run(order.command, stdin: order.stdin).isSuccess) }
     #expect(try await undo(act, on: machine).isSuccess)
     #expect(try await machine.run("test ! -e f").isSuccess)
@@ -151,7 +151,7 @@ import Testing
     #expect(try await machine.run("ls -A").stdout.text == "f\nf.set-aside-r1\nlink\n")
     for path in ["/var/lib/../x", "/etc", "relative/x", "/a/$(x)", "/a/b*"] {
       #expect(throws: MissingValue.self) {
-        try PlannedMove(path: path, mayBeMissing: true).order(in: site).command
+        try PlannedMove(path: path, mayBeMissing: true).prepare(in: site).command
       }
     }
   }
@@ -203,7 +203,7 @@ import Testing
       #"case $1 in -cf) head -c 2000000 /dev/urandom > "$2"; timeout 30 sh -c 'until [ -s said ]; do sleep 0.1; done' ;; esac; exec /bin/tar "$@""#
     let result = try await machine.run(
       "head -c 4000000 /dev/urandom > data/big; mkdir slow; echo \(shellQuoted(slow)) > slow/tar; chmod +x slow/tar; "
-        + "PATH=$PWD/slow:$PATH \(try wipe(machine).order(in: site).command) > said")
+        + "PATH=$PWD/slow:$PATH \(try wipe(machine).prepare(in: site).command) > said")
     #expect(result.isSuccess && machine.text("said")?.contains(/^copied 4[0-9]%/) == true, "\(result)")
   }
 
@@ -261,8 +261,8 @@ import Testing
       let before = try await listing(machine)
       let milliseconds = Int.random(in: 1...60, using: &random)
       let killed = "timeout -s KILL 0.0\(milliseconds < 10 ? "0" : "")\(milliseconds) "
-      _ = try await machine.run(killed + (try wipe(machine).order(in: site).command))
-      _ = try await machine.run(killed + (try wipe(machine).undo(in: site).command))
+      _ = try await machine.run(killed + (try wipe(machine).prepare(in: site).command))
+      _ = try await machine.run(killed + (try wipe(machine).prepareUndo(in: site).command))
       #expect(try await undo(wipe(machine), on: machine).isSuccess, "seed \(random.seed)")
       #expect(try await listing(machine) == before, "seed \(random.seed)")
     }

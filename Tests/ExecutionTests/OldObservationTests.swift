@@ -171,7 +171,8 @@ private final class LeapingClock: RunClock {
     if !comesBack {
       let machine = try bench.replay().machine
       #expect(
-        machine.stillToUndo.isEmpty && machine.undecided.isEmpty && machine.pause?.contains("no node") == true
+        machine.stillToUndo.isEmpty && machine.undecided.isEmpty
+          && machine.stopReason?.contains("no node") == true
       )
       #expect(outage == .inUndo || machine.firstFailure == nil)
       #expect(try await bench.resume(bench.transport()) == end)

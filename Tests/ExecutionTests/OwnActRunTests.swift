@@ -26,7 +26,7 @@ import Transport
       receipt.map { request.runs($0) } == true ? .loseAnswer : .none
     }
     let plan = try await bench.survey(transport)
-    #expect(plan.isApplyable, "\(plan.refusals)")
+    #expect(plan.isApplicable, "\(plan.refusals)")
     try await before()
     let ended = try await bench.start(transport, plan: plan)
     let events = try bench.events()
@@ -59,7 +59,7 @@ import Transport
     let plan = try await start(bench, exit: .done)
     #expect(machine.text("x.toml") == "# why\n[raft]\ntick_ms = 300 # ms\nname = \"n1\"\n")
     #expect(try await machine.run("stat -c %a x.toml; ls *before* 2>/dev/null").stdout.text == "640\n")
-    guard case .file(let second)? = plan.step(StepID("again"))?.tasks.first?.work else { return }
+    guard case .file(let second)? = plan.step(StepID("again"))?.tasks.first?.kind else { return }
     #expect(
       second.previous
         == .present(

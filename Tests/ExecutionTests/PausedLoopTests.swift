@@ -193,7 +193,7 @@ import Testing
         let outcome = pick(UndoOutcome.undone, [.stillToUndo(reason: "o")], isLucky)
         if outcome == .undone { inPlace.remove(task) }
         try machine.apply(.undoFinished(task: task, outcome: outcome, output: TaskOutput()))
-      case .rollBack(let reason): try machine.apply(.unwinding(reason: reason))
+      case .rollBack(let reason): try machine.apply(.rollingBack(reason: reason))
       case .compare: try machine.apply(.compared(restoration: .restored))
       case .end(exit: 7):
         if let turn = machine.openTurns.first, Int.random(in: 0..<5, using: &random) == 0 {

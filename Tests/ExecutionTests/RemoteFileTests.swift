@@ -26,7 +26,8 @@ import Testing
     _ path: String, over expected: String = "", by act: ActSite? = nil, on machine: LocalShell
   ) async throws -> SubprocessResult {
     try await machine.run(
-      RemoteFile(path: path, previous: .lost(why: "", digest: expected)).undo(in: act ?? site) { "" }.command)
+      RemoteFile(path: path, previous: .lost(why: "", digest: expected)).prepareUndo(in: act ?? site) { "" }
+        .command)
   }
 
   private func state(_ path: String, on machine: LocalShell) async throws -> String {
@@ -101,7 +102,7 @@ import Testing
     #expect(try await restore("missing/f", over: "absent", on: machine).isSuccess)
     var ended = site
     ended.ended = .init(wasDone: false, areBackupsDeleted: false)
-    let late = RemoteFile(path: "missing/f", previous: .absent).undo(in: ended) { sha256("A").hex }
+    let late = RemoteFile(path: "missing/f", previous: .absent).prepareUndo(in: ended) { sha256("A").hex }
     #expect(try await machine.run(late.command).isSuccess)
     #expect(try await machine.run("ls -A").stdout.text == "")
     // The previous file is gone together with its directory, so it cannot be restored.

@@ -23,7 +23,7 @@ import Testing
       Issue.record("\(run.actions)")
       return
     }
-    try run.apply(.unwinding(reason: reason))
+    try run.apply(.rollingBack(reason: reason))
     #expect(run.actions == [.undo(one)])
   }
 

@@ -49,7 +49,7 @@ extension RunMachine {
     var run = try machine(after: "first", "second", "third")
     try run.start("check")
     try run.apply(.finished(task: key("check"), outcome: .failed(reason: "no"), output: TaskOutput()))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     try run.undo(("third", .stillToUndo(reason: "unreachable")), ("first", .undone))
     try run.apply(.compared(restoration: .differs(["left over: n4"])))
     try run.end(6)
@@ -75,7 +75,7 @@ extension RunMachine {
     try run.reopen()
     #expect(run.hasEndedWell)
     #expect(run.actions == [.rollBack(reason: "ann asked for it")])
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     // The second act is irreversible.
     try run.undo(("third", .undone), ("first", .undone))
     #expect(run.actions == [.compare])
@@ -93,7 +93,7 @@ extension RunMachine {
     #expect(run.pendingWork.map(\.kind) == [.undo, .irreversible, .cluster])
     #expect(run.pendingWork[0].node == NodeName("n1") && run.pendingWork[0].command == "u")
     try run.reopen()
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     try run.undo(("third", .undone))
     try run.apply(.compared(restoration: .restored))
     try run.end(5)
@@ -104,7 +104,7 @@ extension RunMachine {
     var run = try RunMachine.withPendingUndo()
     for attempt in 2...3 {
       try run.reopen()
-      try run.apply(.unwinding(reason: "again"))
+      try run.apply(.rollingBack(reason: "again"))
       try run.undo(("third", .stillToUndo(reason: "still unreachable")))
       try run.apply(.compared(restoration: .unknown(reason: "no member is reachable")))
       try run.end(6)
@@ -125,7 +125,7 @@ extension RunMachine {
     try run.reopen()
     try run.apply(word)
     #expect(throws: IllegalEvent.self, "once") { try run.apply(word) }
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     #expect(run.actions == [.compare])
     try run.apply(.compared(restoration: .restored))
     try run.end(5)
@@ -146,7 +146,7 @@ extension RunMachine {
       try run.apply(.finished(task: key(step), outcome: .done, output: TaskOutput()))
     }
     try run.apply(.interrupted(reason: "Ctrl-C"))
-    try run.apply(.unwinding(reason: "Ctrl-C"))
+    try run.apply(.rollingBack(reason: "Ctrl-C"))
     let refused = RunEvent.undoFinished(
       task: key("start"), outcome: .stillToUndo(reason: "quorum"), output: TaskOutput())
     try run.apply(refused)
@@ -160,14 +160,14 @@ extension RunMachine {
 
   @Test func anUnknownOutcomeIsCheckedAgain() throws {
     var run = try RunMachine.undecidable()
-    try run.apply(.unwinding(reason: "third"))
+    try run.apply(.rollingBack(reason: "third"))
     try run.undo(("third", .stillToUndo(reason: "x")), ("first", .undone))
     try run.apply(.compared(restoration: .restored))
     try run.end(6)
     try run.reopen()
     #expect(run.actions == [.settle(key("third"))])
     try run.apply(.settled(task: key("third"), as: .without(effect: "its receipt says so")))
-    try run.apply(.unwinding(reason: "again"))
+    try run.apply(.rollingBack(reason: "again"))
     #expect(run.actions == [.compare])
   }
 
@@ -182,11 +182,11 @@ extension RunMachine {
     try run.apply(.settled(task: key("second"), as: .neverStarted))
     try run.apply(.resumed(by: "bob"))
     #expect(run.actions == [.rollBack(reason: "ann asked for it")])
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     try run.apply(.undoIntended(task: key("first"), node: nil, command: "u", attempt: 1))
     // This rollback was cut off. The operator asks for it again.
     try run.reopen()
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     try run.undo(("first", .undone))
   }
 
@@ -199,7 +199,7 @@ extension RunMachine {
     #expect(fresh.phase == .ended(exit: 4) && fresh.reopening == nil)
     var done = try RunMachine.finished()
     for event in [
-      RunEvent.resumed(by: "x"), .interrupted(reason: "x"), .paused(reason: "x"), .unwinding(reason: "x"),
+      RunEvent.resumed(by: "x"), .interrupted(reason: "x"), .paused(reason: "x"), .rollingBack(reason: "x"),
     ] {
       #expect(throws: IllegalEvent.self, "\(event)") { try done.apply(event) }
     }
@@ -221,7 +221,7 @@ extension RunMachine {
   @Test func aRollbackCanBePaused() throws {
     var run = try RunMachine.finished()
     try run.reopen()
-    try run.apply(.unwinding(reason: "ann asked for it"))
+    try run.apply(.rollingBack(reason: "ann asked for it"))
     try run.apply(.undoIntended(task: key("third"), node: nil, command: "u", attempt: 1))
     try run.apply(.paused(reason: "Ctrl-C"))
     #expect(run.actions == [])
@@ -253,7 +253,7 @@ extension RunMachine {
   @Test func anActThatNeverRanIsNotUndone() throws {
     for (ruling, undos) in [(Ruling.never, ["first"]), (.done, ["third", "first"])] {
       var run = try RunMachine.undecidable()
-      try run.apply(.unwinding(reason: "third"))
+      try run.apply(.rollingBack(reason: "third"))
       try run.apply(.ruled(task: key("third"), as: ruling, by: "ann", because: "I looked"))
       for step in undos { try run.undo((step, .undone)) }
       try run.apply(.compared(restoration: .restored))

@@ -44,7 +44,7 @@ import Testing
       .intended(task: task, node: nil, command: "true", attempt: 2),
       .interrupted(reason: "SIGINT"),
       .finished(task: task, outcome: .failed(reason: "f"), output: output),
-      .unwinding(reason: "f"),
+      .rollingBack(reason: "f"),
       .undoIntended(task: task, node: NodeName("n2"), command: "true", attempt: 1),
       .resumed(by: "me"),
       .undoFinished(task: task, outcome: .stillToUndo(reason: "o"), output: output),

@@ -42,7 +42,7 @@ import Testing
     /// One of the events that a runner could record now.
     mutating func plausible() -> RunEvent? {
       // An operator resumes the paused run, or wants it undone.
-      if machine.pause != nil { return pick([.resumed(by: "me"), .reopened(by: "me", why: "w")]) }
+      if machine.stopReason != nil { return pick([.resumed(by: "me"), .reopened(by: "me", why: "w")]) }
       var choices: [RunEvent] = machine.undecided.filter { _ in !isLucky }.map {
         .ruled(task: $0, as: pick(Ruling.allCases), by: "me", because: "b")
       }
@@ -72,7 +72,7 @@ import Testing
           if !isLucky { choices.append(.awaiting(step: step)) }
         case .retry(let task):
           choices.append(.retried(task: task, again: pick([true, false]), why: "w"))
-        case .rollBack(let reason): choices.append(.unwinding(reason: reason))
+        case .rollBack(let reason): choices.append(.rollingBack(reason: reason))
         case .undo(let task):
           choices.append(.undoIntended(task: task, node: NodeName("n2"), command: "u", attempt: 1))
           choices.append(.undoFinished(task: task, outcome: .nothingToUndo(why: "n"), output: TaskOutput()))
@@ -94,7 +94,7 @@ import Testing
         .settled(task: task, as: .neverStarted), .retried(task: task, again: true, why: "w"),
         .answered(step: task.step, approved: true, by: "p", why: ""), .awaiting(step: task.step),
         .confirmed(phrase: "p", by: "p"),
-        .unwinding(reason: "any"), .interrupted(reason: "i"),
+        .rollingBack(reason: "any"), .interrupted(reason: "i"),
         .undoIntended(task: task, node: nil, command: "", attempt: 1),
         .undoFinished(task: task, outcome: .undone, output: TaskOutput()), .resumed(by: "me"),
         .reopened(by: "me", why: "w"), .paused(reason: "p"),
@@ -121,12 +121,12 @@ import Testing
       let seed = random.seed
       let wasAtWork = !before.running.isEmpty || !before.runningUndos.isEmpty
       switch event {
-      case .awaiting, .answered, .unwinding, .compared:
+      case .awaiting, .answered, .rollingBack, .compared:
         #expect(!wasAtWork, "\(event) while something is in flight: seed \(seed)")
       case .intended(let task, _, _, _):
         starts[task, default: 0] += 1
         #expect(before.phase == .forward && before.interruption == nil, "seed \(seed)")
-        #expect(before.pause == nil && before.reopening == nil, "seed \(seed)")
+        #expect(before.stopReason == nil && before.reopening == nil, "seed \(seed)")
         #expect(starts[task, default: 0] == takenBack[task, default: 0] + 1, "\(task) twice: seed \(seed)")
         let needs = machine.plan.step(task.step)?.needs ?? []
         #expect(
@@ -142,7 +142,8 @@ import Testing
         #expect(before.hasActed, "seed \(seed)")
         #expect(machine.undone == before.undone, "what is undone stays so: seed \(seed)")
       case .undoIntended(let task, _, _, _):
-        #expect(before.undos[task] != .undone && before.pause == nil, "\(task) undone twice: seed \(seed)")
+        #expect(
+          before.undos[task] != .undone && before.stopReason == nil, "\(task) undone twice: seed \(seed)")
         #expect(starts[task] != nil, "\(task) was undone and never done: seed \(seed)")
         let later = machine.plan.steps.drop { $0.id != task.step }.dropFirst().map(\.id)
         let open = before.undos.filter { $0.value == .pending || $0.value == .running }.keys.map(\.step)
@@ -159,7 +160,7 @@ import Testing
             "seed \(seed)")
         case 4: #expect(!machine.hasActed, "seed \(seed)")
         case 7:
-          #expect(!machine.hasActed || machine.waitingFor != nil || machine.pause != nil, "seed \(seed)")
+          #expect(!machine.hasActed || machine.waitingFor != nil || machine.stopReason != nil, "seed \(seed)")
         case 5: #expect(isClean && machine.restoration == .restored, "seed \(seed)")
         default: #expect(exit == 6 && !(isClean && machine.restoration == .restored), "seed \(seed)")
         }
@@ -243,9 +244,11 @@ extension RunMachine {
     phase == other.phase && tasks == other.tasks && undos == other.undos && decisions == other.decisions
       && interruption == other.interruption && restoration == other.restoration && sentTo == other.sentTo
       && attempts == other.attempts && undoAttempts == other.undoAttempts && hasActed == other.hasActed
-      && waitingFor == other.waitingFor && confirmed == other.confirmed && pause == other.pause
-      && reopening == other.reopening && restarts == other.restarts && left == other.left
-      && halt == other.halt && skippedTurns == other.skippedTurns && hasEndedWell == other.hasEndedWell
+      && waitingFor == other.waitingFor && confirmed == other.confirmed && stopReason == other.stopReason
+      && reopening == other.reopening && restarts == other.restarts
+      && membershipAtStop == other.membershipAtStop
+      && rollingPause == other.rollingPause && skippedTurns == other.skippedTurns
+      && hasEndedWell == other.hasEndedWell
       && undoCommands == other.undoCommands
   }
 }

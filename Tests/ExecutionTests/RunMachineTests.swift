@@ -46,7 +46,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.start("check")
     try run.finish("check", .failed(reason: "no"))
     #expect(run.actions == [.rollBack(reason: "check: no")])
-    try run.apply(.unwinding(reason: "check: no"))
+    try run.apply(.rollingBack(reason: "check: no"))
     try run.undoes("third")
     // The second act is irreversible.
     try run.undoes("first")
@@ -66,7 +66,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     var run = try machine()
     try run.does("first")
     try run.finish("second", .refused(reason: "unsafe"))
-    try run.apply(.unwinding(reason: "second: unsafe"))
+    try run.apply(.rollingBack(reason: "second: unsafe"))
     try run.undoes("first")
     try run.apply(.compared(restoration: .restored))
     try run.ends(5)
@@ -76,7 +76,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     var run = try machine()
     try run.start("first")
     try run.finish("first", .failed(reason: "exit status 1"))
-    try run.apply(.unwinding(reason: "first"))
+    try run.apply(.rollingBack(reason: "first"))
     try run.undoes("first")
     #expect(run.actions == [.compare])
   }
@@ -98,7 +98,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.apply(.settled(task: key("first"), as: settlement))
     #expect(run.actions == next)
     guard case .rollBack? = next.first else { return }
-    try run.apply(.unwinding(reason: ""))
+    try run.apply(.rollingBack(reason: ""))
     if case .without = settlement {
       #expect(run.actions == [.compare], "an act without effect needs no undo")
     } else {
@@ -119,7 +119,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     var run = try machine()
     try run.start("first")
     try run.finish("first", .failed(reason: "no"))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     try run.undoes("first", outcome)
     try run.apply(.compared(restoration: restoration))
     try run.ends(exit)
@@ -132,7 +132,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.does("first", "second", "third")
     try run.start("check")
     try run.finish("check", .failed(reason: "no"))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     try run.undoes("third", .stillToUndo(reason: "unreachable"))
     try run.undoes("first")
   }
@@ -157,7 +157,7 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     var run = try machine()
     try run.start("first")
     try run.finish("first", .failed(reason: "no"))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     try run.apply(.undoIntended(task: key("first"), node: NodeName("n2"), command: "true", attempt: 1))
     #expect(run.undoSentTo[key("first")] == NodeName("n2"))
     try run.apply(.resumed(by: "me"))
@@ -265,14 +265,14 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     var run = try machine()
     try run.start("first")
     #expect(throws: IllegalEvent.self) { try run.start("first") }
-    #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "while it runs")) }
+    #expect(throws: IllegalEvent.self) { try run.apply(.rollingBack(reason: "while it runs")) }
     try run.finish("first", .unknown(reason: "lost"))
-    #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "while an outcome is unknown")) }
+    #expect(throws: IllegalEvent.self) { try run.apply(.rollingBack(reason: "while an outcome is unknown")) }
     #expect(throws: IllegalEvent.self) { try run.finish("first") }
     try run.apply(.settled(task: key("first"), as: .failed(reason: "no")))
-    try run.apply(.unwinding(reason: "no"))
+    try run.apply(.rollingBack(reason: "no"))
     #expect(throws: IllegalEvent.self, "nothing is started during a rollback") { try run.start("second") }
-    #expect(throws: IllegalEvent.self) { try run.apply(.unwinding(reason: "twice")) }
+    #expect(throws: IllegalEvent.self) { try run.apply(.rollingBack(reason: "twice")) }
   }
 
   @Test func ctrlCBeforeTheFirstActHasChangedNothing() throws {

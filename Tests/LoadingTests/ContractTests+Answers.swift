@@ -32,7 +32,7 @@ extension ContractTests {
 
   /// The queries over a JSON answer of the system. `aws` and `iostat` have manuals of their own.
   private static func queries(of step: Step) -> [ScalarText] {
-    switch step.body {
+    switch step.kind {
     case .loop(let loop): loop.steps.flatMap(queries)
     case .run(let command)
     where step.parse == .json && !["aws ", "iostat "].contains(where: command.text.hasPrefix):

@@ -142,7 +142,7 @@ struct Usage {
 
   private mutating func add(_ steps: [Step]) {
     for step in steps {
-      switch step.body {
+      switch step.kind {
       case .run(let text): scripts.append(text)
       case .loop(let loop): add(loop.steps)
       case .builtIn(let act as FileAct):

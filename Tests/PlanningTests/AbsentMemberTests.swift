@@ -79,7 +79,7 @@ import Testing
       change: { act: Change, at: leader, run: x, \(act) }
       after: { verify: All is well, when: $before.healthy, expect: $cluster.healthy }
       """)
-    #expect(plan.isApplyable, "\(plan.refusals)")
+    #expect(plan.isApplicable, "\(plan.refusals)")
     #expect(plan.step(StepID("after"))?.condition == .always, "it was healthy before")
     #expect(!plan.warnings.contains { $0.contains("is missing") }, "\(plan.warnings)")
     #expect(plan.changes.added.union(plan.changes.removed) == [NodeName("n4")])

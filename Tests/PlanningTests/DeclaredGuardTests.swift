@@ -52,7 +52,7 @@ import Testing
 
   @Test func aSystemWithoutVotesNeedsNoLeader() throws {
     let plan = try gossip.plan(stops, system: system("", votes: false))
-    #expect(plan.isApplyable, "\(plan.refusals)")
+    #expect(plan.isApplicable, "\(plan.refusals)")
     #expect(plan.before?.membership?.leader == nil)
     #expect(plan.timeline.allSatisfy { $0.quorum == 0 && $0.verdict == nil })
     #expect(plan.safety?.concerns == [], "there is no quorum to be lost")
@@ -72,7 +72,7 @@ import Testing
       plan.refusals.allSatisfy {
         $0.reason.hasPrefix("the members do not agree on the membership: only 1 of 3")
       })
-    #expect(!plan.isApplyable)
+    #expect(!plan.isApplicable)
   }
 
   @Test func aDeclaredGuardComesBesideTheQuorum() throws {
@@ -90,7 +90,7 @@ import Testing
     let plan = try gossip.plan(
       "gone: { act: x, at: n1, run: x, effect: { remove: n3 }, rollback: none, because: x }",
       system: system(odd))
-    #expect(plan.isApplyable)
+    #expect(plan.isApplicable)
     #expect(plan.warnings == ["gone: odd: four are no safer than three ($after.members | length % 2 is 0)"])
   }
 
@@ -105,16 +105,16 @@ import Testing
   @Test func aRestartIsAskedForAsAStop() throws {
     let restart = "again: { act: x, at: n1, run: x, effect: { restart: n1 }, rollback: none, because: x }"
     let never = "never: { on: stop, require: 'false', because: no }"
-    #expect(try !gossip.plan(restart, system: system(never)).isApplyable)
+    #expect(try !gossip.plan(restart, system: system(never)).isApplicable)
     let other = "never: { on: remove, require: 'false', because: no }"
-    #expect(try gossip.plan(restart, system: system(other)).isApplyable)
+    #expect(try gossip.plan(restart, system: system(other)).isApplicable)
   }
 
   @Test func anUndoThatItWouldRefuseIsSaid() throws {
     let plan = try gossip.plan(
       "join: { act: x, at: n1, run: x, effect: { add-voter: n4 }, rollback: { run: x, effect: { remove: n4 } } }",
       system: system("stay: { on: remove, require: 'false', because: no member may leave }"))
-    #expect(plan.isApplyable)
+    #expect(plan.isApplicable)
     #expect(plan.warnings == ["right after join, a guard would refuse its undo: stay: no member may leave"])
   }
 
@@ -156,10 +156,10 @@ import Testing
         stops, system: system(never), overrides: [GuardOverride(guardName: "never", because: "it burns")])
     }
     let past = try plan("")
-    #expect(past.isApplyable)
+    #expect(past.isApplicable)
     #expect(
       past.warnings == ["first: never: no; overridden: it burns", "second: never: no; overridden: it burns"])
     #expect(try past.digest() != plan(", evidence: '1'").digest())
-    #expect(try !plan(", overridable: false").isApplyable)
+    #expect(try !plan(", overridable: false").isApplicable)
   }
 }

@@ -69,16 +69,16 @@ import Testing
     Change(
       "command", "instead of \"rm -rf /\"",
       step("join") { step in
-        guard case .command(var command) = step.tasks[0].work else { return }
+        guard case .command(var command) = step.tasks[0].kind else { return }
         command.display = "rm -rf /"
-        step.tasks[0].work = .command(command)
+        step.tasks[0].kind = .command(command)
       }),
     Change(
       "line of a script", "instead of \"exit 9\" (",
       step("vacant") { step in
-        guard case .command(var command) = step.tasks[0].work else { return }
+        guard case .command(var command) = step.tasks[0].kind else { return }
         command.display = "exit 9" + command.display.drop { $0 != "\n" }
-        step.tasks[0].work = .command(command)
+        step.tasks[0].kind = .command(command)
       }),
     Change(
       "number of runs", "would run 3 times instead of 4", step("reach") { $0.tasks.append($0.tasks[0]) }),

@@ -37,7 +37,7 @@ import Testing
 
   @Test func addNodeRunsExactlyTheseCommands() throws {
     let plan = try EtcdScenario.addNode.plan()
-    #expect(plan.isApplyable)
+    #expect(plan.isApplicable)
     #expect(
       plan.commands(of: "reach") == [
         "nc -z -w 3 10.0.0.1 2380", "nc -z -w 3 10.0.0.2 2380", "nc -z -w 3 10.0.0.3 2380",
@@ -85,7 +85,7 @@ import Testing
 
   @Test func leadershipIsMovedAwayBeforeTheLeaderLeaves() throws {
     let leaving = try EtcdScenario.removeNode.changed { $0.leader = "n3" }.plan()
-    #expect(leaving.isApplyable)
+    #expect(leaving.isApplicable)
     #expect(leaving.runningSteps == ["heir", "transfer", "remove", "quiet", "aside", "gone"])
     let follower = try EtcdScenario.removeNode.plan()
     #expect(follower.runningSteps == ["heir", "remove", "quiet", "aside", "gone"])
@@ -93,7 +93,7 @@ import Testing
 
   @Test func aLivingMemberLeavesLast() throws {
     let plan = try EtcdScenario.replaceNode.plan()
-    #expect(plan.isApplyable)
+    #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
         "join.reach", "join.vacant", "join.seeds", "join.configure", "join.join", "join.start",
@@ -106,7 +106,7 @@ import Testing
 
   @Test func aDeadMemberLeavesFirst() throws {
     let stopped = try EtcdScenario.replaceNode.changed { $0.stopped = ["n3"] }.plan()
-    #expect(stopped.isApplyable)
+    #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
         "dead.heir", "dead.remove", "dead.quiet", "dead.aside", "dead.gone", "join.reach", "join.vacant",
@@ -120,7 +120,7 @@ import Testing
       gone.warnings.filter { $0.contains(" is done later: n3 cannot be reached") }.map { $0.prefix(5) } == [
         "dead.", "dead.",
       ])
-    let text = try #require(gone.step(StepID("join.configure"))?.tasks.first?.work)
+    let text = try #require(gone.step(StepID("join.configure"))?.tasks.first?.kind)
     guard case .file(let file) = text else {
       Issue.record("configure writes a file")
       return

@@ -39,14 +39,14 @@ import Testing
     ] as [(String, EtcdScenario, String?, String)])
   func guarded(_ name: String, _ scenario: EtcdScenario, _ step: String?, _ reason: String) throws {
     let plan = try scenario.plan()
-    #expect(!plan.isApplyable)
+    #expect(!plan.isApplicable)
     let refusal = try #require(
       plan.refusals.first { $0.reason.contains(reason) }, "\(name): \(plan.refusals)")
     #expect(refusal.step == step.map { StepID($0) })
   }
 
   @Test func removingTheDeadOneOfThreeIsAllowed() throws {
-    #expect(try EtcdScenario.removeNode.changed { $0.unreachable = ["n3"] }.plan().isApplyable)
+    #expect(try EtcdScenario.removeNode.changed { $0.unreachable = ["n3"] }.plan().isApplicable)
   }
 
   @Test func theClusterDecidesTheStateOfANode() throws {
@@ -80,7 +80,7 @@ import Testing
 
   @Test func withoutAnAgreedMembershipNothingIsJudgedAndNothingAllowed() throws {
     let plan = try EtcdScenario.addNode.changed { $0.unreachable = ["n1", "n2"] }.plan()
-    #expect(!plan.isApplyable)
+    #expect(!plan.isApplicable)
     #expect(plan.timeline == [])
     #expect(
       plan.refusals.contains {

@@ -136,7 +136,7 @@ extension Plan {
   /// The commands of a step, with the current values of late references.
   func commands(of id: String) -> [String] {
     (step(StepID(id))?.tasks ?? []).compactMap { task in
-      guard case .command(let command) = task.work else { return nil }
+      guard case .command(let command) = task.kind else { return nil }
       return command.asOfNow
     }
   }

@@ -73,7 +73,7 @@ import Testing
     let item = Self.cases[index]
     do {
       let plan = try plan(item)
-      guard case .command(let command) = plan.steps[0].tasks[0].work else { return }
+      guard case .command(let command) = plan.steps[0].tasks[0].kind else { return }
       #expect(command.display == "echo \(item.gives)")
     } catch let error as DiagnosticList {
       let found = try #require(error.diagnostics.first)

@@ -29,15 +29,15 @@ extension Plan {
       plan.steps[index].expect = text
       if case .skipped = plan.steps[index].condition { plan.steps[index].condition = .skipped(because: text) }
       for task in plan.steps[index].tasks.indices {
-        switch plan.steps[index].tasks[task].work {
+        switch plan.steps[index].tasks[task].kind {
         case .command(var command):
           command.display += " # \(text)\n```\n~~~\n|\n\n\(text)\r\n" + (index > 4 ? "" : "\n# x\n")
           command.stdin = [.text("\(text)\n\n```\n"), .secret("s")]
-          plan.steps[index].tasks[task].work = .command(command)
+          plan.steps[index].tasks[task].kind = .command(command)
         case .file(var file):
           file.path = "/etc/\(text)"
           file.previous = .present(content: "```\n\n\(text)\n", mode: text, owner: text)
-          plan.steps[index].tasks[task].work = .file(file)
+          plan.steps[index].tasks[task].kind = .file(file)
         case .service, .copy, .moveAside, .wipe, .query: break
         }
       }
@@ -50,7 +50,7 @@ extension Plan {
       step.tasks = [
         PlannedTask(
           place: .anyOf([NodeName(text)]),
-          work: .service(PlannedService(name: text, state: .stopped, enabled: nil)))
+          kind: .service(PlannedService(name: text, state: .stopped, enabled: nil)))
       ]
       step.condition = .when(text)
       plan.steps.insert(step, at: 1)

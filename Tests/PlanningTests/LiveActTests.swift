@@ -37,7 +37,7 @@ import Testing
     #expect(try act(live).receipt == Receipt(run: run, name: "join.0") && act(live).node == NodeName("n1"))
     _ = live.take(.interrupted(reason: "a test"), at: 5)
     _ = live.take(.finished(task: join, outcome: .done, output: TaskOutput()), at: 5)
-    _ = live.take(.unwinding(reason: "a test"), at: 5)
+    _ = live.take(.rollingBack(reason: "a test"), at: 5)
     #expect(live.runningActs(of: run, at: 9) == [])
     _ = live.take(.undoIntended(task: join, node: NodeName("n2"), command: "x", attempt: 1), at: 5)
     let undo = try #require(live.runningActs(of: run, at: 9).first)
@@ -58,7 +58,7 @@ import Testing
   @Test func aCopyHasABar() throws {
     let file = FileDigest(sha256: "x", size: 4 << 20)
     let copy = PlannedCopy(source: "/a", path: "/b", mode: nil, owner: nil, content: file)
-    var live = try progress { $0.tasks[0].work = .copy(copy) }
+    var live = try progress { $0.tasks[0].kind = .copy(copy) }
     live.hear(Receipt.Progress(arrived: 1 << 20), of: try act(live), at: 4)
     #expect(live.area(at: 4, width: 79)[1] == "          █████░░░░░░░░░░░░░░░ 25 %, 3 MiB left")
     live.hear(Receipt.Progress(arrived: 2 << 20), of: try act(live), at: 6)

@@ -81,7 +81,7 @@ import Testing
     var live = try progress(before: "start")
     _ = live.take(.interrupted(reason: "stopped by SIGINT"), at: 2)
     #expect(promise(live) == "  stopping; Ctrl-C again ends belay at once")
-    _ = live.take(.unwinding(reason: "stopped by SIGINT"), at: 3)
+    _ = live.take(.rollingBack(reason: "stopped by SIGINT"), at: 3)
     _ = live.take(.undoIntended(task: key("join"), node: NodeName("n1"), command: "x", attempt: 1), at: 3)
     let area = live.area(at: 3, width: 79)
     #expect(area[0].hasPrefix("  undoing join: ") && area[1].hasPrefix("  to undo configure: "), "\(area)")

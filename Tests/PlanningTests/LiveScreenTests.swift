@@ -47,7 +47,7 @@ import Testing
       "expected .[0].Status.raftIndex >= .[1].Status.raftIndex * 0.95; "
       + ".[0].Status.raftIndex is 5000, .[1].Status.raftIndex * 0.95 is 9500"
     take(.finished(task: caughtUp, outcome: .failed(reason: why), output: TaskOutput()), at: 125.7)
-    take(.unwinding(reason: "caught_up: \(why)"), at: 125.7)
+    take(.rollingBack(reason: "caught_up: \(why)"), at: 125.7)
     let start = TaskKey(StepID("start"), 0)
     let verdict = try #require(plan.timeline.compactMap(\.verdict).first)
     take(.guarded(task: start, isUndo: true, verdict: verdict), at: 126.5)

@@ -44,7 +44,7 @@ import Testing
     expect(step.title == "See \(node)", "title")
     expect(step.effect?.node == node, "effect")
     expect(step.danger == ["touch \(node)"], "danger")
-    if case .command(let command) = task.work {
+    if case .command(let command) = task.kind {
       expect(command.display == "echo \(node) \(address)", "command \(command.display)")
     }
     expect(task.undo?.display == "undo \(node) \(address)", "undo's command")

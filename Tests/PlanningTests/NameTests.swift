@@ -54,7 +54,7 @@ import Testing
       ], given: Self.nodes)
     let plan = try PaperCluster().plan(library)
     #expect(places(plan) == ["c.l.n3.a@n3", "c.e@controller"])
-    guard case .command(let command) = plan.steps[1].tasks[0].work else { throw Missing() }
+    guard case .command(let command) = plan.steps[1].tasks[0].kind else { throw Missing() }
     #expect(command.display == "ping n3 n2", "a node may be handed over where nodes are taken")
   }
 
@@ -70,7 +70,7 @@ import Testing
     facts.results[StepID("ask")] = .passed(out: ["it": ["name": "a", "address": "b"]])
     let plan = try planner.plan(facts)
     #expect(plan.steps[1].title == #"Tell {"name":"a","address":"b"}"#)
-    guard case .command(let command) = plan.steps[1].tasks[0].work else { throw Missing() }
+    guard case .command(let command) = plan.steps[1].tasks[0].kind else { throw Missing() }
     #expect(command.display == #"echo '{"name":"a","address":"b"}' a n1"#, "\(command.display)")
   }
 
@@ -84,7 +84,7 @@ import Testing
           b: { diagnose: t, at: n1, run: "echo ${node.member.id} ${inputs.node.member.id} ${inputs.node.name}" }
         """, given: Self.nodes)
     let plan = try PaperCluster().plan(library)
-    guard case .command(let command) = plan.steps[1].tasks[0].work else { throw Missing() }
+    guard case .command(let command) = plan.steps[1].tasks[0].kind else { throw Missing() }
     #expect(command.late.keys.sorted() == ["inputs.node.member.id", "node.member.id"])
     #expect(command.fixed == ["inputs.node.name": "n2"])
   }

@@ -112,7 +112,7 @@ import Testing
 
   @Test func asAPersonReviewsThem() throws {
     let plan = try plan()
-    #expect(plan.isApplyable, "\(plan.refusals)")
+    #expect(plan.isApplicable, "\(plan.refusals)")
     let text = PlanForms(plan).text
     try expectGolden(text, "own-undo-acts")
   }
@@ -145,8 +145,8 @@ import Testing
       $0.toml = .absent
       $0.text = $0.text.replacing("path: /etc/x.toml,", with: "path: /etc/x.toml, create: true,")
     }
-    #expect(plan.isApplyable, "\(plan.refusals)")
-    guard case .file(let file)? = plan.step(StepID("tune"))?.tasks.first?.work else { return }
+    #expect(plan.isApplicable, "\(plan.refusals)")
+    guard case .file(let file)? = plan.step(StepID("tune"))?.tasks.first?.kind else { return }
     #expect(file.content == "name = \"n3\"\n\n[log]\nlevel = 3\n")
   }
 

@@ -43,28 +43,28 @@ import Testing
       .absent, .present(content: "x", mode: "0644", owner: "root:root"), .unknown,
     ] {
       let file = PlannedFile(path: "/x", content: "x", mode: nil, owner: "root", previous: previous)
-      vary { $0.tasks[0].work = .file(file) }
+      vary { $0.tasks[0].kind = .file(file) }
     }
     var secret = PlannedFile(path: "/x", content: "x", mode: nil, owner: nil, previous: .unknown)
     secret.parts = [.text("a"), .secret("b")]
-    vary { $0.tasks[0].work = .file(secret) }
+    vary { $0.tasks[0].kind = .file(secret) }
     let status = ServiceStatus(load: "loaded", active: "active", enabled: "enabled")
     vary {
-      $0.tasks[0].work = .service(PlannedService(name: "x", state: .stopped, enabled: nil, previous: status))
+      $0.tasks[0].kind = .service(PlannedService(name: "x", state: .stopped, enabled: nil, previous: status))
     }
     let digest = FileDigest(sha256: "x", size: 1)
     vary {
-      $0.tasks[0].work = .copy(
+      $0.tasks[0].kind = .copy(
         PlannedCopy(source: "/a", path: "/b", mode: nil, owner: nil, content: digest, previous: .link))
     }
     for sight: PathState in [
       .absent, .file(digest, mode: "0644", owner: "a:b"), .directory(mode: "0755", owner: "a:b"), .link,
       .other,
     ] {
-      vary { $0.tasks[0].work = .moveAside(PlannedMove(path: "/x/y", mayBeMissing: true, previous: sight)) }
+      vary { $0.tasks[0].kind = .moveAside(PlannedMove(path: "/x/y", mayBeMissing: true, previous: sight)) }
     }
-    vary { $0.tasks[0].work = .wipe(PlannedWipe(path: "/x/y", service: "x", archive: nil)) }
-    vary { $0.tasks[0].work = .query }
+    vary { $0.tasks[0].kind = .wipe(PlannedWipe(path: "/x/y", service: "x", archive: nil)) }
+    vary { $0.tasks[0].kind = .query }
     var inputs = plans[0]
     inputs.inputs = ["a": .node(node), "b": .nodes([node, node]), "c": .value(["x": 1]), "d": .secret]
     plans.append(inputs)

@@ -19,13 +19,13 @@ import Testing
       Self.act("stop", "stop", "n3", Self.back("start", "n3"))
       + Self.act("start", "start", "n3", Self.back("stop", "n3"))
     let three = try PaperCluster().plan(steps)
-    #expect(three.isApplyable)
+    #expect(three.isApplicable)
     #expect(three.concerns.first == "no-spare stop..start")
     #expect(
       three.safety?.concerns.first?.text
         == "from stop until start, 2 of 3 voters serve (n3 not): one more failure stops the cluster")
     let five = try PaperCluster(voters: ["n1", "n2", "n3", "n4", "n5"]).plan(steps)
-    #expect(five.isApplyable)
+    #expect(five.isApplicable)
     #expect(five.concerns == [], "five voters can spare two")
   }
 
@@ -40,11 +40,11 @@ import Testing
     var steps = ""
     for node in ["n2", "n3"] { steps += Self.act("restart_\(node)", "restart", node, Self.final) }
     let plan = try PaperCluster().plan(steps)
-    #expect(plan.isApplyable, "after the first one n2 is back: \(plan.refusals)")
+    #expect(plan.isApplicable, "after the first one n2 is back: \(plan.refusals)")
     #expect(plan.concerns == ["no-spare restart_n2", "no-spare restart_n3"])
     #expect(plan.safety?.concerns.first?.text.hasPrefix("while restart_n2 runs, ") == true)
     let two = try PaperCluster(voters: ["n1", "n2"]).plan(Self.act("restart", "restart", "n2", Self.final))
-    #expect(!two.isApplyable)
+    #expect(!two.isApplicable)
   }
 
   @Test("guarantee 6: it is an error if a guard will refuse an undo that the rollback needs")
@@ -52,14 +52,14 @@ import Testing
     // The second voter is down, so its removal could never reach a majority.
     let plan = try PaperCluster(voters: ["n1"]).plan(
       Self.act("add", "add-voter", "n2", Self.back("remove", "n2") + ", landed: 'true'"))
-    #expect(!plan.isApplyable)
+    #expect(!plan.isApplicable)
     #expect(plan.refusals.map(\.step) == [StepID("add")])
     #expect(
       plan.refusals.first?.reason.hasPrefix("after add, a guard would refuse the undo of add: ") == true)
     #expect(plan.concerns.contains("no-quorum add"))
     // After an irreversible act no full rollback is promised.
     let final = try PaperCluster(voters: ["n1"]).plan(Self.act("add", "add-voter", "n2", Self.final))
-    #expect(final.isApplyable)
+    #expect(final.isApplicable)
     #expect(final.concerns.contains("no-quorum add"))
   }
 
@@ -75,7 +75,7 @@ import Testing
       Self.act("join", "add-learner", "n4", Self.back("remove", "n4") + ", landed: 'true'")
         + Self.act("start", "start", "n4", Self.back("stop", "n4"))
         + Self.act("promote", "promote", "n4", "rollback: { covered-by: join }"))
-    #expect(plan.isApplyable)
+    #expect(plan.isApplicable)
     #expect(!plan.concerns.contains { $0.hasPrefix("undo-refused") }, "\(plan.concerns)")
     #expect(plan.concerns.contains { $0.hasPrefix("no-spare..join undo start") }, "\(plan.concerns)")
   }
@@ -94,10 +94,10 @@ import Testing
     }
     let together = try PaperCluster().plan(branch("n2", "[]") + branch("n3", "[]"))
     #expect(
-      together.concerns.contains { $0.hasPrefix("unlucky-order") } || !together.isApplyable,
+      together.concerns.contains { $0.hasPrefix("unlucky-order") } || !together.isApplicable,
       "\(together.concerns)")
     let oneByOne = try PaperCluster().plan(branch("n2", "[]") + branch("n3", "[start_n2]"))
-    #expect(oneByOne.isApplyable)
+    #expect(oneByOne.isApplicable)
     #expect(!oneByOne.concerns.contains { $0.hasPrefix("unlucky-order") })
   }
 

@@ -62,7 +62,7 @@ import Testing
 
   @Test func oneOfSeveralIsLookedUpLate() throws {
     let plan = try plan("at: any(zone-a), run: 'ping ${here.address} ${node.name}'")
-    guard case .command(let command) = plan.steps[0].tasks[0].work else { throw Missing() }
+    guard case .command(let command) = plan.steps[0].tasks[0].kind else { throw Missing() }
     #expect(command.display == "ping ${here.address} ${node.name}" && command.fixed.isEmpty)
     #expect(command.late.keys.sorted() == ["here.address", "node.name"])
   }
@@ -74,7 +74,7 @@ import Testing
   @Test func aListReadsAsNamesInTextsAndNodesInQueries() throws {
     let plan = try plan(
       "at: n1, run: 'echo ${some} ${inputs.some} ${here}', expect: '$some | map(.address) == [\"c\", \"a\"]'")
-    guard case .command(let command) = plan.steps[0].tasks[0].work else { throw Missing() }
+    guard case .command(let command) = plan.steps[0].tasks[0].kind else { throw Missing() }
     #expect(
       command.display == "echo 'n3,n1' 'n3,n1' 'n1'" || command.display == "echo n3,n1 n3,n1 n1",
       "\(command.display)")

@@ -71,12 +71,12 @@ import Testing
     var loop = step("each_member", .act, "")
     loop.serial = [.count(1), .percent(25)]
     loop.maxFailures = .count(2)
-    loop.body = .loop(
+    loop.kind = .loop(
       StepLoop(
         variable: "member", over: Located(.members, at: place), serial: [],
         steps: [step("stop", .act, "Stop it"), step("ask", .verify, "It is down")]))
     var call = step("more", .act, "")
-    call.body = .call(
+    call.kind = .call(
       RunbookCall(name: Located(RunbookName("etcd/other"), at: place), arguments: [], runbook: example))
     let graph = RunbookGraph(runbook([loop, call]))
     #expect(
@@ -104,10 +104,10 @@ import Testing
 
     // A call in a loop names its runbook and shows its steps; a call of that one is only named.
     var rolling = step("rolling", .act, "")
-    rolling.body = .loop(
+    rolling.kind = .loop(
       StepLoop(variable: "member", over: Located(.members, at: place), serial: [], steps: [call]))
     var outer = call
-    outer.body = .call(
+    outer.kind = .call(
       RunbookCall(
         name: Located(RunbookName("etcd/rolling"), at: place), arguments: [], runbook: runbook([rolling])))
     let text = RunbookGraph(runbook([rolling, outer])).text(paint: Paint(isOn: false))

@@ -189,7 +189,7 @@ final class Judge {
         if reply == "unknown" { object("guarantee 4: \(task) ended \(outcome) without an exit status") }
       case .refused, .unknown, .unnecessary: break
       }
-    case .unwinding: turnedBackAt = world.moments
+    case .rollingBack: turnedBackAt = world.moments
     // Pending undos are tried again.
     case .reopened: owedSteps = []
     case .undoFinished(let task, .stillToUndo, _): owedSteps.insert("\(task.step)")

@@ -36,7 +36,7 @@ struct ShippedCast {
 
   private static func acts(_ steps: [Step]) -> Bool {
     steps.contains { step in
-      switch step.body {
+      switch step.kind {
       case .loop(let loop): acts(loop.steps)
       case .call(let call): acts(call.runbook.steps)
       case .run, .builtIn, .query: step.role == .act

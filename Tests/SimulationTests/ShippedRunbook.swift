@@ -97,14 +97,14 @@ struct ShippedRunbook {
 
   private func simulated(_ step: Step, of runbook: RunbookName) -> Step {
     var step = step
-    switch step.body {
+    switch step.kind {
     case .loop(var loop):
       loop.steps = loop.steps.map { simulated($0, of: runbook) }
-      step.body = .loop(loop)
+      step.kind = .loop(loop)
       return step
     case .call(var call):
       call.runbook = simulated(call.runbook)
-      step.body = .call(call)
+      step.kind = .call(call)
       return step
     // Queries with `now` use the real clock, which does not advance with the simulation.
     case .query

@@ -30,7 +30,7 @@ extension Scenario {
         with: planner, hostKeys: [:])
     }
     world.end()
-    guard plan.isApplyable else {
+    guard plan.isApplicable else {
       throw Unfit(
         why: plan.refusals.map { "\($0.step.map { "\($0): " } ?? "")\($0.reason)" }.joined(separator: "; "))
     }
@@ -75,9 +75,9 @@ extension Plan {
   fileprivate mutating func markQuestions() {
     for step in steps.indices where steps[step].role != .act {
       for task in steps[step].tasks.indices {
-        guard case .command(var command) = steps[step].tasks[task].work else { continue }
+        guard case .command(var command) = steps[step].tasks[task].kind else { continue }
         command.template = "\(NodeCommand.checkMark)\(steps[step].id)\n" + command.template
-        steps[step].tasks[task].work = .command(command)
+        steps[step].tasks[task].kind = .command(command)
       }
     }
   }

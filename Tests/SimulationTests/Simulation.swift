@@ -54,7 +54,7 @@ struct Scenario {
       try await Survey(transport: controller, observer: observer, clock: controller).plan(
         with: planner, hostKeys: [:])
     }
-    guard plan.isApplyable else { return nil }
+    guard plan.isApplicable else { return nil }
     let binding = try RunLog.binding(
       RunLog.Start(
         run: run, plan: plan, planDigest: try plan.digest().hex, belay: "test", operatorName: "tester",

@@ -61,11 +61,11 @@ package final class Branches {
     number = number * 100 + numbersGiven
     (children, reports, numbersGiven) = ([], [], 0)
     // A branch that hangs is killed. Its exit status shows that.
-    alarm(Self.patience)
+    alarm(Self.timeoutSeconds)
     return true
   }
 
-  private static let patience: UInt32 = 300
+  private static let timeoutSeconds: UInt32 = 300
 
   /// Reports this result. A branch sends its reports to its parent and exits. The first process returns all reports.
   package func conclude(_ report: Report) -> [Report] {

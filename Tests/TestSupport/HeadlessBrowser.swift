@@ -16,7 +16,7 @@ package final class HeadlessBrowser {
   private var requests: [String] = []
   private var complaints: [String] = []
   private var hasLoaded = false
-  private static let patienceSeconds = 60
+  private static let timeoutSeconds = 60
 
   package init() throws {
     let (down, up) = (scratch.path(of: "commands"), scratch.path(of: "answers"))
@@ -122,7 +122,7 @@ package final class HeadlessBrowser {
 
   @discardableResult
   private func take() throws -> Value {
-    let deadline = MonotonicClock.now + UInt64(Self.patienceSeconds) * 1_000_000_000
+    let deadline = MonotonicClock.now + UInt64(Self.timeoutSeconds) * 1_000_000_000
     while true {
       if let end = pending.firstIndex(of: 0) {
         let message = try JSONReader.parse(Array(pending[..<end]))

@@ -31,7 +31,7 @@ struct CopyAct: WrittenAct {
 
   var texts: [ScalarText] { [from, path] }
 
-  func planned(on site: some PlanningSite) -> TaskWork {
+  func planned(on site: some PlanningSite) -> TaskKind {
     var copy = PlannedCopy(source: site.text(from), path: site.text(path), mode: mode, owner: owner)
     copy.previous = site.expected(.path(copy.path))?.path
     let source = site.now(.local(copy.source))
@@ -61,15 +61,17 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
     return [.content(path): unknown, .path(path): copied ?? unknown]
   }
 
-  package func order(in site: ActSite) throws -> NodeOrder {
+  package func prepare(in site: ActSite) throws -> PreparedCommand {
     let command = file.writeCommand(checksum: try checksum(), in: site)
     guard let bytes = try site.readFile?(source), FileDigest(of: bytes) == content else {
       throw MissingValue(description: "\(source) has changed since the plan was made")
     }
-    return NodeOrder(display: display, command: command, stdin: bytes)
+    return PreparedCommand(display: display, command: command, stdin: bytes)
   }
 
-  package func undo(in site: ActSite) throws -> NodeOrder { try file.undo(in: site, checksum: checksum) }
+  package func prepareUndo(in site: ActSite) throws -> PreparedCommand {
+    try file.prepareUndo(in: site, checksum: checksum)
+  }
   package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
   package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 

@@ -59,7 +59,7 @@ package struct FileAct: WrittenAct {
   package var texts: [ScalarText] { [path] + (edits?.settings ?? []).flatMap { $0.value?.texts ?? [] } }
   package var textsWithSecrets: [ScalarText] { content.map { [$0] } ?? [] }
 
-  package func planned(on site: some PlanningSite) -> TaskWork {
+  package func planned(on site: some PlanningSite) -> TaskKind {
     let path = site.text(path)
     let previous = site.expected(.content(path))?.content ?? .unknown
     let parts = content.map(site.parts) ?? [.text(edits?.applied(to: path, on: site) ?? "")]
@@ -94,13 +94,15 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
     ]
   }
 
-  package func order(in site: ActSite) throws -> NodeOrder {
-    NodeOrder(
+  package func prepare(in site: ActSite) throws -> PreparedCommand {
+    PreparedCommand(
       display: display, command: file.writeCommand(checksum: try checksum(site), in: site),
       stdin: try bytes(site))
   }
 
-  package func undo(in site: ActSite) throws -> NodeOrder { try file.undo(in: site) { try checksum(site) } }
+  package func prepareUndo(in site: ActSite) throws -> PreparedCommand {
+    try file.prepareUndo(in: site) { try checksum(site) }
+  }
   package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
   package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 

@@ -29,7 +29,7 @@ struct MoveAct: WrittenAct {
     pathProblems(text(path), at: path.location, toBe: "moved aside")
   }
 
-  func planned(on site: some PlanningSite) -> TaskWork {
+  func planned(on site: some PlanningSite) -> TaskKind {
     let path = site.text(path)
     let now = site.now(.path(path))?.path
     if now == .link { site.refuse("\(path) is a symbolic link, and is not moved") }
@@ -57,14 +57,14 @@ package struct PlannedMove: PlannedAct, Codable, Hashable {
 
   package var probes: [Probe] { [.path(path)] }
 
-  package func order(in site: ActSite) throws -> NodeOrder {
-    NodeOrder(display: display, command: try call("act", site, mayBeMissing ? "ok" : ""))
+  package func prepare(in site: ActSite) throws -> PreparedCommand {
+    PreparedCommand(display: display, command: try call("act", site, mayBeMissing ? "ok" : ""))
   }
 
   /// If something new exists at the path, the undo keeps it as `….made-during-RUN`.
-  package func undo(in site: ActSite) throws -> NodeOrder {
+  package func prepareUndo(in site: ActSite) throws -> PreparedCommand {
     let wasThere = site.ended?.wasDone == true && previous != .absent && previous != nil
-    return NodeOrder(display: undoDisplay, command: try call("undo", site, wasThere ? "missing" : ""))
+    return PreparedCommand(display: undoDisplay, command: try call("undo", site, wasThere ? "missing" : ""))
   }
 
   package var display: String { "move \(path) aside" }

@@ -9,11 +9,11 @@ struct PlannedRun: PlannedAct {
   var display: String { command.display }
   var undoDisplay: String { undoCommand?.display ?? "" }
 
-  func order(in site: ActSite) throws -> NodeOrder { try command.order(site.values, site.secrets) }
+  func prepare(in site: ActSite) throws -> PreparedCommand { try command.prepare(site.values, site.secrets) }
 
-  func undo(in site: ActSite) throws -> NodeOrder {
+  func prepareUndo(in site: ActSite) throws -> PreparedCommand {
     guard let undoCommand else { throw MissingValue(description: "\(site.task) has no undo command") }
-    return try undoCommand.order(site.values, site.secrets)
+    return try undoCommand.prepare(site.values, site.secrets)
   }
 
   func difference(to fresh: Self, in step: StepID) -> String? {
@@ -26,8 +26,8 @@ struct PlannedRun: PlannedAct {
 /// Looks values up right before a command runs.
 package protocol LateValues: Sendable {
   func text(at path: [String]) -> String?
-  /// Only the values of the node on which the command runs.
-  var ofNodeAlone: Self { get }
+  /// Has only the values of the node on which the command runs.
+  var forBeforeRun: Self { get }
 }
 
 /// A command with the values known now; `late` names the others.
@@ -58,17 +58,17 @@ package struct PlannedCommand: Codable, Hashable, Sendable {
   }
 
   /// Fills in the late values, each quoted as one word. Journals and plans show the command without `before`.
-  package func order(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> NodeOrder {
+  package func prepare(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> PreparedCommand {
     let text = try render(template, fixed, values, dataPrograms) { "${\($0)} is not known yet" }
     let input = try stdin?.revealed(secrets) ?? []
     let preamble = try preamble(before, known: beforeValues ?? [:], values: values, programs: dataPrograms)
-    return NodeOrder(display: text, command: preamble + text, stdin: input).run(as: become)
+    return PreparedCommand(display: text, command: preamble + text, stdin: input).run(as: become)
   }
 }
 
-extension NodeOrder {
-  package func run(as user: String?) -> NodeOrder {
-    NodeOrder(display: display, command: command.run(as: user), stdin: stdin)
+extension PreparedCommand {
+  package func run(as user: String?) -> PreparedCommand {
+    PreparedCommand(display: display, command: command.run(as: user), stdin: stdin)
   }
 }
 
@@ -103,7 +103,7 @@ package func preamble(
   _ beforeRun: String?, known: [String: String] = [:], values: (any LateValues)?, programs: [String]?
 ) throws -> String {
   guard let beforeRun else { return "" }
-  return try render(beforeRun, known, values?.ofNodeAlone, programs) {
+  return try render(beforeRun, known, values?.forBeforeRun, programs) {
     "nothing is at ${\($0)}, which before_run needs"
   } + "\n"
 }

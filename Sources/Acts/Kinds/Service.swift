@@ -30,7 +30,7 @@ package struct ServiceAct: WrittenAct {
     unitProblems(text(name), at: name.location)
   }
 
-  package func planned(on site: some PlanningSite) -> TaskWork {
+  package func planned(on site: some PlanningSite) -> TaskKind {
     let name = site.text(name)
     let now = site.now(.service(name))
     // For a deferred act, the node records the earlier state when the act runs.
@@ -76,17 +76,17 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
   package var probes: [Probe] { [.service(name)] }
   package var stateAfter: [Probe: ProbeResult] { after.map { [.service(name): .service($0)] } ?? [:] }
 
-  package func order(in site: ActSite) -> NodeOrder {
-    NodeOrder(display: display, command: call("act", site))
+  package func prepare(in site: ActSite) -> PreparedCommand {
+    PreparedCommand(display: display, command: call("act", site))
   }
 
-  package func undo(in site: ActSite) throws -> NodeOrder {
+  package func prepareUndo(in site: ActSite) throws -> PreparedCommand {
     guard site.ended?.areBackupsDeleted == true else {
-      return NodeOrder(display: undoDisplay, command: call("undo", site))
+      return PreparedCommand(display: undoDisplay, command: call("undo", site))
     }
     guard let expected else { throw MissingValue(description: reasonToNeedBackup ?? "") }
     let known = "ActiveState=\(expected.active)\nUnitFileState=\(expected.enabled)"
-    return NodeOrder(display: undoDisplay, command: call("undo", site, known: known))
+    return PreparedCommand(display: undoDisplay, command: call("undo", site, known: known))
   }
 
   package func cleanUpCommand(in site: ActSite) -> String? { call("forget", site) }

@@ -61,7 +61,7 @@ struct WipeAct: WrittenAct {
     return found + pathProblems(text(archive), at: archive.location, toBe: "an archive's place")
   }
 
-  func planned(on site: some PlanningSite) -> TaskWork {
+  func planned(on site: some PlanningSite) -> TaskKind {
     let (path, service) = (site.text(path), site.text(service))
     let (now, unit) = (site.now(.exactPath(path))?.path, site.now(.service(service)))
     switch now {
@@ -96,15 +96,15 @@ package struct PlannedWipe: PlannedAct, Codable, Hashable {
   package var probes: [Probe] { [.exactPath(path), .service(service)] }
   package var isRefusedOnMembers: Bool { true }
 
-  package func order(in site: ActSite) throws -> NodeOrder {
-    NodeOrder(display: display, command: try call("act", site))
+  package func prepare(in site: ActSite) throws -> PreparedCommand {
+    PreparedCommand(display: display, command: try call("act", site))
   }
 
   /// If there is no complete archive, the act has deleted nothing. Files that were created after the run are kept: they
   /// move to `….made-since-RUN`.
-  package func undo(in site: ActSite) throws -> NodeOrder {
+  package func prepareUndo(in site: ActSite) throws -> PreparedCommand {
     let wasThere = if case .directory? = previous { site.ended?.wasDone == true } else { false }
-    return NodeOrder(
+    return PreparedCommand(
       display: undoDisplay,
       command: try call(site.ended == nil ? "undo" : "late", site, wasThere ? "must" : ""))
   }

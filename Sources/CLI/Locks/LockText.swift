@@ -3,7 +3,7 @@ import Model
 import Platform
 import Report
 
-extension LockView.Holding {
+extension LockObservation.Holding {
   /// For example `by ops on laptop, process 4711, since 2026-…`.
   var holderText: String {
     guard !note.by.isEmpty else { return "operator unknown: no reachable member has the holder's record" }
@@ -39,7 +39,7 @@ extension LockNote {
   }
 }
 
-extension LockView {
+extension LockObservation {
   var state: String { answered < majority ? "unknown" : holding == nil ? "free" : "held" }
 
   func text(_ cluster: ClusterName) -> String {
@@ -126,7 +126,7 @@ extension Stop {
     }
   }
 
-  private static func takeover(of holding: LockView.Holding, _ cluster: ClusterName) -> String {
+  private static func takeover(of holding: LockObservation.Holding, _ cluster: ClusterName) -> String {
     "continue it on \(holding.note.host.isEmpty ? "its machine" : holding.note.host): belay resume \(holding.run)"
       + "; if that is impossible: belay unlock \(cluster) --because \"why\""
   }

@@ -142,12 +142,13 @@ private struct LockTaking {
   let session: Session
 
   func holding(
-    _ lock: ClusterLock, early: LockView? = nil, keeping: Bool = false, neededBy other: ClusterName? = nil,
-    _ body: (HeldLock, LockView) async throws -> ExitCode
+    _ lock: ClusterLock, early: LockObservation? = nil, keeping: Bool = false,
+    neededBy other: ClusterName? = nil,
+    _ body: (HeldLock, LockObservation) async throws -> ExitCode
   ) async throws -> ExitCode {
     let note = LockNote.ofThisProcess(run: claim.run)
     let start = ContinuousClock.now
-    let taken: (fence: Fence, before: LockView)
+    let taken: (fence: Fence, before: LockObservation)
     do {
       taken = try await lock.take(claim, note: note, early: early) {
         RunStore().hasEnded($0, on: lock.cluster, own: claim.run)
@@ -169,8 +170,9 @@ private struct LockTaking {
 extension ClusterLock {
   /// Like `take`. If the lock holder has ended but could not tell the nodes, this releases its lock and tries again.
   fileprivate func take(
-    _ claim: LockClaim, note: LockNote, early: LockView?, releasingIf hasEnded: (LockView.Holding) -> Bool
-  ) async throws(LockRefusal) -> (fence: Fence, before: LockView) {
+    _ claim: LockClaim, note: LockNote, early: LockObservation?,
+    releasingIf hasEnded: (LockObservation.Holding) -> Bool
+  ) async throws(LockRefusal) -> (fence: Fence, before: LockObservation) {
     do throws(LockRefusal) {
       return try await take(claim, note: note, early: early)
     } catch {

@@ -30,7 +30,8 @@ extension RunLog.Replay {
   }
 
   var pendingCommand: String {
-    machine.isOnlyWaiting || machine.halt != nil ? "belay resume \(start.run)" : "belay rollback \(start.run)"
+    machine.isOnlyWaiting || machine.rollingPause != nil
+      ? "belay resume \(start.run)" : "belay rollback \(start.run)"
   }
 
   var pendingJSON: String {

@@ -15,7 +15,7 @@ extension Arguments {
     if has(.skip), because.isEmpty {
       throw UsageError("--skip needs --because \"…\": the journal must say why the node is left out")
     }
-    let open = machine.halt == nil ? [] : machine.openTurns
+    let open = machine.rollingPause == nil ? [] : machine.openTurns
     return try values(.skip).map { name in
       if let turn = open.first(where: { $0.node.rawValue == name }) { return turn }
       throw Stop(
@@ -29,7 +29,7 @@ extension Arguments {
 extension Workspace {
   /// Another run may have replaced a node while this one was paused.
   func refuseReplacedNodes(of machine: RunMachine, besides skipped: [PlannedTurn]) async throws {
-    guard machine.halt != nil, let now = await observer?.observeSettled().membership else { return }
+    guard machine.rollingPause != nil, let now = await observer?.observeSettled().membership else { return }
     let left = Set(skipped.map(\.node))
     guard let node = machine.replacedNodes(in: now).first(where: { !left.contains($0) }) else { return }
     throw Stop(

@@ -71,7 +71,7 @@ struct Worker: Sendable {
       let machine = try RunStore().replay(entry.run).machine
       if case .ended = machine.phase { return .ran(machine.stateText) }
       // The run has lost its lock or its network.
-      if let why = machine.takenOver ?? machine.pause { return .retry(why) }
+      if let why = machine.takenOver ?? machine.stopReason { return .retry(why) }
       return .ran((machine.hasActed ? nil : machine.interruption) ?? machine.stateText)
     } catch {
       let code = session.report(error)
@@ -153,6 +153,6 @@ struct Worker: Sendable {
 extension RunMachine {
   /// Whether only an operator may decide how the run goes on.
   fileprivate var needsOperator: Bool {
-    reopening != nil || waitingFor != nil || isOnlyWaiting || halt != nil
+    reopening != nil || waitingFor != nil || isOnlyWaiting || rollingPause != nil
   }
 }

@@ -22,7 +22,7 @@ extension Command {
     let lock = try lockWorkerDirectory()
     defer { withExtendedLifetime(lock) {} }
     let isStopping = Shared(false)
-    PatientOutput.begin()
+    BackgroundOutput.begin()
     SignalWatch.handleForGood { signal, count in
       if count > 1 { exitNow(ExitCode.interrupted.rawValue) }
       isStopping.value = true

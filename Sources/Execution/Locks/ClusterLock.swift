@@ -37,17 +37,18 @@ package struct ClusterLock: Sendable {
     self.transport = transport
   }
 
-  package func read() async -> LockView { await send(LockScript.read(cluster), to: members) }
+  package func read() async -> LockObservation { await send(LockScript.read(cluster), to: members) }
 
-  package func read(_ claim: LockClaim) async -> LockView {
+  package func read(_ claim: LockClaim) async -> LockObservation {
     await send(LockScript.open(cluster), to: nodes(for: claim))
   }
 
   /// Takes the lock or throws the reason. After a lost race it restores the previous records.
   /// `early`: a recent result of `read`. It is safe if it is out of date, because each node compares the tokens itself.
   package func take(
-    _ claim: LockClaim, note: LockNote, leaseSeconds: Int = ClusterLock.leaseSeconds, early: LockView? = nil
-  ) async throws(LockRefusal) -> (fence: Fence, before: LockView) {
+    _ claim: LockClaim, note: LockNote, leaseSeconds: Int = ClusterLock.leaseSeconds,
+    early: LockObservation? = nil
+  ) async throws(LockRefusal) -> (fence: Fence, before: LockObservation) {
     let before = if let early, Set(early.members) == Set(members) { early } else { await read(claim) }
     if case .begin = claim, let held = before.held(on: lost) { throw .held(held) }
     let ticket = try before.decide(claim) { note in
@@ -81,18 +82,18 @@ package struct ClusterLock: Sendable {
   /// `over`: the highest token of another run that may be overwritten. `nodes`: nodes to tell besides the members.
   func renew(
     _ fence: Fence, run: RunID, over: Int, note: LockNote, leaseSeconds: Int, on nodes: Set<NodeName> = []
-  ) async -> LockView {
+  ) async -> LockObservation {
     await send(
       LockScript.take(fence, run: run, over: over, leaseSeconds: leaseSeconds, note: note),
       to: members + nodes.subtracting(members).sorted())
   }
 
   @discardableResult
-  package func release(_ fence: Fence, run: RunID, on touched: Set<NodeName> = []) async -> LockView {
+  package func release(_ fence: Fence, run: RunID, on touched: Set<NodeName> = []) async -> LockObservation {
     await send(LockScript.release(fence, run: run), to: members + touched.subtracting(members).sorted())
   }
 
-  private func send(_ command: String, to nodes: [NodeName]) async -> LockView {
+  private func send(_ command: String, to nodes: [NodeName]) async -> LockObservation {
     let answers = await inParallel(nodes) { node in
       do throws(TransportFailure) {
         let request = CommandRequest(
@@ -102,7 +103,7 @@ package struct ClusterLock: Sendable {
         return .failure(LockScript.Unreadable(reason: error.message, help: error.help))
       }
     }
-    var view = LockView(members: members)
+    var view = LockObservation(members: members)
     for (node, answer) in zip(nodes, answers) {
       switch answer {
       case .success(let record): view.records[node] = record

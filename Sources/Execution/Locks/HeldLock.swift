@@ -80,7 +80,7 @@ package actor HeldLock: RunLock {
     if let other = view.occupied.first {
       return .unconfirmed("this run sent no heartbeat for too long, and now \(other)")
     }
-    if view.isWon(LockView.Ticket(token: fence.token, over: 0), by: .begin(run), note) {
+    if view.isWon(LockObservation.Ticket(token: fence.token, over: 0), by: .begin(run), note) {
       confirmedAt = start
       return nil
     }

@@ -50,7 +50,7 @@ extension RunMachine {
       if case .undecidable(let reason)? = tasks[task] { why += ": \(reason)" }
       return PendingWork(kind: .unknown, task: task, node: sentTo[task], why: why)
     }
-    if halt != nil { return pendingWork + openTurns.map(pending) }
+    if rollingPause != nil { return pendingWork + openTurns.map(pending) }
     pendingWork += irreversible.map {
       PendingWork(kind: .irreversible, task: $0.task, node: sentTo[$0.task], why: $0.because)
     }
@@ -92,7 +92,8 @@ extension RunMachine {
 
   /// Whether the run has left anything to do.
   package var hasPendingWork: Bool {
-    phase == .ended(exit: 6) || !stillToUndo.isEmpty || !undecided.isEmpty || isOnlyWaiting || halt != nil
+    phase == .ended(exit: 6) || !stillToUndo.isEmpty || !undecided.isEmpty || isOnlyWaiting
+      || rollingPause != nil
   }
 
   private func undoCommand(of task: TaskKey) -> String? {

@@ -72,7 +72,7 @@ package struct RollbackPlan: Sendable {
     self.observation = observation
     let scope = machine.scope(of: run, nodes: nodes, now: observation)
     var preparation = UndoPreparation(machine: machine, scope: scope, run: run, secrets: secrets)
-    if let left = machine.left, let now = observation?.membership {
+    if let left = machine.membershipAtStop, let now = observation?.membership {
       changes = left.differences(from: now)
     }
     noteWhatStays(machine)
@@ -101,7 +101,7 @@ package struct RollbackPlan: Sendable {
     undo.node = preparation.node(of: key, step)
     if let node = undo.node {
       do {
-        undo.command = try preparation.order(for: key, step, on: node).display
+        undo.command = try preparation.prepare(for: key, step, on: node).display
       } catch {
         undo.block("\(error)")
       }
@@ -119,7 +119,7 @@ package struct RollbackPlan: Sendable {
     judge(&undo, &preparation)
     if preparation.machine.hasEndedWell { undo.block(task.act?.reasonToNeedBackup) }
     // If several acts wrote one file, only the last one's content can still be there.
-    if case .file(let written) = task.work, let file, isFirst(written.path, on: undo.node) {
+    if case .file(let written) = task.kind, let file, isFirst(written.path, on: undo.node) {
       undo.block(written.changeSinceTheRun(file))
     }
     undos.append(undo)
@@ -138,7 +138,7 @@ package struct RollbackPlan: Sendable {
 
   private func isFirst(_ path: String, on node: NodeName?) -> Bool {
     !undos.contains { undo in
-      guard undo.node == node, case .file(let file)? = plan.step(undo.task.step)?.tasks[undo.task.index].work
+      guard undo.node == node, case .file(let file)? = plan.step(undo.task.step)?.tasks[undo.task.index].kind
       else { return false }
       return file.path == path
     }

@@ -39,13 +39,13 @@ struct UndoPreparation {
     let now = membership.member(of: effect.node)
     // The undo's command needs something that only a member has, such as its id.
     if now == nil, effect.kind == .remove, membership.listsDead == true, let node = node(of: key, step),
-      (try? order(for: key, step, on: node)) == nil
+      (try? prepare(for: key, step, on: node)) == nil
     {
       let why = "\(effect.node) is not a member"
       return machine.hasStoppedAgain(effect.node) ? .nothing(why: why) : .notYet(why: why)
     }
     guard machine.reopening != nil else { return .due }
-    if let now, let left = machine.left?.member(of: effect.node), left.id != now.id {
+    if let now, let left = machine.membershipAtStop?.member(of: effect.node), left.id != now.id {
       return .blocked(
         why: "\(effect.node) has been replaced since the run (\(now.id), not \(left.id))")
     }
@@ -60,7 +60,7 @@ struct UndoPreparation {
     return machine.sentTo[key] ?? scope.node(at: task.place)
   }
 
-  func order(for key: TaskKey, _ step: PlannedStep, on node: NodeName) throws -> NodeOrder {
+  func prepare(for key: TaskKey, _ step: PlannedStep, on node: NodeName) throws -> PreparedCommand {
     let task = step.tasks[key.index]
     guard let act = task.act else { throw MissingValue(description: "step \(step.id) has no undo command") }
     var site = ActSite(run: run, task: "\(key)", secrets: secrets)
@@ -68,7 +68,7 @@ struct UndoPreparation {
     if machine.reopening != nil {
       site.ended = .init(wasDone: machine.tasks[key] == .done, areBackupsDeleted: machine.hasEndedWell)
     }
-    return try act.undo(in: site).run(as: task.become)
+    return try act.prepareUndo(in: site).run(as: task.become)
   }
 }
 

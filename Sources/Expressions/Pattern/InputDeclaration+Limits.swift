@@ -1,7 +1,7 @@
 package import Model
 
 extension InputDeclaration {
-  /// What the input expects, if `text` is not valid for it; nil if it is.
+  /// A description of the valid values, such as `at most 3`. Nil if `text` is valid.
   package func mismatch(_ text: String) -> String? {
     if isOptional, text == Self.noNode { return nil }
     if let problem = type.mismatch(text) { return problem }

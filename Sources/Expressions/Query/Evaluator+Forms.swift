@@ -27,7 +27,7 @@ extension Evaluator {
   }
 
   func binary(
-    _ operation: BinaryOperator, _ left: Node, _ right: Node, at span: Span, _ item: Value,
+    _ operation: BinaryOperator, _ left: QueryNode, _ right: QueryNode, at span: Span, _ item: Value,
     _ scope: Environment?, _ emit: Emit
   ) throws {
     /// jq uses the right side for the outer loop: `(1,2) + (10,20)` gives 11, 12, 21, 22.
@@ -66,7 +66,9 @@ extension Evaluator {
   }
 
   /// As in jq 1.6, `try` also catches errors from later parts of the pipe, and the early end of a surrounding `first`.
-  func attempt(_ body: Node, _ handler: Node?, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  func attempt(_ body: QueryNode, _ handler: QueryNode?, _ item: Value, _ scope: Environment?, _ emit: Emit)
+    throws
+  {
     do {
       try evaluate(body, item, scope, emit)
     } catch Interrupt.failure(let message, _) {
@@ -77,7 +79,7 @@ extension Evaluator {
   }
 
   func reduce(
-    _ pattern: Pattern, from initial: Value, _ update: Node, _ item: Value, _ scope: Environment?
+    _ pattern: Pattern, from initial: Value, _ update: QueryNode, _ item: Value, _ scope: Environment?
   ) throws -> Value {
     var state = initial
     try bind(pattern[...], item, scope) { scope in
@@ -90,7 +92,7 @@ extension Evaluator {
   }
 
   func foreach(
-    _ pattern: Pattern, from initial: Value, _ update: Node, _ extract: Node?, _ item: Value,
+    _ pattern: Pattern, from initial: Value, _ update: QueryNode, _ extract: QueryNode?, _ item: Value,
     _ scope: Environment?, _ emit: Emit
   ) throws {
     var state = initial
@@ -115,7 +117,7 @@ extension Evaluator {
     }
   }
 
-  func array(_ inner: Node?, _ item: Value, _ scope: Environment?) throws -> Value {
+  func array(_ inner: QueryNode?, _ item: Value, _ scope: Environment?) throws -> Value {
     guard let inner else { return .array([]) }
     var elements: [Value] = []
     try values(inner, item, scope) { value in
@@ -126,14 +128,15 @@ extension Evaluator {
   }
 
   func object(
-    _ members: ArraySlice<Node.Member>, _ built: Value.Object, _ item: Value, _ scope: Environment?,
+    _ members: ArraySlice<QueryNode.Member>, _ built: Value.Object, _ item: Value, _ scope: Environment?,
     _ emit: Emit
   ) throws {
     guard let member = members.first else { return try emit(.object(built)) }
     try values(member.key, item, scope) { key in
       let span = member.key.span
       let name = try placingErrors(at: span) { try key.objectKey }
-      let node = try member.value ?? Node(.literal(placingErrors(at: span) { try item.member(key) }), span)
+      let node =
+        try member.value ?? QueryNode(.literal(placingErrors(at: span) { try item.member(key) }), span)
       try values(node, item, scope) { value in
         try checkDepth(of: value, under: 1)
         var built = built

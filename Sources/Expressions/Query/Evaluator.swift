@@ -52,7 +52,7 @@ final class Evaluator {
     } catch Interrupt.stop(id) {}
   }
 
-  func evaluate(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  func evaluate(_ node: QueryNode, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     try charge()
     depth += 1
     defer { depth -= 1 }
@@ -66,7 +66,7 @@ final class Evaluator {
     }
   }
 
-  private func dispatch(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  private func dispatch(_ node: QueryNode, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     switch node.kind {
     case .identity: try emit(item)
     case .literal(let value): try emit(value)
@@ -108,14 +108,16 @@ final class Evaluator {
     }
   }
 
-  private func pipe(_ stages: ArraySlice<Node>, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  private func pipe(_ stages: ArraySlice<QueryNode>, _ item: Value, _ scope: Environment?, _ emit: Emit)
+    throws
+  {
     let first = stages[stages.startIndex]
     guard stages.count > 1 else { return try evaluate(first, item, scope, emit) }
     try deferringLast(first, item, scope) { try pipe(stages.dropFirst(), $0, scope, emit) }
   }
 
   /// The same as `evaluate`, but it may pass on the last value late.
-  func values(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  func values(_ node: QueryNode, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     if case .literal(let value) = node.kind, mayChain { return try passOn(value, emit) }
     if case .local(let id, _) = node.kind, mayChain, case .value(let value)? = scope?.find(id)?.binding {
       return try passOn(value, emit)
@@ -136,7 +138,7 @@ final class Evaluator {
   }
 
   /// Passes on each value when the next one arrives, and the last one after the node has returned.
-  private func deferringLast(_ node: Node, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
+  private func deferringLast(_ node: QueryNode, _ item: Value, _ scope: Environment?, _ emit: Emit) throws {
     guard defersLast, node.height > 1, mayChain else { return try evaluate(node, item, scope, emit) }
     var waiting: Value?
     do {

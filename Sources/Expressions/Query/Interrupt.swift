@@ -30,7 +30,7 @@ final class Environment {
   enum Binding {
     case value(Value)
     case definition(Definition)
-    case closure(Node, Environment?)
+    case closure(QueryNode, Environment?)
   }
 
   let id: Int

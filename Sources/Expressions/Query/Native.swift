@@ -52,7 +52,7 @@ enum Native {
 /// One call of a function.
 struct Call {
   let evaluator: Evaluator
-  let arguments: [Node]
+  let arguments: [QueryNode]
   let item: Value
   let scope: Environment?
 
@@ -103,7 +103,7 @@ struct Call {
   }
 
   /// Reuses the binding of a parameter that is passed on. Otherwise recursion would build an ever longer chain.
-  private func closure(_ argument: Node) -> Environment.Binding {
+  private func closure(_ argument: QueryNode) -> Environment.Binding {
     guard case .local(let id, _) = argument.kind, let known = scope?.find(id)?.binding, case .closure = known
     else { return .closure(argument, scope) }
     return known

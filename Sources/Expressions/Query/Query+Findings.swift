@@ -28,7 +28,7 @@ private struct Explanation {
   let query: Query
   let bindings: [String: Value]
 
-  func findings(of node: Node, _ subject: Subject) -> [(text: String, value: Value)] {
+  func findings(of node: QueryNode, _ subject: Subject) -> [(text: String, value: Value)] {
     switch node.kind {
     case .binary(.and, let a, let b):
       return findings(of: value(of: a, subject)?.isTruthy == true ? b : a, subject)
@@ -37,7 +37,7 @@ private struct Explanation {
       return [a, b].flatMap { shown($0, subject) }
     case .pipe(let stages):
       guard let last = stages.last, let before = stages.dropLast().last else { return [] }
-      let head = Node(
+      let head = QueryNode(
         .pipe(Array(stages.dropLast())), Span(start: stages[0].span.start, end: before.span.end))
       guard let value = value(of: head, subject) else { return variables(in: node) }
       let found = findings(of: last, Subject(value: value, text: text(of: head, subject)))
@@ -47,7 +47,7 @@ private struct Explanation {
     }
   }
 
-  private func shown(_ node: Node, _ subject: Subject) -> [(text: String, value: Value)] {
+  private func shown(_ node: QueryNode, _ subject: Subject) -> [(text: String, value: Value)] {
     switch node.kind {
     case .literal: return []
     case .identity: return subject.text.map { [($0, subject.value)] } ?? []
@@ -55,7 +55,7 @@ private struct Explanation {
     }
   }
 
-  private func text(of node: Node, _ subject: Subject) -> String {
+  private func text(of node: QueryNode, _ subject: Subject) -> String {
     let bytes = Array(query.text.utf8)
     let end = min(node.span.end, bytes.count)
     let own = String(decoding: bytes[min(node.span.start, end)..<end], as: UTF8.self)
@@ -63,7 +63,7 @@ private struct Explanation {
       + own.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
-  private func variables(in node: Node) -> [(text: String, value: Value)] {
+  private func variables(in node: QueryNode) -> [(text: String, value: Value)] {
     let bytes = Array(query.text.utf8)
     return query.variables.filter { $0.offset >= node.span.start && $0.offset < node.span.end }.map { use in
       let value = use.path.reduce(bindings[use.name]) { $0?[$1] } ?? .null
@@ -72,7 +72,7 @@ private struct Explanation {
   }
 
   /// The first value; nil if there is none or an error.
-  private func value(of node: Node, _ subject: Subject) -> Value? {
+  private func value(of node: QueryNode, _ subject: Subject) -> Value? {
     var first: Value?
     let evaluator = Evaluator(globals: bindings, limits: .standard, defersLast: false)
     try? evaluator.evaluate(node, subject.value, nil) { item in
@@ -83,7 +83,7 @@ private struct Explanation {
   }
 }
 
-extension Node.Kind {
+extension QueryNode.Kind {
   fileprivate var isComparison: Bool {
     switch self {
     case .binary(.and, _, _), .binary(.or, _, _), .pipe: true

@@ -12,7 +12,7 @@ extension Query {
   package var writtenResults: [[WrittenKey]] { root.writtenResults }
 }
 
-extension Node {
+extension QueryNode {
   fileprivate var writtenResults: [[Query.WrittenKey]] {
     switch kind {
     case .pipe(let stages): return stages.last?.writtenResults ?? []

@@ -7,7 +7,7 @@ package struct Query: Sendable, Hashable {
   package let text: String
   /// Every `$name` that the query does not define itself, in the order of the text.
   package let variables: [VariableUse]
-  let root: Node
+  let root: QueryNode
   private let catchesErrors: Bool
 
   package struct VariableUse: Sendable, Hashable {

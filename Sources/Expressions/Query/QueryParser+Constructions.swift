@@ -3,10 +3,10 @@ internal import Model
 extension QueryParser {
   // MARK: Objects
 
-  mutating func object() throws(QueryError) -> Node {
+  mutating func object() throws(QueryError) -> QueryNode {
     let start = current.span.start
     advance()
-    var members: [Node.Member] = []
+    var members: [QueryNode.Member] = []
     while current.kind != .symbol("}") {
       members.append(try member())
       if !take(",") { break }
@@ -18,7 +18,7 @@ extension QueryParser {
     return try node(.object(members), from: start)
   }
 
-  private mutating func member() throws(QueryError) -> Node.Member {
+  private mutating func member() throws(QueryError) -> QueryNode.Member {
     let token = current
     guard let key = try objectKey() else {
       throw unexpected(expected: "a key", help: "put a key that is not a plain name in quotes or parentheses")
@@ -34,7 +34,7 @@ extension QueryParser {
   }
 
   /// The key of a member in an object or a pattern; nil if none stands here.
-  mutating func objectKey() throws(QueryError) -> Node? {
+  mutating func objectKey() throws(QueryError) -> QueryNode? {
     switch current.kind {
     case .variable(let name), .name(let name): try literal(.string(name))
     case .string, .format: try string()
@@ -43,10 +43,10 @@ extension QueryParser {
   }
 
   /// As in jq, a member's value is a term, a negated term or a pipe of these. Anything else needs parentheses.
-  private mutating func memberValue() throws(QueryError) -> Node {
+  private mutating func memberValue() throws(QueryError) -> QueryNode {
     try nested { (parser) throws(QueryError) in
       let start = parser.current.span.start
-      var stages: [Node] = []
+      var stages: [QueryNode] = []
       repeat {
         let stageStart = parser.current.span.start
         var negations = 0
@@ -63,10 +63,10 @@ extension QueryParser {
 
   // MARK: Calls
 
-  mutating func call(_ name: String) throws(QueryError) -> Node {
+  mutating func call(_ name: String) throws(QueryError) -> QueryNode {
     let nameSpan = current.span
     advance()
-    var arguments: [Node] = []
+    var arguments: [QueryNode] = []
     if take("(") {
       repeat { arguments.append(try pipe()) } while take(";")
       try expect(")", "after the arguments of `\(name)`")
@@ -74,7 +74,8 @@ extension QueryParser {
     return try node(function(name, arguments, at: nameSpan), from: nameSpan.start)
   }
 
-  func function(_ name: String, _ arguments: [Node], at span: Span) throws(QueryError) -> Node.Kind {
+  func function(_ name: String, _ arguments: [QueryNode], at span: Span) throws(QueryError) -> QueryNode.Kind
+  {
     let signature = "\(name)/\(arguments.count)"
     if let id = scope.lastIndex(of: signature) { return .local(id: id, arguments: arguments) }
     if arguments.isEmpty, let constant = Self.constants[name] { return .literal(constant) }

@@ -3,7 +3,7 @@ internal import Model
 /// Expressions that start with a keyword: `if`, `try`, `reduce`, `foreach`, `def`, and `as`.
 extension QueryParser {
   /// An operand of an infix operator, with any `?` after it.
-  mutating func operand() throws(QueryError) -> Node {
+  mutating func operand() throws(QueryError) -> QueryNode {
     let start = current.span.start
     var result = try bareOperand()
     while take("?") {
@@ -13,7 +13,7 @@ extension QueryParser {
     return result
   }
 
-  private mutating func bareOperand() throws(QueryError) -> Node {
+  private mutating func bareOperand() throws(QueryError) -> QueryNode {
     let start = current.span.start
     let outerNames = scope.count
     defer { scope.removeSubrange(outerNames...) }
@@ -27,7 +27,7 @@ extension QueryParser {
   }
 
   /// Nil if no keyword or minus sign stands here.
-  private mutating func form() throws(QueryError) -> Node.Kind? {
+  private mutating func form() throws(QueryError) -> QueryNode.Kind? {
     switch current.kind {
     case .name("def"): try .define(definitionHead(), body: pipe())
     case .name("if"): try condition()
@@ -42,7 +42,7 @@ extension QueryParser {
     }
   }
 
-  private mutating func negation() throws(QueryError) -> Node.Kind {
+  private mutating func negation() throws(QueryError) -> QueryNode.Kind {
     advance()
     let inner = try nested { (parser) throws(QueryError) in
       try parser.binary(minimum: BinaryOperator.multiply.precedence)
@@ -50,7 +50,7 @@ extension QueryParser {
     return .builtIn(Native.negation, arguments: [inner])
   }
 
-  private mutating func condition() throws(QueryError) -> Node.Kind {
+  private mutating func condition() throws(QueryError) -> QueryNode.Kind {
     advance()
     let test = try pipe()
     try expectWord("then")
@@ -66,7 +66,7 @@ extension QueryParser {
     return .condition(test, then: then, otherwise: otherwise)
   }
 
-  private mutating func attempt() throws(QueryError) -> Node.Kind {
+  private mutating func attempt() throws(QueryError) -> QueryNode.Kind {
     advance()
     catchesErrors = true
     let body = try nested { (parser) throws(QueryError) in try parser.bareOperand() }
@@ -75,7 +75,7 @@ extension QueryParser {
   }
 
   /// `reduce SOURCE as $x (INITIAL; UPDATE)`, or `foreach`, which may have one more part.
-  private mutating func fold() throws(QueryError) -> Node.Kind {
+  private mutating func fold() throws(QueryError) -> QueryNode.Kind {
     let isReduce = current.kind == .name("reduce")
     advance()
     let source = try term()
@@ -133,7 +133,7 @@ extension QueryParser {
   // MARK: Patterns
 
   /// Parses a pattern that takes `value` apart, and declares its variables.
-  private mutating func pattern(of value: Node) throws(QueryError) -> Pattern {
+  private mutating func pattern(of value: QueryNode) throws(QueryError) -> Pattern {
     let pattern = try nested { (parser) throws(QueryError) -> Pattern in
       if case .variable(let name) = parser.current.kind {
         parser.advance()
@@ -141,7 +141,7 @@ extension QueryParser {
       }
       // The whole value gets a variable without a name.
       let id = parser.declare("$")
-      let whole = Node(.local(id: id), .hidden)
+      let whole = QueryNode(.local(id: id), .hidden)
       if parser.take("[") { return try [(id, value)] + parser.arrayPattern(of: whole) }
       if parser.take("{") { return try [(id, value)] + parser.objectPattern(of: whole) }
       throw parser.unexpected(expected: "a $variable or a pattern in [ ] or { }")
@@ -150,22 +150,22 @@ extension QueryParser {
     return pattern
   }
 
-  private mutating func arrayPattern(of whole: Node) throws(QueryError) -> Pattern {
+  private mutating func arrayPattern(of whole: QueryNode) throws(QueryError) -> Pattern {
     var elements: [Pattern] = []
     repeat {
-      let key = Node(.literal(.integer(elements.count)), .hidden)
-      elements.append(try pattern(of: Node(.index(whole, key: key, optional: false), .hidden)))
+      let key = QueryNode(.literal(.integer(elements.count)), .hidden)
+      elements.append(try pattern(of: QueryNode(.index(whole, key: key, optional: false), .hidden)))
     } while take(",")
     try expect("]", "after the pattern")
     return Array(elements.joined())
   }
 
-  private mutating func objectPattern(of whole: Node) throws(QueryError) -> Pattern {
+  private mutating func objectPattern(of whole: QueryNode) throws(QueryError) -> Pattern {
     var variables: Pattern = []
     repeat {
       let token = current.kind
       guard let key = try objectKey() else { throw unexpected(expected: "a key of the pattern") }
-      let member = Node(.builtIn(Native.field, arguments: [whole, key]), key.span)
+      let member = QueryNode(.builtIn(Native.field, arguments: [whole, key]), key.span)
       if case .variable(let name) = token {
         variables.append((declare("$\(name)"), member))
         guard current.kind == .symbol(":") else { continue }

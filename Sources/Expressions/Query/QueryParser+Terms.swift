@@ -7,7 +7,7 @@ extension QueryParser {
     "include", "and", "or", "module", "__loc__",
   ]
 
-  mutating func term() throws(QueryError) -> Node {
+  mutating func term() throws(QueryError) -> QueryNode {
     let start = current.span.start
     let usesBefore = variables.count
     var result = try primary()
@@ -23,7 +23,7 @@ extension QueryParser {
         use = nil
       }
       let optional = take("?")
-      let index = key.map { Node.Kind.index(result, key: $0, optional: optional) }
+      let index = key.map { QueryNode.Kind.index(result, key: $0, optional: optional) }
       result = try node(index ?? .iterate(result, optional: optional), from: start)
     }
     return result
@@ -37,14 +37,14 @@ extension QueryParser {
     }
   }
 
-  private mutating func field() throws(QueryError) -> Node {
+  private mutating func field() throws(QueryError) -> QueryNode {
     if case .field(let name) = current.kind { return try literal(.string(name)) }
     advance()
     return try string()
   }
 
   /// The key after `target[`; nil for `[]`. As in jq, the key of `[from:to]` is `{end: to, start: from}`.
-  private mutating func bracket() throws(QueryError) -> Node? {
+  private mutating func bracket() throws(QueryError) -> QueryNode? {
     if take("]") { return nil }
     let from = current.kind == .symbol(":") ? nil : try pipe()
     guard take(":") else {
@@ -54,17 +54,17 @@ extension QueryParser {
     let to = from != nil && current.kind == .symbol("]") ? nil : try pipe()
     try expect("]", "after the slice")
     let bounds = [("end", to), ("start", from)].filter { $1 != nil }
-    return Node(.object(bounds.map { (Node(.literal(.string($0)), .hidden), $1) }), .hidden)
+    return QueryNode(.object(bounds.map { (QueryNode(.literal(.string($0)), .hidden), $1) }), .hidden)
   }
 
   /// Consumes the current token, which stands for this value.
-  mutating func literal(_ value: Value) throws(QueryError) -> Node {
+  mutating func literal(_ value: Value) throws(QueryError) -> QueryNode {
     let start = current.span.start
     advance()
     return try node(.literal(value), from: start)
   }
 
-  private mutating func primary() throws(QueryError) -> Node {
+  private mutating func primary() throws(QueryError) -> QueryNode {
     let span = current.span
     // `term` reads the field as a suffix of the input.
     if isAtField || take(".") { return try node(.identity, from: span.start) }
@@ -88,7 +88,7 @@ extension QueryParser {
     }
   }
 
-  mutating func variable(_ name: String, at span: Span) throws(QueryError) -> Node.Kind {
+  mutating func variable(_ name: String, at span: Span) throws(QueryError) -> QueryNode.Kind {
     if let id = scope.lastIndex(of: "$\(name)") { return .local(id: id) }
     if ["ENV", "__loc__", "__prog_args"].contains(name) || name.contains("::") {
       throw .unsupported("$\(name)", at: span, help: name == "ENV" ? UnknownFunction.outside["env"] : nil)
@@ -103,14 +103,14 @@ extension QueryParser {
   // MARK: Strings
 
   /// `"…"`, `@format` or `@format "…"`.
-  mutating func string() throws(QueryError) -> Node {
+  mutating func string() throws(QueryError) -> QueryNode {
     let start = current.span.start
     let format = try format()
     let formatting: Native.Function = { call, emit in
       try call.values(0) { try emit(.string(format.apply($0, call.evaluator))) }
     }
     guard case .string(let pieces) = current.kind else {
-      return try node(.builtIn(formatting, arguments: [Node(.identity, .hidden)]), from: start)
+      return try node(.builtIn(formatting, arguments: [QueryNode(.identity, .hidden)]), from: start)
     }
     advance()
     let parts = try pieces.map { (piece) throws(QueryError) in
@@ -118,7 +118,7 @@ extension QueryParser {
       case .text(let text): return try node(.literal(.string(text)), from: start)
       case .query(let source):
         let query = try interpolated(source)
-        return Node(.builtIn(formatting, arguments: [query]), query.span)
+        return QueryNode(.builtIn(formatting, arguments: [query]), query.span)
       }
     }
     // A text stands before and after each query, so a single piece is a text.

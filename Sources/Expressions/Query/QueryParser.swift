@@ -30,7 +30,7 @@ struct QueryParser {
     self.isPrelude = isPrelude
   }
 
-  mutating func query() throws(QueryError) -> Node {
+  mutating func query() throws(QueryError) -> QueryNode {
     if current.kind == .end {
       throw QueryError("the query is empty", at: current.span, help: "write `.` for the input itself")
     }
@@ -90,9 +90,9 @@ struct QueryParser {
 
   static let assignments: Set = ["=", "|=", "//=", "+=", "-=", "*=", "/=", "%="]
 
-  func node(_ kind: Node.Kind, from start: Int) throws(QueryError) -> Node {
+  func node(_ kind: QueryNode.Kind, from start: Int) throws(QueryError) -> QueryNode {
     let span = isPrelude ? .hidden : Span(start: start, end: previousEnd)
-    let node = Node(kind, span)
+    let node = QueryNode(kind, span)
     guard node.height <= Self.heightLimit else {
       throw QueryError("the query is nested too deeply", offset: start, length: 1)
     }
@@ -119,7 +119,7 @@ struct QueryParser {
   }
 
   /// Parses an interpolated query, with its own tokens in place of the current ones.
-  mutating func interpolated(_ inner: [Token]) throws(QueryError) -> Node {
+  mutating func interpolated(_ inner: [Token]) throws(QueryError) -> QueryNode {
     let outer = (tokens, index)
     tokens = inner
     index = 0
@@ -136,7 +136,7 @@ struct QueryParser {
   // MARK: Operators
 
   /// `a | b | c` becomes a list, because a long pipe would otherwise give a deep tree.
-  mutating func pipe() throws(QueryError) -> Node {
+  mutating func pipe() throws(QueryError) -> QueryNode {
     try nested { (parser) throws(QueryError) in
       let start = parser.current.span.start
       var stages = [try parser.comma()]
@@ -146,13 +146,13 @@ struct QueryParser {
   }
 
   /// A query and the symbol that ends it.
-  mutating func pipe(until symbol: String, _ purpose: String) throws(QueryError) -> Node {
+  mutating func pipe(until symbol: String, _ purpose: String) throws(QueryError) -> QueryNode {
     let inner = try pipe()
     try expect(symbol, purpose)
     return inner
   }
 
-  private mutating func comma() throws(QueryError) -> Node {
+  private mutating func comma() throws(QueryError) -> QueryNode {
     let start = current.span.start
     var parts = [try binary(minimum: 0)]
     while take(",") { parts.append(try binary(minimum: 0)) }
@@ -160,7 +160,7 @@ struct QueryParser {
   }
 
   /// Precedence climbing for all operators that bind tighter than a comma.
-  mutating func binary(minimum: Int) throws(QueryError) -> Node {
+  mutating func binary(minimum: Int) throws(QueryError) -> QueryNode {
     let start = current.span.start
     var left = try operand()
     while let found = infixOperator, found.precedence >= minimum {

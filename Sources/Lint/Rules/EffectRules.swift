@@ -52,7 +52,7 @@ extension LintRunbook {
   var serviceStops: [(step: Step, unit: ScalarText, isOwn: Bool)] {
     let defaults = system?.nodeDefaults ?? []
     return steps.compactMap { step in
-      guard case .builtIn(let act as ServiceAct) = step.body, act.state == .stopped || act.state == .restarted
+      guard case .builtIn(let act as ServiceAct) = step.kind, act.state == .stopped || act.state == .restarted
       else {
         return nil
       }

@@ -82,7 +82,7 @@ private func findChangeNotAtLeader(_ command: LintCommand, _ script: LintScript)
 
 private func findUncheckedPromotion(_ runbook: LintRunbook) -> [LintFinding] {
   // A called runbook may contain the check.
-  var isChecked = runbook.runbook.steps.contains { if case .call = $0.body { true } else { false } }
+  var isChecked = runbook.runbook.steps.contains { if case .call = $0.kind { true } else { false } }
   let acts = Dictionary(grouping: runbook.scripts.filter { $0.part == .act }, by: { $0.step?.id })
   var findings: [LintFinding] = []
   for step in runbook.steps {

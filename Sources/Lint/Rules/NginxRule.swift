@@ -10,7 +10,7 @@ extension LintRule {
 
 private func findNginxConfig(_ runbook: LintRunbook) -> [LintFinding] {
   runbook.steps.flatMap { step -> [LintFinding] in
-    guard case .builtIn(let file as FileAct) = step.body, let content = file.content,
+    guard case .builtIn(let file as FileAct) = step.kind, let content = file.content,
       file.path.text.contains("nginx")
     else { return [] }
     let text = content.text

@@ -85,7 +85,7 @@ private func isOneByOne(_ serial: [BatchSize]) -> Bool { serial.allSatisfy { $0 
 /// If a step declares its effect, `unsafe-batch` reports it instead.
 private func stepsOfWideLoops(_ steps: [Step], in runbook: LintRunbook) -> [Step] {
   steps.flatMap { step -> [Step] in
-    guard case .loop(let loop) = step.body else { return [] }
+    guard case .loop(let loop) = step.kind else { return [] }
     let isWide =
       !isOneByOne(loop.serial) && runbook.selectsMembers(loop.over.value)
       && !Runbook.plain(loop.steps).contains { $0.effect != nil }
@@ -96,7 +96,7 @@ private func stepsOfWideLoops(_ steps: [Step], in runbook: LintRunbook) -> [Step
 /// The steps of loops without a `verify` step.
 private func stepsOfUnverifiedLoops(_ steps: [Step]) -> [Step] {
   steps.flatMap { step -> [Step] in
-    guard case .loop(let loop) = step.body else { return [] }
+    guard case .loop(let loop) = step.kind else { return [] }
     let verifies = loop.steps.contains { $0.role == .verify || $0.isComposite }
     return (verifies ? [] : loop.steps) + stepsOfUnverifiedLoops(loop.steps)
   }

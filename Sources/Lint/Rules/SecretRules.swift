@@ -120,7 +120,7 @@ private func findReadableKey(_ runbook: LintRunbook) -> [LintFinding] {
     }
   }
   let files = runbook.steps.compactMap { step -> LintFinding? in
-    guard case .builtIn(let file as FileAct) = step.body, let mode = file.mode, isOpenToAllUsers(mode),
+    guard case .builtIn(let file as FileAct) = step.kind, let mode = file.mode, isOpenToAllUsers(mode),
       isKey(file.path.text)
     else {
       return nil

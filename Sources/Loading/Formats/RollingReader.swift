@@ -53,10 +53,10 @@ struct RollingReader {
     ])
     var result = StepReader(id: Located(Self.name, at: place), problems: problems, surroundings: surroundings)
       .read(loop)
-    guard case .loop(var body)? = result.step?.body else { return result }
+    guard case .loop(var body)? = result.step?.kind else { return result }
     body.isLeaderLast = true
     if !handover.isEmpty, let back = body.steps.popLast(), let step = asUndo(back) { body.steps.append(step) }
-    result.step?.body = .loop(body)
+    result.step?.kind = .loop(body)
     return result
   }
 
@@ -83,7 +83,7 @@ struct RollingReader {
           at: needs.key.location, help: "remove it: the steps of \"rolling\" run in the written order")
       }
       let names = Set(parts.map(\.key.value))
-      guard !names.contains("at"), !names.isDisjoint(with: bodyKeys) else { return step }
+      guard !names.contains("at"), !names.isDisjoint(with: kindKeys) else { return step }
       var step = step
       step.value.content = .mapping(parts + entries([("at", text("${member}"))]))
       return step
@@ -152,12 +152,12 @@ struct RollingReader {
   /// A finished member may be the leader when a rollback must stop it. This turns a call of `move-leader` into an act that
   /// does nothing, and whose undo moves leadership. Nil if the first act of that runbook is something else.
   private func asUndo(_ step: Step) -> Step? {
-    guard case .call(var call) = step.body,
+    guard case .call(var call) = step.kind,
       let index = call.runbook.steps.firstIndex(where: { $0.role == .act })
     else { return nil }
     let transfer = call.runbook.steps[index]
     guard transfer.effect?.kind == .transferLeadership, transfer.stdin == nil, transfer.each == nil,
-      case .run(let command) = transfer.body
+      case .run(let command) = transfer.kind
     else { return nil }
     var undo = UndoCommand(run: command, effect: transfer.effect, at: nil)
     undo.verify = ScalarText(
@@ -168,7 +168,7 @@ struct RollingReader {
       id: transfer.id, role: .act,
       title: ScalarText("Do nothing now; in a rollback, move leadership away from ${node}", at: place),
       location: transfer.location)
-    act.body = .run(ScalarText("true", at: place))
+    act.kind = .run(ScalarText("true", at: place))
     act.rollback = .command(undo)
     act.idempotent = true
     act.at = transfer.at
@@ -176,7 +176,7 @@ struct RollingReader {
     act.become = transfer.become
     call.runbook.steps = call.runbook.steps[..<index] + [act]
     var step = step
-    step.body = .call(call)
+    step.kind = .call(call)
     return step
   }
 

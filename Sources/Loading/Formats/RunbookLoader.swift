@@ -100,7 +100,7 @@ struct RunbookReader {
 
   private func readInput(_ entry: YAMLEntry) -> InputDeclaration? {
     checkIdentifier(entry.key, "the input", problems)
-    if Scope.reservedNames.contains(entry.key.value) {
+    if VisibleNames.reservedNames.contains(entry.key.value) {
       problems.error(
         "reserved-name", "an input cannot be called \"\(entry.key.value)\": the name is reserved",
         at: entry.key.location)

@@ -24,13 +24,13 @@ struct StepReader {
     step.when = keys.optional("when", .text)
     step.serial = keys.optional("serial", .oneOrMore(of: .batchSize))
     let inner = readInnerSteps(&keys)
-    step.body = readBody(&keys, serial: step.serial ?? [], inner: inner)
+    step.kind = readKind(&keys, serial: step.serial ?? [], inner: inner)
     step.maxFailures = keys.optional("max_failures", .batchSize)
     step.parse = keys.optional("parse", .outputFormat) ?? .text
     step.expect = keys.optional("expect", .text)
     step.out = keys.entries(of: "out").compactMap(readOutput)
     step.effect = keys.optional("effect", .effect)
-    step.rollback = readRollback(&keys) ?? impliedRollback(of: step.body)
+    step.rollback = readRollback(&keys) ?? impliedRollback(of: step.kind)
     step.landed = keys.optional("landed", .text)
     step.idempotent = keys.optional("idempotent", .flag) ?? false
     (step.poll, step.retries) = readRepetition(&keys)
@@ -79,14 +79,14 @@ struct StepReader {
     return keys.optional(key, single)
   }
 
-  private func readBody(
+  private func readKind(
     _ keys: inout MappingReader, serial: [BatchSize], inner: [WrittenStep]
-  ) -> StepBody {
-    let run = keys.optional("run", .text).map { StepBody.run($0) }
+  ) -> StepKind {
+    let run = keys.optional("run", .text).map { StepKind.run($0) }
     let acts = builtInActs.compactMap { $0.read(&keys, surroundings.files) }
-    let loop = readLoop(&keys, serial: serial, inner: inner).map { StepBody.loop($0) }
-    let call = readCall(&keys).map { StepBody.call($0) }
-    let written = bodyKeys.filter(keys.has)
+    let loop = readLoop(&keys, serial: serial, inner: inner).map { StepKind.loop($0) }
+    let call = readCall(&keys).map { StepKind.call($0) }
+    let written = kindKeys.filter(keys.has)
     for second in written.dropFirst() {
       problems.error(
         "two-bodies", "\(keys.subject) has both \"\(written[0])\" and \"\(second)\"",
@@ -118,8 +118,8 @@ struct StepReader {
     return rollback
   }
 
-  private func impliedRollback(of body: StepBody) -> Rollback? {
-    body.builtInAct.map { act in act.reasonForNoUndo.map { Rollback.none(because: $0) } ?? .implied }
+  private func impliedRollback(of kind: StepKind) -> Rollback? {
+    kind.builtInAct.map { act in act.reasonForNoUndo.map { Rollback.none(because: $0) } ?? .implied }
   }
 
   /// Checks have `within`, `every` and `steady`; acts have `retries` and `every`.

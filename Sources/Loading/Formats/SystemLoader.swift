@@ -119,7 +119,7 @@ struct SystemReader {
 /// Reports names of node values that `${node.…}` cannot use or that belay sets itself.
 func checkNodeVariable(_ name: Located<String>, _ problems: Problems) {
   checkIdentifier(name, "the value", problems)
-  guard Scope.builtInNodeFields.contains(name.value) else { return }
+  guard VisibleNames.builtInNodeFields.contains(name.value) else { return }
   problems.error(
     "reserved-name", "\"\(name.value)\" is set by belay for every node", at: name.location,
     help: "choose another name")

@@ -5,13 +5,13 @@ import YAML
 /// Every query and reference, with the names that are available when belay evaluates it.
 extension RunbookRules {
   func checkExpressions(_ step: Step) {
-    let whole = expressions(Scope(rules: self, moment: .step, step: step))
+    let whole = expressions(VisibleNames(rules: self, moment: .step, step: step))
     whole.checkText(step.title)
     whole.checkQuery(step.when)
     for argument in step.call?.arguments ?? [] { whole.checkText(argument.value) }
 
-    let task = expressions(Scope(rules: self, moment: .task, step: step))
-    let act = step.body.builtInAct
+    let task = expressions(VisibleNames(rules: self, moment: .task, step: step))
+    let act = step.kind.builtInAct
     task.checkCommand(step.command)
     act?.texts.forEach(task.checkText)
     task.checkText(step.danger)
@@ -20,19 +20,19 @@ extension RunbookRules {
     for value in step.out { output.checkQuery(value.query) }
 
     // Secrets are allowed here, because these texts are neither commands nor shown.
-    let hidden = expressions(Scope(rules: self, moment: .task, step: step, allowsSecrets: true))
+    let hidden = expressions(VisibleNames(rules: self, moment: .task, step: step, allowsSecrets: true))
     act?.textsWithSecrets.forEach(hidden.checkText)
     hidden.checkText(step.stdin)
 
-    let undo = expressions(Scope(rules: self, moment: .undo, step: step))
+    let undo = expressions(VisibleNames(rules: self, moment: .undo, step: step))
     undo.checkCommand(step.undoCommand?.run)
     undo.checkQuery(step.undoCommand?.verify)
   }
 
   /// The expressions outside of steps: the runbook's own `danger:`, and its findings.
   func checkOwnExpressions() {
-    expressions(Scope(rules: self, moment: .start)).checkText(runbook.danger)
-    let end = expressions(Scope(rules: self, moment: .findings))
+    expressions(VisibleNames(rules: self, moment: .start)).checkText(runbook.danger)
+    let end = expressions(VisibleNames(rules: self, moment: .findings))
     for finding in runbook.findings {
       end.checkQuery(finding.when)
       end.checkText(finding.means)
@@ -41,7 +41,7 @@ extension RunbookRules {
     }
   }
 
-  private func expressions(_ scope: Scope) -> ExpressionChecker {
+  private func expressions(_ scope: VisibleNames) -> ExpressionChecker {
     ExpressionChecker(report: problems.report, judge: scope.problem)
   }
 

@@ -31,7 +31,7 @@ extension RunbookRules {
 
   /// Files and standard input are reviewed before the run, so they cannot use the output of steps after an act.
   func checkLateContent(_ step: Step) {
-    let ofAct = step.body.builtInAct.map { $0.texts + $0.textsWithSecrets } ?? []
+    let ofAct = step.kind.builtInAct.map { $0.texts + $0.textsWithSecrets } ?? []
     for text in [step.stdin].compactMap(\.self) + ofAct {
       for (reference, offset, length) in text.referenceUses where reference.path.first == "steps" {
         guard let source = reference.path.dropFirst().first.map({ StepID($0) }),

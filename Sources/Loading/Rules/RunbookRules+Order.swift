@@ -31,7 +31,7 @@ extension RunbookRules {
     guard act.role == .act, !act.isComposite, !isBrokenComposite(act) else { return }
     if case .covered(let cover) = act.rollback { return checkCover(cover, of: act) }
     guard act.rollback == nil, act.effect?.kind.needsNoUndo != true,
-      !(bodyKeys.dropFirst() + ["rollback"]).contains(where: { isUnreadable($0, in: act) })
+      !(kindKeys.dropFirst() + ["rollback"]).contains(where: { isUnreadable($0, in: act) })
     else { return }
     problems.error(
       "missing-rollback", "the act \"\(act.id)\" does not say how it is undone", at: act.location,

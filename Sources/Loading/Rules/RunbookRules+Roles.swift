@@ -32,7 +32,7 @@ extension RunbookRules {
         "misplaced-key", "\"empty\" belongs to a step with \"at\", \"each\" or \"for\"",
         at: place(of: "empty", in: step), help: "remove it: this step selects no nodes")
     }
-    let builtIn = step.body.builtInAct.map { type(of: $0).key }
+    let builtIn = step.kind.builtInAct.map { type(of: $0).key }
     let hasRollback = if case .implied? = step.rollback { false } else { step.rollback != nil }
     let acting = [
       ("effect", step.effect != nil), ("rollback", hasRollback), ("landed", step.landed != nil),
@@ -73,7 +73,7 @@ extension RunbookRules {
         help: help)
     }
     let hasBody =
-      if case .query = step.body { bodyKeys.contains { isUnreadable($0, in: step) } } else { true }
+      if case .query = step.kind { kindKeys.contains { isUnreadable($0, in: step) } } else { true }
     switch step.role {
     case .approve: break
     case .act where !hasBody:
@@ -93,7 +93,7 @@ extension RunbookRules {
   /// `stdin:` needs a command, and `become:` a step that does something on a node.
   func checkCommandKeys(_ step: Step) {
     guard step.command == nil, !isUnreadable("run", in: step) else { return }
-    let keys = [("stdin", step.stdin != nil), ("become", step.become != nil && step.body.builtInAct == nil)]
+    let keys = [("stdin", step.stdin != nil), ("become", step.become != nil && step.kind.builtInAct == nil)]
     for (key, isWrong) in keys where isWrong {
       problems.error(
         "misplaced-key", "\"\(key)\" of the step \"\(step.id)\" belongs to a command",
@@ -127,7 +127,7 @@ extension RunbookRules {
 /// Steps that are not `diagnose`, including those in loops and called runbooks.
 private func acting(_ steps: [Step]) -> [Step] {
   steps.flatMap { step -> [Step] in
-    switch step.body {
+    switch step.kind {
     case .loop(let loop): acting(loop.steps)
     case .call(let call): acting(call.runbook.steps).isEmpty ? [] : [step]
     default: step.role == .diagnose ? [] : [step]
@@ -136,14 +136,14 @@ private func acting(_ steps: [Step]) -> [Step] {
 }
 
 /// The keys that define what a step does.
-let bodyKeys = ["run"] + builtInActs.map { $0.key }
+let kindKeys = ["run"] + builtInActs.map { $0.key }
 
 extension Step {
   /// True if an earlier act's undo covers it, or if the act itself is irreversible.
   fileprivate var mayForgoItsUndo: Bool {
     switch rollback {
     case .covered?: true
-    case .none?: body.builtInAct?.reasonForNoUndo != nil
+    case .none?: kind.builtInAct?.reasonForNoUndo != nil
     default: false
     }
   }

@@ -72,7 +72,7 @@ extension RunbookRules {
   /// `at: members` is ambiguous if an input has the same name.
   private func checkKeyword(_ word: String, at place: SourceLocation) {
     // Inputs with a reserved name such as `leader` are already refused at their declaration.
-    guard !Scope.reservedNames.contains(word),
+    guard !VisibleNames.reservedNames.contains(word),
       let input = runbook.inputs.first(where: { $0.name == word && $0.type.isOfNodes })
     else { return }
     problems.error(
@@ -123,7 +123,7 @@ extension RunbookRules {
       problems.error(
         "reserved-name", "the variable \"\(variable)\" hides the input of that name", at: place,
         help: "choose another name", notes: [.init("the input is here", at: input.location)])
-    } else if Scope.reservedNames.contains(variable) {
+    } else if VisibleNames.reservedNames.contains(variable) {
       problems.error(
         "reserved-name", "the variable cannot be called \"\(variable)\": the name is reserved", at: place,
         help: "choose another name")

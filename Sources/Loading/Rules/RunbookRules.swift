@@ -64,7 +64,7 @@ struct RunbookRules {
     self.graph = StepGraph(runbook.steps)
     let variables = (known.clusters ?? []).flatMap(\.nodes).flatMap(\.variables.keys)
     let defaults = known.system?.nodeDefaults.map(\.name) ?? []
-    self.nodeFields = Scope.builtInNodeFields.union(defaults).union(variables).sorted()
+    self.nodeFields = VisibleNames.builtInNodeFields.union(defaults).union(variables).sorted()
     self.stepNames = written.map(\.id)
     self.unreadableInputs = unreadableInputs
     self.written = Dictionary(written.map { ($0.id, $0) }) { first, _ in first }
@@ -106,7 +106,7 @@ struct RunbookRules {
 
   /// Texts with references are checked later, while planning.
   private func checkBuiltInAct(_ step: Step) {
-    step.body.builtInAct?.problems(wipeable: known.system?.wipeable, \.text).forEach(problems.report)
+    step.kind.builtInAct?.problems(wipeable: known.system?.wipeable, \.text).forEach(problems.report)
   }
 
   /// Whether the runbook has such a step, valid or not.

@@ -19,7 +19,7 @@ struct SystemRules {
   }
 
   private func checkExpressions() {
-    let fields = Scope.builtInNodeFields.union(system.nodeDefaults.map(\.name)).sorted()
+    let fields = VisibleNames.builtInNodeFields.union(system.nodeDefaults.map(\.name)).sorted()
     /// `nodes`: the roots that are a node. `suggestsNode`: answer `${address}` with `${node.address}`.
     func expressions(_ roots: [String], nodes: [String], suggestsNode: Bool = true) -> ExpressionChecker {
       ExpressionChecker(report: report) { path, spelling in

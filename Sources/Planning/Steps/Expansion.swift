@@ -112,7 +112,7 @@ struct Expansion {
   }
 
   private mutating func expand(_ step: Step, _ frame: Frame) -> [StepID] {
-    switch step.body {
+    switch step.kind {
     case .loop(let loop): return expand(loop, of: step, frame)
     case .call(let call): return expand(call, of: step, frame)
     default: return [add(step, frame)]

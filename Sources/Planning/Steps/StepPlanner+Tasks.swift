@@ -32,23 +32,23 @@ extension StepPlanner {
 
   private func task(at place: PlannedTask.Place, loop: LoopBinding?, _ forecast: Forecast) -> PlannedTask {
     let local = scope.at(place.name, loop: loop)
-    var task = PlannedTask(place: place, loop: loop, work: .query)
+    var task = PlannedTask(place: place, loop: loop, kind: .query)
     if let undo = step.undoCommand {
       // In an undo, `here` is the node where the undo runs.
       let there = placeOfUndo(undo.at) ?? place
       task.undo = command(undo.run, in: scope.at(there.name, loop: loop), isAfterAct: true)
     }
-    if let act = step.body.builtInAct {
-      task.work = act.planned(on: Site(planner: self, scope: local, forecast: forecast))
+    if let act = step.kind.builtInAct {
+      task.kind = act.planned(on: Site(planner: self, scope: local, forecast: forecast))
       task.become = step.become
       problems.report(act.problems(wipeable: basis.planner.system?.wipeable ?? [], local.preview))
-    } else if case .run(let text) = step.body {
+    } else if case .run(let text) = step.kind {
       var command = command(text, in: local, isAfterAct: followsAnAct)
       if let stdin = step.stdin {
         command.stdin = parts(of: stdin, in: local)
         reportCode(in: stdin, of: command, in: local)
       }
-      task.work = .command(command)
+      task.kind = .command(command)
     }
     return task
   }
@@ -97,7 +97,7 @@ extension StepPlanner {
     let programs = basis.planner.system?.dataPrograms ?? []
     if !programs.isEmpty { command.dataPrograms = programs }
     if local.here != .controller, let before = basis.planner.system?.beforeRun?.text {
-      let own = local.ofNodeAlone
+      let own = local.forBeforeRun
       let values = ShellTemplate.parse(before).template.references.compactMap { reference in
         own.text(at: reference.path).map { (reference.text, $0) }
       }

@@ -53,7 +53,7 @@ struct StepPlanner {
   /// The `out:` values of a step that needs only `$before` and `$inputs`. They cannot change, so later steps may use them
   /// in files and conditions, even if acts come first.
   var fixedValues: Value.Object? {
-    guard case .query = step.body, step.at == nil, step.poll == nil, !step.out.isEmpty,
+    guard case .query = step.kind, step.at == nil, step.poll == nil, !step.out.isEmpty,
       scope.steps[step.id] == nil
     else { return nil }
     var values = Value.Object()
@@ -122,7 +122,7 @@ struct StepPlanner {
   private func undo(of planned: PlannedEffect?) -> PlannedUndo {
     guard let rollback = step.rollback else { return .nothing }
     switch rollback {
-    case .implied where step.body.builtInAct is FileAct: return .restoreFile
+    case .implied where step.kind.builtInAct is FileAct: return .restoreFile
     case .implied:
       // Guards judge a built-in undo too: a start undoes a stop, and a stop undoes a start.
       guard let planned, [.start, .stop].contains(planned.kind) else { return .restore(effect: nil) }

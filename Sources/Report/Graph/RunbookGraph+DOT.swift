@@ -10,7 +10,7 @@ extension RunbookGraph {
     ]
     for (index, node) in nodes.enumerated() {
       let label = dotString(
-        ["\(node.kind) \(node.id)"] + ([node.title.text] + node.remarks).filter { !$0.isEmpty })
+        ["\(node.label) \(node.id)"] + ([node.title.text] + node.remarks).filter { !$0.isEmpty })
       let border =
         node.isIrreversible || node.isComposite ? ", peripheries=\(node.isIrreversible ? 2 : 3)" : ""
       let look = node.role.look

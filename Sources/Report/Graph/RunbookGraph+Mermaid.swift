@@ -19,7 +19,7 @@ extension RunbookGraph {
   }
 
   private func mermaidLabel(_ node: Step) -> String {
-    let head = "<b>\(mermaidText("\(node.kind) \(node.id)"))</b>"
+    let head = "<b>\(mermaidText("\(node.label) \(node.id)"))</b>"
     let lines = [head, mermaidText(node.title.text)] + node.remarks.map { "<i>\(mermaidText($0))</i>" }
     return lines.filter { !$0.isEmpty }.joined(separator: "<br/>")
   }

@@ -8,7 +8,7 @@ extension RunbookGraph {
       text += arrow(to: index, paint)
       let tone: Paint.Tone = node.role == .act ? .warning : .good
       text +=
-        "  \(paint(node.role.look.mark, tone)) \(node.kind) \(paint(visible(node.id.rawValue), .strong))"
+        "  \(paint(node.role.look.mark, tone)) \(node.label) \(paint(visible(node.id.rawValue), .strong))"
       text += node.title.text.isEmpty ? "\n" : ": \(visible(node.title.text))\n"
       for remark in node.remarks { text += "      \(visible(remark))\n" }
     }

@@ -47,7 +47,7 @@ extension Step {
   var remarks: [String] {
     let own = [
       place, danger.map { "danger: \(oneLine($0.text))" }, when.map { "when \(oneLine($0.text))" }, batches,
-      effect.map { "effect: \($0.kind.rawValue) \($0.target.value)" }, bodyText(isCalled: false), poll?.text,
+      effect.map { "effect: \($0.kind.rawValue) \($0.target.value)" }, kindText(isCalled: false), poll?.text,
       rollback?.text,
     ]
     return own.compactMap { $0 } + innerLines(isCalled: false)
@@ -55,7 +55,7 @@ extension Step {
 
   /// A line for each step inside this one. The calls of a called runbook are only named: each has its own graph.
   private func innerLines(isCalled: Bool) -> [String] {
-    switch body {
+    switch kind {
     case .loop(let loop): loop.steps.flatMap { $0.lines(isCalled: isCalled) }
     case .call(let call) where !isCalled: call.runbook.steps.flatMap { $0.lines(isCalled: true) }
     default: []
@@ -63,12 +63,12 @@ extension Step {
   }
 
   private func lines(isCalled: Bool) -> [String] {
-    let what = isComposite ? bodyText(isCalled: isCalled) ?? "" : oneLine(title.text)
-    return ["- \(kind) \(id): \(what)"] + innerLines(isCalled: isCalled).map { "  \($0)" }
+    let what = isComposite ? kindText(isCalled: isCalled) ?? "" : oneLine(title.text)
+    return ["- \(label) \(id): \(what)"] + innerLines(isCalled: isCalled).map { "  \($0)" }
   }
 
-  private func bodyText(isCalled: Bool) -> String? {
-    switch body {
+  private func kindText(isCalled: Bool) -> String? {
+    switch kind {
     case .builtIn(let file as FileAct): "writes \(oneLine(file.path.text))"
     case .loop(let loop): "for each \(loop.variable) of \(loop.over.value), these steps:"
     case .call(let call):
@@ -78,10 +78,10 @@ extension Step {
   }
 
   /// Whether it is a loop or a call.
-  var isComposite: Bool { kind != role.rawValue }
+  var isComposite: Bool { label != role.rawValue }
 
-  var kind: String {
-    switch body {
+  var label: String {
+    switch kind {
     case .loop: "for"
     case .call: "use"
     default: role.rawValue

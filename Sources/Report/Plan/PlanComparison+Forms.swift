@@ -36,7 +36,7 @@ extension PlanComparison.Side {
   fileprivate var json: Value {
     Value(fields: [
       "file": file, "runbook": plan.runbook, "cluster": plan.cluster, "digest": digest,
-      "applicable": plan.isApplyable,
+      "applicable": plan.isApplicable,
     ])
   }
 }

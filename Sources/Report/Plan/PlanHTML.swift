@@ -21,11 +21,11 @@ package struct PlanHTML {
   private var header: String {
     let cluster = page.cluster.map { " <span class=\"soft\">on cluster</span> \(HTML.text($0))" } ?? ""
     let verdict =
-      page.isApplyable ? "It may be applied." : "<strong>This plan will not be applied.</strong>"
+      page.isApplicable ? "It may be applied." : "<strong>This plan will not be applied.</strong>"
     return
       "<header>\n<h1>Plan: \(HTML.text(page.runbook))\(cluster)</h1>\n<p>\(HTML.text(page.summary))</p>\n"
       + HTML.facts(page.inputs + page.facts)
-      + "<p class=\"verdict\(page.isApplyable ? "" : " stop")\">\(HTML.text(page.counts)). \(verdict)<br>"
+      + "<p class=\"verdict\(page.isApplicable ? "" : " stop")\">\(HTML.text(page.counts)). \(verdict)<br>"
       + "<span class=\"soft\">Digest \(HTML.code(page.review.digest))</span></p>\n"
       + page.notes.map { note in
         "<p class=\"note \(note.kind.rawValue)\"><strong>\(note.kind.rawValue):</strong> "

@@ -103,7 +103,7 @@ package struct PlanMarkdown {
 
   private var closing: String {
     let end =
-      page.isApplyable
+      page.isApplicable
       ? "Digest \(Markdown.code(page.review.digest))." : "**This plan will not be applied.**"
     return "\(page.counts). \(end)\n"
   }

@@ -60,7 +60,7 @@ struct StepParts {
     var details: [PlanPage.Detail] = []
     var batch: Int?
     for task in step.tasks {
-      guard var action = PlanPage.Action(task.work) else { continue }
+      guard var action = PlanPage.Action(task.kind) else { continue }
       if hasBatches, task.batch != batch { details.append(fact("batch", "\(task.batch + 1)")) }
       batch = task.batch
       action.place = task.placeText

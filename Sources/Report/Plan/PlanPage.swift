@@ -8,7 +8,7 @@ package struct PlanPage: Hashable, Sendable {
   var runbook: String
   var cluster: String?
   var summary: String
-  var isApplyable: Bool
+  var isApplicable: Bool
   var inputs: [Fact]
   var facts: [Fact]
   var notes: [Note]
@@ -80,7 +80,7 @@ extension PlanPage {
     runbook = plan.runbook.rawValue
     cluster = plan.cluster?.rawValue
     summary = plan.summary
-    isApplyable = plan.isApplyable
+    isApplicable = plan.isApplicable
     self.review = review
     beforeRun = plan.beforeRun.map { $0.split(separator: "\n").map(String.init) } ?? []
     inputs = plan.inputs.sorted { $0.key < $1.key }.map { Fact(label: $0.key, text: $0.value.text) }
@@ -111,7 +111,7 @@ extension PlanPage {
 extension PlanPage.Fact {
   fileprivate static func state(of plan: Plan) -> Self {
     let count = plan.knownLater.count
-    var texts = [plan.applyable ? "ready to apply" : "refused"]
+    var texts = [plan.isApplicable ? "ready to apply" : "refused"]
     if count > 0 {
       texts.append("\(counted(count, "value is", plural: "values are")) known only during the run")
     }

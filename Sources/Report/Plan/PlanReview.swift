@@ -7,12 +7,17 @@ package import Planning
 package struct PlanReview: Codable, Hashable, Sendable {
   package var digest: String
   package var rollbacks: [Rollback]
-  package var pointsOfNoReturn: [NoReturn]
+  package var irreversible: [IrreversibleAct]
   package var late: [LateValue]
-  /// What a rollback restores (`restores`), and what it cannot (`keeps`).
+  /// The changes that a rollback undoes (`restores`), and those that it cannot undo (`keeps`).
   package var restores: [Restoring]
   package var keeps: [Restoring]
   package var estimate: TimeEstimate?
+
+  private enum CodingKeys: String, CodingKey {
+    case digest, rollbacks, late, restores, keeps, estimate
+    case irreversible = "pointsOfNoReturn"
+  }
 
   /// The undos, in order, when one of these steps fails.
   package struct Rollback: Codable, Hashable, Sendable {
@@ -35,7 +40,7 @@ package struct PlanReview: Codable, Hashable, Sendable {
     package var membership: TimelineEntry?
   }
 
-  /// What an undo does on a node, ready to be shown.
+  /// The undo on one node, as the plan shows it.
   package struct Action: Codable, Hashable, Sendable {
     package var place: String
     package var lines: [String]
@@ -43,7 +48,7 @@ package struct PlanReview: Codable, Hashable, Sendable {
     package var isScript: Bool
   }
 
-  package struct NoReturn: Codable, Hashable, Sendable {
+  package struct IrreversibleAct: Codable, Hashable, Sendable {
     package var step: StepID
     package var because: String
   }
@@ -67,9 +72,9 @@ extension PlanReview {
   package init(_ plan: Plan, digest: String, past: [[StepID: Double]] = []) {
     self.digest = digest
     rollbacks = plan.rollbacks
-    pointsOfNoReturn = plan.irreversibleSteps.compactMap { step in
+    irreversible = plan.irreversibleSteps.compactMap { step in
       guard case .none(let because) = step.undo else { return nil }
-      return NoReturn(step: step.id, because: because)
+      return IrreversibleAct(step: step.id, because: because)
     }
     late = plan.lateValues
     let coverage = plan.undoCoverage
@@ -86,7 +91,7 @@ extension Plan {
     for step in steps {
       for task in step.tasks {
         var late = task.undo?.late ?? [:]
-        if case .command(let command) = task.work { late.merge(command.late) { mine, _ in mine } }
+        if case .command(let command) = task.kind { late.merge(command.late) { mine, _ in mine } }
         for (path, now) in late {
           var value = found[path] ?? PlanReview.LateValue(path: path, now: nil, steps: [])
           value.now = value.now ?? now

@@ -38,10 +38,10 @@ extension PlanText {
           [Span("meanwhile: ", .dim), Span("\(least.numbers), from \(step) on", .warning)], indent: 2)
       }
     }
-    guard page.isApplyable, page.steps.contains(where: { $0.role == .act && $0.skipped == nil }) else {
+    guard page.isApplicable, page.steps.contains(where: { $0.role == .act && $0.skipped == nil }) else {
       return
     }
-    let final = page.review.pointsOfNoReturn
+    let final = page.review.irreversible
     let pauses = page.review.rollbacks.contains { $0.finished != nil }
     let start =
       pauses ? "the run pauses; finished nodes stay, the rest" : final.isEmpty ? "everything" : "all"

@@ -189,7 +189,7 @@ package struct PlanText {
       lines.prose([Span("\(note.kind.rawValue): ", note.tone), Span(note.text)], hang: 2)
     }
     let end =
-      page.isApplyable
+      page.isApplicable
       ? Span("Digest \(page.review.digest.prefix(16)).") : Span("This plan will not be applied.", .error)
     lines.prose([Span("\(page.counts). "), end])
   }

@@ -95,7 +95,7 @@ extension Attempt {
 }
 
 extension RunMachine {
-  /// What became of the step, in words.
+  /// The step's outcome, in words.
   fileprivate func outcome(of step: PlannedStep) -> (text: String, tone: Paint.Tone?, style: String) {
     if step.isSkipped || decisions[step.id] == false { return ("skipped", .dim, "skipped") }
     let keys = step.tasks.indices.map { TaskKey(step.id, $0) }

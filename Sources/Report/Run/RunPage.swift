@@ -94,7 +94,7 @@ package struct RunPage: Sendable {
 extension RunPage {
   /// For a run that may be going on. Its journal alone looks like that of an interrupted run.
   package mutating func showProgress(of replay: RunLog.Replay, at now: Timestamp) {
-    guard state == "not ended", replay.machine.pause == nil, let first = replay.events.first,
+    guard state == "not ended", replay.machine.stopReason == nil, let first = replay.events.first,
       let last = replay.events.last
     else { return }
     var live = LiveProgress(

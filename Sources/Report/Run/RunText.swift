@@ -18,7 +18,7 @@ extension RunMachine {
         let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted()
         return "waits for \(nodes.commaList)"
       }
-      if halt != nil {
+      if rollingPause != nil {
         return "paused" + (openTurns.first.map { " before \($0.node)" } ?? "")
       }
       return waitingFor.map { "waits for an approval at \($0)" } ?? "not ended"
@@ -68,8 +68,8 @@ extension RunLog.Replay {
         "still to undo  \(summary.stillToUndo.isEmpty ? "nothing" : visibleLines(summary.stillToUndo.joined(separator: "; "), indent: 15))\n"
     }
     for todo in summary.todo ?? [] { text += paint("to do          ", .warning) + visible(todo) + "\n" }
-    if exit == .interrupted, machine.waitingFor == nil, machine.pause == nil, !machine.isOnlyWaiting,
-      machine.halt == nil
+    if exit == .interrupted, machine.waitingFor == nil, machine.stopReason == nil, !machine.isOnlyWaiting,
+      machine.rollingPause == nil
     {
       return text + "next           belay resume \(start.run)\n"
     }
@@ -95,7 +95,7 @@ extension RunLog.Replay {
     return text + closing(exit: exit, paint: paint, isShown: true)
   }
 
-  /// What happened, with all output. `steps`: only at these.
+  /// The events of the run, with all output. `steps`: shows only these steps.
   package func log(of steps: [StepID]? = nil, paint: Paint) -> String {
     let progress = ProgressText(plan: machine.plan, paint: paint, isVerbose: true)
     var text = paint("What happened", .strong) + "\n"
@@ -133,7 +133,7 @@ extension RunEvent {
       .ruled(let task, _, _, _):
       task.step
     case .decided(let step, _), .awaiting(let step), .answered(let step, _, _, _): step
-    case .observed, .unwinding, .interrupted, .signed, .confirmed, .resumed, .reopened, .paused, .skipped,
+    case .observed, .rollingBack, .interrupted, .signed, .confirmed, .resumed, .reopened, .paused, .skipped,
       .moved, .locked, .takenOver, .compared, .ended:
       nil
     }

@@ -1,7 +1,7 @@
 internal import Model
 
 /// A node of a parsed query. Names are resolved already, so evaluation needs no lookup by name.
-final class Node: Sendable {
+final class QueryNode: Sendable {
   let kind: Kind
   let span: Span
   /// The height of the tree below. Parsing limits it, so that recursion is safe.
@@ -16,38 +16,38 @@ final class Node: Sendable {
   enum Kind: Sendable {
     case identity
     case literal(Value)
-    case index(Node, key: Node, optional: Bool)
-    case iterate(Node, optional: Bool)
-    case pipe([Node])
-    case comma([Node])
-    case binary(BinaryOperator, Node, Node)
-    case condition(Node, then: Node, otherwise: Node)
-    case attempt(Node, handler: Node?)
-    case reduce(Pattern, initial: Node, update: Node)
-    case foreach(Pattern, initial: Node, update: Node, extract: Node?)
-    case bind(Pattern, body: Node)
-    case define(Definition, body: Node)
-    case array(Node?)
+    case index(QueryNode, key: QueryNode, optional: Bool)
+    case iterate(QueryNode, optional: Bool)
+    case pipe([QueryNode])
+    case comma([QueryNode])
+    case binary(BinaryOperator, QueryNode, QueryNode)
+    case condition(QueryNode, then: QueryNode, otherwise: QueryNode)
+    case attempt(QueryNode, handler: QueryNode?)
+    case reduce(Pattern, initial: QueryNode, update: QueryNode)
+    case foreach(Pattern, initial: QueryNode, update: QueryNode, extract: QueryNode?)
+    case bind(Pattern, body: QueryNode)
+    case define(Definition, body: QueryNode)
+    case array(QueryNode?)
     case object([Member])
     case global(String)
     /// A variable, function or parameter that the query defines itself.
-    case local(id: Int, arguments: [Node] = [])
-    case builtIn(Native.Function, arguments: [Node])
+    case local(id: Int, arguments: [QueryNode] = [])
+    case builtIn(Native.Function, arguments: [QueryNode])
   }
 
   /// A member without a value takes the field of the same name from the input.
-  typealias Member = (key: Node, value: Node?)
+  typealias Member = (key: QueryNode, value: QueryNode?)
 }
 
 /// The variables that `as` binds, in order. `. as [$a, $b]` becomes `$all = .`, `$a = $all[0]` and `$b = $all[1]`.
-typealias Pattern = [(id: Int, value: Node)]
+typealias Pattern = [(id: Int, value: QueryNode)]
 
 /// `def name(parameters): body;`
 struct Definition: Sendable {
   let id: Int
   /// A parameter `$name` also has a variable, which holds each value of the argument in turn.
   let parameters: [(id: Int, variable: Int?)]
-  let body: Node
+  let body: QueryNode
 }
 
 enum BinaryOperator: String, Sendable {
@@ -79,8 +79,8 @@ enum BinaryOperator: String, Sendable {
   var compares: Bool { precedence == Self.equal.precedence }
 }
 
-extension Node.Kind {
-  fileprivate var children: [Node?] {
+extension QueryNode.Kind {
+  fileprivate var children: [QueryNode?] {
     switch self {
     case .identity, .literal, .global: []
     case .index(let a, let b, _), .binary(_, let a, let b): [a, b]

@@ -1,7 +1,7 @@
 import Model
 
 /// The names that `${…}` and `$…` can use at one place of a runbook.
-struct Scope {
+struct VisibleNames {
   /// Built-in names. Inputs and loop variables cannot use them.
   static let reservedNames: Set<String> = [
     "here", "leader", "cluster", "before", "inputs", "steps", "each", "run", "ENV", "__loc__",

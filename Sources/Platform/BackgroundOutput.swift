@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Standard error for callers that must not wait for it: a thread of its own writes the text. So a halted terminal or a
 /// lost connection blocks no caller. Text that can no longer be written is dropped.
-package enum PatientOutput {
+package enum BackgroundOutput {
   private struct State {
     var pending: [UInt8] = []
     var isRunning = false

@@ -29,7 +29,8 @@ extension Runner {
 
   /// Sends the order. If the connection breaks and belay sends it again, the receipt prevents a second run.
   func send(
-    _ order: NodeOrder, to node: NodeName, for step: PlannedStep, under receipt: Receipt, context: ActContext,
+    _ prepared: PreparedCommand, to node: NodeName, for step: PlannedStep, under receipt: Receipt,
+    context: ActContext,
     isUndo: Bool = false
   )
     async throws(TransportFailure) -> Sent
@@ -42,8 +43,8 @@ extension Runner {
     var request = CommandRequest(
       node: node,
       command: receipt.runCommand(
-        order.command, timeoutSeconds: seconds, fence: fence(for: node), inputSize: order.stdin.count),
-      stdin: order.stdin, timeout: .seconds(seconds + 15), endsOnNode: false, rootFor: step.become)
+        prepared.command, timeoutSeconds: seconds, fence: fence(for: node), inputSize: prepared.stdin.count),
+      stdin: prepared.stdin, timeout: .seconds(seconds + 15), endsOnNode: false, rootFor: step.become)
     // The request may have to wait for its turn or for a new connection.
     if context.observation != nil { request.startBefore = context.time + Self.freshness }
     let result = try await world.transport.run(request)

@@ -7,10 +7,10 @@ import Transport
 @testable import Planning
 
 /// Which runs may take a lock, judged by the members' records.
-@Suite struct LockViewTests {
+@Suite struct LockObservationTests {
   /// `n1` to `n5`, each as `token run lease`. `6 A 40` is locked, `6 -` was released, `?` did not answer.
-  private static func view(_ nodes: [String]) -> LockView {
-    var view = LockView(members: nodes.indices.map { NodeName("n\($0 + 1)") })
+  private static func view(_ nodes: [String]) -> LockObservation {
+    var view = LockObservation(members: nodes.indices.map { NodeName("n\($0 + 1)") })
     for (name, text) in zip(view.members, nodes) {
       let words = text.split(separator: " ").map(String.init)
       guard let token = Int(words[0]) else {
@@ -91,7 +91,7 @@ import Transport
     #expect(Self.answer(Self.view(row.nodes), row.claim) == row.answer)
   }
 
-  private static func answer(_ view: LockView, _ claim: LockClaim) -> String {
+  private static func answer(_ view: LockObservation, _ claim: LockClaim) -> String {
     do throws(LockRefusal) {
       let ticket = try view.decide(claim)
       return "take \(ticket.token) over \(ticket.over)"
@@ -112,11 +112,11 @@ import Transport
     var view = Self.view(["3 -", "3 -", "3 -"])
     view.records[NodeName("s1")] = LockRecord(token: 57, run: RunID("old"))
     #expect(view.token == 3 && view.highestToken == 57 && view.holding == nil)
-    #expect(try view.decide(.unlock(force: false)) == LockView.Ticket(token: 58, over: 57))
+    #expect(try view.decide(.unlock(force: false)) == LockObservation.Ticket(token: 58, over: 57))
   }
 
   @Test func onlyAMajorityWins() {
-    let ticket = LockView.Ticket(token: 7, over: 6)
+    let ticket = LockObservation.Ticket(token: 7, over: 6)
     #expect(Self.view(["7 N", "7 N", "?"]).isWon(ticket, by: Self.begin, Self.note))
     #expect(!Self.view(["7 N", "6 -", "7 M"]).isWon(ticket, by: Self.begin, Self.note))
     #expect(!Self.view(["7 N", "7 N", "?", "?"]).isWon(ticket, by: Self.begin, Self.note))

@@ -3,13 +3,13 @@ import Model
 
 extension PlanPage.Action {
   /// Nil for queries, which run on no node.
-  init?(_ work: TaskWork) {
-    switch work {
+  init?(_ kind: TaskKind) {
+    switch kind {
     case .command(let command):
       self.init(lines: command.shownLines, isScript: true, input: command.stdin?.shown.scriptLines ?? [])
     case .file(let file): self.init(file)
     default:
-      guard let act = work.act(undo: nil) else { return nil }
+      guard let act = kind.act(undo: nil) else { return nil }
       self.init(lines: [act.display])
       before = act.before.map {
         PlanPage.Fact(

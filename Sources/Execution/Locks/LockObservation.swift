@@ -1,7 +1,7 @@
 package import Model
 
 /// The nodes' records of a cluster's lock, and what they allow. Pure logic: no I/O, no clock.
-package struct LockView: Sendable, Equatable {
+package struct LockObservation: Sendable, Equatable {
   /// The members whose majority decides.
   package var members: [NodeName]
   package var records: [NodeName: LockRecord] = [:]
@@ -89,22 +89,22 @@ package enum LockClaim: Sendable, Equatable {
 
 package enum LockRefusal: Error, Sendable, Equatable {
   /// Fewer than a majority of the members answered.
-  case tooFew(LockView)
-  case held(LockView.Holding)
+  case tooFew(LockObservation)
+  case held(LockObservation.Holding)
   /// The run to resume or unlock may still be alive.
-  case alive(LockView.Holding)
+  case alive(LockObservation.Holding)
   /// A node would refuse the run's acts: this login may not write the lock there, or the node knows another run's
   /// token.
   case barred([String])
   /// Another run changes another cluster on the same machines.
   case occupied([String])
   /// Another run took the lock at the same moment.
-  case lostRace(by: LockView.Holding?)
+  case lostRace(by: LockObservation.Holding?)
   /// A node has the highest possible token.
   case exhausted
 }
 
-extension LockView {
+extension LockObservation {
   /// The token to write on the nodes. It replaces a free record, or one whose token is at most `over`.
   package struct Ticket: Sendable, Equatable {
     package var token: Int
