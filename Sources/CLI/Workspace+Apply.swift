@@ -16,6 +16,7 @@ extension Workspace {
 
   /// Plans again, and refuses if the plan differs from the reviewed one.
   func planAgain(as reviewed: PlanFile) async throws -> Plan {
+    try planner.checkSavedInputs()
     let fresh = try await plan()
     // Without an observation, all members would seem to have changed. The new plan already says why belay refuses it.
     if fresh.before?.membership == nil, reviewed.plan.before?.membership != nil, !fresh.isApplicable {

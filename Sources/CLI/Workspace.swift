@@ -129,9 +129,7 @@ struct Workspace: Sendable {
     switch request {
     case .runbook(let name): return session.library.loadRunbook(name, clusters: clusters)
     case .verb(let verb):
-      if let cluster, let entry = session.library.entry(giving: verb, of: cluster.system.value) {
-        return session.library.loadRunbook(entry, clusters: clusters)
-      }
+      if let cluster, let loaded = session.library.loadRunbook(giving: verb, for: cluster) { return loaded }
       guard let cluster else {
         throw Stop(
           .usage, "`belay \(verb)` needs an inventory",

@@ -1,5 +1,4 @@
 import Acts
-import Expressions
 import Model
 
 /// The steps of a plan, before the guards have judged them.
@@ -13,13 +12,6 @@ struct PlanDraft {
 
   init(_ planner: Planner, _ facts: PlanningFacts) {
     let (basis, problems) = (PlanBasis(planner, facts), problems)
-    // Values may come from a saved plan or another program, so check them again.
-    for input in planner.runbook.inputs where input.type != .secret {
-      guard let text = planner.inputs[input.name]?.written(for: input.type) else { continue }
-      if let expected = input.mismatch(text) {
-        problems.report(text, for: input, expected, at: input.location)
-      }
-    }
     expansion = Expansion(basis, problems)
     danger = planner.runbook.danger.map { basis.scope.phrase($0, problems) }
     var (scope, forecast) = (basis.scope, Forecast(from: facts.probes))

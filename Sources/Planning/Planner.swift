@@ -1,3 +1,4 @@
+import Expressions
 package import Model
 
 /// Makes a plan from a checked runbook, an inventory and an observation. Does no I/O and reads no clock.
@@ -29,6 +30,19 @@ package struct Planner: Sendable {
   package var nodeValues: [NodeName: Value.Object] {
     Dictionary(
       uniqueKeysWithValues: (cluster?.nodes ?? []).map { ($0.name, Planning.nodeValues($0, system: system)) })
+  }
+
+  /// Checks inputs that come from a saved plan, because its file may have been edited.
+  package func checkSavedInputs() throws(DiagnosticList) {
+    let problems = PlanProblems()
+    for input in runbook.inputs where input.type != .secret {
+      guard let text = inputs[input.name]?.written(for: input.type), let expected = input.mismatch(text)
+      else {
+        continue
+      }
+      problems.report(text, for: input, expected, at: input.location)
+    }
+    if problems.hasErrors { throw DiagnosticList(problems.errors) }
   }
 
   package func plan(_ facts: PlanningFacts) throws -> Plan {

@@ -67,12 +67,8 @@ package struct Scope: LateValues {
   /// same node. The order is: variables of findings, loop variables, inputs, built-in names.
   private func meaning(of name: String) -> InputValue? {
     if let value = additions[name] { return .value(value) }
-    return loopVariableOrInput(name) ?? builtIn(name)
-  }
-
-  private func loopVariableOrInput(_ name: String) -> InputValue? {
     if let loop, name == loop.variable { return .node(loop.node) }
-    return inputs[name]
+    return inputs[name] ?? builtIn(name)
   }
 
   private static let builtInNames = [
@@ -116,15 +112,15 @@ package struct Scope: LateValues {
     return value(of: meaning).at(rest)?.asText
   }
 
-  /// The nodes that an input or a loop variable holds; nil if it holds none.
+  /// The nodes that a name stands for; nil if it is another kind of value.
   func nodes(at path: [String]) -> [NodeName]? {
     guard path.count == 1, let name = path.first else { return nil }
-    return loopVariableOrInput(name)?.nodes
+    return meaning(of: name)?.nodes
   }
 
   /// Whether the path is an optional input that holds no node.
   func isNoNode(at path: [String]) -> Bool {
-    guard path.count == 1, let value = loopVariableOrInput(path[0]) else { return false }
+    guard path.count == 1, let value = meaning(of: path[0]) else { return false }
     return value == .nodes([]) || value == .value(.null)
   }
 

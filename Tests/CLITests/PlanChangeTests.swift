@@ -1,7 +1,10 @@
 import Model
+import Planning
 import Platform
 import TestSupport
 import Testing
+
+@testable import CLI
 
 /// Guarantee 9: a file that changed after the review is refused, with the changed lines.
 @Suite struct PlanChangeTests {
@@ -44,6 +47,24 @@ import Testing
     try await refused("needed no approval, and now needs 2 people of signers")
     _ = try bench.scratch.write(inventory(1), to: "inv.yaml")
     #expect(try await bench.belay("apply", "p").exit == 0)
+  }
+
+  @Test("the inputs of a saved plan are checked again, even if its digest is right")
+  func editedInput() async throws {
+    let bench = try ApprovalBench()
+    _ = try bench.scratch.write(
+      """
+      runbook: count
+      summary: Count.
+      inputs: { it: { type: int, max: 3 } }
+      steps: { a: { diagnose: t, at: controller, run: "echo ${it}" } }
+      """, to: "count.yaml")
+    #expect(try await bench.belay("plan", "./count.yaml", "--set", "it=2", "--out", "p").exit == 0)
+    var plan = try PlanFile.read(bench.scratch.path(of: "p")).plan
+    plan.inputs["it"] = .value(50)
+    try PlanFile(plan).write(to: bench.scratch.path(of: "p"))
+    let result = try await bench.belay("apply", "p")
+    #expect(result.exit == 3 && result.err.contains("\"it\" must be at most 3, found \"50\""), "\(result)")
   }
 
   @Test func theExitCodeOfAPlanTellsWhatItIs() async throws {

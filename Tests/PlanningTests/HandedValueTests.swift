@@ -133,16 +133,6 @@ import Testing
     #expect(error?.diagnostics.map(\.code) == ["late-argument"])
   }
 
-  /// The inputs may also come from a saved plan that someone edited.
-  @Test func theRunbooksOwnInputsAreCheckedToo() {
-    let library = PaperCluster.Library(
-      main:
-        "inputs: { it: { type: int, max: 3 } }\nsteps: { a: { diagnose: t, at: n1, run: \"echo ${it}\" } }",
-      given: ["it": .value(50)])
-    let error = #expect(throws: DiagnosticList.self) { try PaperCluster().plan(library) }
-    #expect(error?.diagnostics.map(\.message) == ["\"it\" must be at most 3, found \"50\""])
-  }
-
   /// Errors in a skipped step do not affect the plan.
   @Test(arguments: [
     "{ use: ask, when: 'false', with: { it: n3, count: 50 } }",

@@ -13,6 +13,13 @@ extension RunbookLibrary {
     return (candidates.filter { $0.name.last == wanted } + candidates).first { verb($0) == wanted }
   }
 
+  /// The runbook with this verb for the cluster's system. It usually has the name of the verb, and is then read only once.
+  package func loadRunbook(giving verb: String, for cluster: Cluster) -> LoadResult<LoadedRunbook>? {
+    let named = loadRunbook("\(cluster.system.value)/\(verb)", clusters: [cluster])
+    if named.value?.runbook.verb == verb { return named }
+    return entry(giving: verb, of: cluster.system.value).map { loadRunbook($0, clusters: [cluster]) }
+  }
+
   /// Reports verbs that two runbooks of one system share, because only the first could run.
   var sharedVerbs: [Diagnostic] {
     var first: [String: Entry] = [:]

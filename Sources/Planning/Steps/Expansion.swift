@@ -149,7 +149,7 @@ struct Expansion {
       for node in batch {
         var copy = frame
         copy.prefix = "\(frame.prefix)\(node)."
-        var locals = outer.locals ?? StepLocals(inputs: basis.planner.inputs, steps: [:])
+        var locals = outer.locals ?? StepLocals(inputs: basis.scope.inputs, steps: [:])
         locals.inputs[loop.variable] = .node(node)
         copy.locals = locals
         if loop.onFailure == .pause, !frame.isCalled {
