@@ -79,7 +79,7 @@ private func allowed(
   _ found: [Diagnostic], in file: SourceFile, starts: [Int], _ scripts: [LintScript]
 ) -> [Diagnostic] {
   let comments = scripts.flatMap { script in
-    script.comments.map { ($0.text, script.text.location(atByte: $0.offset)) }
+    script.parsed.comments.map { ($0.text, script.text.location(atByte: $0.offset)) }
   }
   var allowances = Allowances(in: file, starts: starts, shellComments: comments)
   let rest = found.filter { !allowances.allow($0) }

@@ -1,31 +1,8 @@
 import Expressions
 
-/// Programs that run another program given as arguments.
-private struct Wrapper {
-  /// Options whose value is the next word.
-  var valued: Set<String> = []
-  /// The number of other arguments before the program.
-  var operands = 0
-}
-
-private let wrappers: [String: Wrapper] = [
-  "sudo": Wrapper(valued: ["-u", "-g", "-h", "-p", "-C", "-T", "-U", "-D", "-R", "--user", "--group"]),
-  "doas": Wrapper(valued: ["-u", "-C"]),
-  "env": Wrapper(valued: ["-u", "-C", "-S"]),
-  "nohup": Wrapper(), "time": Wrapper(), "setsid": Wrapper(), "busybox": Wrapper(), "builtin": Wrapper(),
-  "nice": Wrapper(valued: ["-n"]),
-  "ionice": Wrapper(valued: ["-c", "-n"]),
-  "exec": Wrapper(valued: ["-a"]),
-  "stdbuf": Wrapper(valued: ["-i", "-o", "-e"]),
-  "timeout": Wrapper(valued: ["-s", "-k", "--signal", "--kill-after"], operands: 1),
-  "flock": Wrapper(valued: ["-w", "-E"], operands: 1),
-  "xargs": Wrapper(valued: ["-n", "-P", "-I", "-d", "-L", "-s", "-E", "-a"]),
-]
-
 private let sshValued = Set("BbcDEeFIiJLlmOopQRSWw".map { "-\($0)" })
-private let shells: Set<String> = ["sh", "bash", "dash", "ash", "ksh", "zsh"]
 
-/// What a command runs besides itself: another program, or shell code.
+/// The program or the shell code that a command starts.
 private enum Inner {
   case words(ArraySlice<ShellCommand.Word>)
   case code(ArraySlice<ShellCommand.Word>)
@@ -72,9 +49,9 @@ extension LintCommand {
   }
 
   private var inner: Inner? {
-    if let wrapper = Lint.wrappers[program] { return .words(rest(of: wrapper)) }
+    if program == "command", option("-v", "-V") != nil { return nil }
+    if let wrapper = Wrapper.all[program] { return .words(rest(of: wrapper)) }
     switch program {
-    case "command": return option("-v", "-V") == nil ? .words(arguments.drop { $0.text == "-p" }) : nil
     case "eval": return .code(arguments)
     case "ssh": return .code(remoteCommand)
     case "watch": return .code(arguments.afterOptions(valued: ["-n", "--interval"]))
@@ -91,9 +68,14 @@ extension LintCommand {
     }
   }
 
+  /// Whether its arguments are another command, which `all(in:)` lists separately.
+  var runsAnother: Bool {
+    Wrapper.all[program] != nil || shells.contains(program) || ["eval", "ssh", "watch"].contains(program)
+  }
+
   /// The arguments before the wrapped program.
   var ownPart: ArraySlice<ShellCommand.Word> {
-    guard let wrapper = Lint.wrappers[program] else {
+    guard let wrapper = Wrapper.all[program] else {
       return program == "ssh" ? arguments.dropLast(remoteCommand.count) : arguments
     }
     return arguments.dropLast(rest(of: wrapper).count)

@@ -18,8 +18,8 @@ final class LintScript {
   let at: Selector?
   let system: SystemName?
   let nodeDefaults: [NodeDefault]
+  let parsed: ShellScript
   let commands: [LintCommand]
-  let comments: [ShellScript.Comment]
   /// `set -e`: the script stops at the first failure.
   let stopsAtFailure: Bool
   /// The last assignment of each variable.
@@ -38,9 +38,8 @@ final class LintScript {
     self.at = at
     self.system = system
     self.nodeDefaults = nodeDefaults
-    let script = ShellScript.read(text.text)
-    commands = LintCommand.all(in: script)
-    comments = script.comments
+    parsed = ShellScript.read(text.text)
+    commands = LintCommand.all(in: parsed)
     stopsAtFailure = commands.contains { $0.program == "set" && $0.option("-e") != nil }
     for command in commands {
       for assignment in command.command.assignments {
@@ -120,10 +119,10 @@ struct LintRunbook {
 
   /// The arguments of all programs except these. Those of a wrapped program are listed once, not for its wrapper too.
   func arguments(except programs: [String]) -> [(script: LintScript, word: ShellCommand.Word)] {
-    let skipped =
-      programs + ["sudo", "ssh", "timeout", "env", "sh", "bash", "watch", "time", "nohup", "exec"]
-    return scripts.flatMap { script in
-      script.commands.filter { !skipped.contains($0.program) }.flatMap(\.arguments).map { (script, $0) }
+    scripts.flatMap { script in
+      script.commands.filter { !$0.runsAnother && !programs.contains($0.program) }.flatMap(\.arguments).map {
+        (script, $0)
+      }
     }
   }
 }

@@ -10,7 +10,7 @@ struct MembershipCommand {
   let isForTheLeader: Bool
 
   init?(_ command: LintCommand) {
-    guard !command.program.isEmpty, !Self.ignored.contains(command.program),
+    guard !command.program.isEmpty, !command.runsAnother, !Self.ignored.contains(command.program),
       let (kind, word, isForTheLeader) = Self.find(command)
     else { return nil }
     self.kind = kind
@@ -18,11 +18,10 @@ struct MembershipCommand {
     self.isForTheLeader = isForTheLeader && command.program != "etcdctl"
   }
 
-  /// Programs that only process text, or that run other commands, which are checked separately.
+  /// Programs that only process text, or that run other commands in a container or a Nix shell.
   private static let ignored: Set<String> = [
     "echo", "printf", "grep", "egrep", "journalctl", "cat", "[", "test", "sed", "awk", "jq", "for", "case",
-    "ssh",
-    "sudo", "watch", "timeout", "env", "sh", "bash", "eval", "command", "kubectl", "docker", "nix",
+    "kubectl", "docker", "nix",
   ]
 
   private static let words: [String: Kind] = [

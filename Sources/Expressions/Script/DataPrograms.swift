@@ -42,22 +42,5 @@ let dataPrograms: [String: DataArguments] = {
 
 /// Whether belay knows a program that may take any value.
 package func takesData(_ program: String) -> Bool {
-  dataPrograms[program] != nil || DataWrapper.all[program] != nil
-}
-
-/// A program that runs another one given as arguments. With an option that is not listed here, it counts as unknown.
-struct DataWrapper {
-  var flags: Set<String> = []
-  /// Options whose value is the next word.
-  var valued: Set<String> = []
-  /// The number of other arguments before the program.
-  var operands = 0
-
-  static let all: [String: DataWrapper] = [
-    "sudo": DataWrapper(flags: ["-n", "-H"], valued: ["-u", "-g"]),
-    "timeout": DataWrapper(flags: ["--foreground", "--preserve-status"], valued: ["-s", "-k"], operands: 1),
-    "nice": DataWrapper(valued: ["-n"]), "nohup": DataWrapper(), "env": DataWrapper(),
-    "command": DataWrapper(), "exec": DataWrapper(),
-    "flock": DataWrapper(flags: ["-n", "-x", "-s"], valued: ["-w", "-E"], operands: 1),
-  ]
+  dataPrograms[program] != nil || Wrapper.all[program]?.harmless != nil
 }

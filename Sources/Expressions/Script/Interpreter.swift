@@ -109,7 +109,7 @@ private struct ScriptJudge {
       else { return unknown }
       return judge(arguments[(dashes + 1)...], isCalledByShell: false)
     }
-    if let wrapper = DataWrapper.all[name] {
+    if let wrapper = Wrapper.all[name], wrapper.harmless != nil {
       guard let rest = program(behind: wrapper, arguments) else { return unknown }
       return judge(rest, isCalledByShell: false)
     }
@@ -139,6 +139,7 @@ private struct ScriptJudge {
   private func code(for name: String, _ arguments: ArraySlice<ShellCommand.Word>) -> ShellScript? {
     var words = arguments
     switch name {
+    // belay does not know all the ways in which other shells evaluate text.
     case "sh", "bash", "dash": guard words.popFirst()?.text == "-c" else { return nil }
     case "trap": guard words.dropFirst().allSatisfy(\.isLiteral) else { return nil }
     default: return nil
@@ -150,18 +151,15 @@ private struct ScriptJudge {
   }
 
   private func program(
-    behind wrapper: DataWrapper, _ arguments: ArraySlice<ShellCommand.Word>
+    behind wrapper: Wrapper, _ arguments: ArraySlice<ShellCommand.Word>
   ) -> ArraySlice<ShellCommand.Word>? {
     var rest = arguments
     while let word = rest.first, word.text.hasPrefix("-") {
       guard word.isLiteral else { return nil }
       rest.removeFirst()
       if word.text == "--" { break }
-      if wrapper.valued.contains(word.text) {
-        guard rest.popFirst()?.isOperand == true else { return nil }
-      } else if !wrapper.flags.contains(word.text) {
-        return nil
-      }
+      guard wrapper.harmless?.contains(word.text) == true else { return nil }
+      if wrapper.valued.contains(word.text), rest.popFirst()?.isOperand != true { return nil }
     }
     for _ in 0..<wrapper.operands { guard rest.popFirst()?.isOperand == true else { return nil } }
     return rest

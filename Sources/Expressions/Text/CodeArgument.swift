@@ -14,10 +14,10 @@ package func isInterpreter(_ program: String) -> Bool {
 struct CodeArgument {
   private enum Place { case nowhere, next, rest }
 
-  static let flags: [String: Character] = [
-    "sh": "c", "bash": "c", "dash": "c", "ash": "c", "ksh": "c", "zsh": "c", "busybox": "c", "su": "c",
-    "runuser": "c", "flock": "c", "script": "c", "python": "c", "python3": "c", "perl": "e",
-  ]
+  static let flags: [String: Character] = Dictionary(
+    uniqueKeysWithValues: (shells + ["busybox", "su", "runuser", "flock", "script", "python", "python3"]).map
+    { ($0, "c") }
+      + [("perl", "e")])
   private static let longFlags = ["--command", "--session-command"]
 
   private var flag: Character?

@@ -19,7 +19,7 @@ private func findTextThatMayRun(_ runbook: LintRunbook) -> [LintFinding] {
         use.reference.path.first == "inputs" ? use.reference.path.dropFirst() : use.reference.path[...]
       return path.first == "steps" || path.count == 1 && texts.contains(path.first ?? "") ? use : nil
     }.first
-    guard let use, let interpreter = template.interpreter(programs: programs) else { return nil }
+    guard let use, let interpreter = script.parsed.interpreter(besides: Set(programs)) else { return nil }
     return LintFinding(
       "${\(use.reference.text)} can hold any text, and \(quoted(interpreter.name)) might run it as code",
       at: script.place(use.offset..<use.offset + use.length), help: interpreter.help)
