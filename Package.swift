@@ -67,8 +67,9 @@ let package = Package(
     module(
       "NodeScripts", ["Model"],
       texts: [
-        "checkup", "file", "lock", "measured", "move", "path", "receipt", "record", "service", "state",
-        "wipe",
+        "checkup", "file", "limit", "lock", "measured", "move", "path", "receipt", "record", "service",
+        "state",
+        "user", "wipe",
       ].map { "\($0).sh" }),
     module("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
     module("Lint", ["Model", "Expressions", "YAML", "Acts"]),
@@ -81,7 +82,7 @@ let package = Package(
         "Model", "Expressions", "Planning", "Hashing", "Journal", "Transport", "Platform", "Acts",
         "NodeScripts",
       ]),
-    module("SSH", ["Model", "Transport", "Platform", "CSSH", "CCrypto"]),
+    module("SSH", ["Model", "Transport", "Platform", "NodeScripts", "CSSH", "CCrypto"]),
     module("Signing", ["Model", "Hashing", "Platform"]),
     module("HTTP", ["CHTTP"]),
     module("Lab", ["Model", "Platform"], texts: ["Loopback/systemctl.sh", "Machines/machine.sh"]),
@@ -93,7 +94,7 @@ let package = Package(
       [
         "Model", "Platform", "Hashing", "Transport", "Expressions", "Loading", "Planning", "Journal",
         "Execution", "SSH", "Signing", "Lab", "Report", "Postgres", "HTTP", "Acts",
-      ], texts: ["Journal/chain.sh", "Journal/verify.md"]
+      ], texts: ["Journal/chain.sh", "Journal/verify.md", "post.sh"]
     ),
     .executableTarget(
       name: "belay", dependencies: ["CLI", "Model", "Platform"], swiftSettings: strict,

@@ -18,15 +18,7 @@ struct BackgroundPost {
     "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").filter { !$0.isNewline })\""
   }
 
-  /// curl reads the URL and the headers from standard input, because they may be secrets.
-  private static let script = #"""
-    for pause in 0 1 5 25 125; do
-      sleep "$pause"
-      printf "%s\n" "$OPTIONS" |
-        curl -K - -gfsS -m 20 -o /dev/null -H "Content-Type: application/json" --data-binary "$BODY" && break
-    done
-    case $BODY in @*) rm -f -- "${BODY#@}" ;; esac
-    """#
+  private static let script = String(decoding: PackageResources.post_sh, as: UTF8.self)
 }
 
 /// Starts a script that outlives belay. It gets its values as variables: other users can read the arguments of a program.

@@ -43,7 +43,7 @@ package struct Receipt: Sendable, Hashable {
   /// Deletes the receipts of a finished run, and makes the node refuse later requests with its token. Otherwise a
   /// request from a dead connection would find no receipt, and the act would run again.
   package static func cleanUpCommand(run: RunID, fence: Fence? = nil) -> String {
-    shell(["forget", "\(run)", "-", "", "", "", ""] + words(fence))
+    shell(["forget", "\(run)"] + words(fence))
   }
 
   /// Tells how far the act is. Neither waits for it nor changes anything on the node.

@@ -4,11 +4,13 @@ import Model
 package struct NodeScript: Sendable {
   package static let checkup = Self(PackageResources.checkup_sh)
   package static let file = Self(PackageResources.file_sh)
+  package static let limit = Self(PackageResources.limit_sh)
   package static let lock = Self(PackageResources.lock_sh)
   package static let move = Self(PackageResources.move_sh)
   package static let receipt = Self(PackageResources.receipt_sh)
   package static let service = Self(PackageResources.service_sh)
   package static let path = Self(PackageResources.path_sh)
+  package static let user = Self(PackageResources.user_sh)
   package static let wipe = Self(PackageResources.wipe_sh)
 
   /// The text is long and sent with every act, so it is quoted only once.

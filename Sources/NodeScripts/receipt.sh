@@ -1,7 +1,9 @@
 #!/bin/sh
 # Runs an act at most once, and keeps its outcome.
-# usage: receipt.sh run|ask|forget RUN NAME ATTEMPT COMMAND SECONDS SIZE [CLUSTER TOKEN]
+# usage: receipt.sh run RUN NAME ATTEMPT COMMAND SECONDS SIZE [CLUSTER TOKEN]
+#        receipt.sh ask RUN NAME ATTEMPT
 #        receipt.sh peek RUN NAME
+#        receipt.sh forget RUN [CLUSTER TOKEN]
 #
 # POSIX sh with coreutils and flock; busybox has them all. The shell that gets the request runs the act itself, and goes
 # on when its connection is gone: sshd gives each command its own session without a terminal, and kills nothing when a
@@ -34,9 +36,14 @@
 # reboots, and is unknown after that.
 umask 077
 . ./state.sh
-runs=$base/receipts; d=$runs/$2/$3 fence=$8 mine=$9 arrived='' size=$7
-refused=70; [ "$1" != ask ] || refused=75
-own=$2 mark=
+verb=$1 own=$2 name='' attempt='' size='' fence='' refused=70
+case $verb in
+  run) name=$3 attempt=$4 act=$5 seconds=$6 size=$7 fence=$8 mine=$9 ;;
+  ask) name=$3 attempt=$4 refused=75 ;;
+  peek) name=$3 ;;
+  forget) fence=$3 mine=$4 ;;
+esac
+runs=$base/receipts; d=$runs/$own/$name arrived='' mark=''
 . ./record.sh
 k=$locks/$fence
 IFS= read -r boot < /proc/sys/kernel/random/boot_id || exit 70
@@ -58,7 +65,7 @@ never() { printf 'belay-receipt never\n'; exit 0; }
 
 # How far a running act is: how much of its input has arrived, then the end of what it printed last. Takes no lock and
 # writes nothing.
-if [ "$1" = peek ]; then
+if [ "$verb" = peek ]; then
   for f in "$d".in.*; do [ ! -e "$f" ] || arrived=$(stat -c %s -- "$f"); done
   echo "$arrived"
   f=$d.err
@@ -67,18 +74,18 @@ if [ "$1" = peek ]; then
   exit 0
 fi
 
-if [ "$1" = forget ]; then
+if [ "$verb" = forget ]; then
   if [ -n "$fence" ]; then
     mutex || exit
     load record
     [ "$ended" -ge "$mine" ] || { ended=$mine; save; }
     rm -f -- "$k/by-$own"
   fi
-  rm -rf -- "${runs:?}/${2:?}"; never
+  rm -rf -- "${runs:?}/${own:?}"; never
 fi
 
 first=
-[ -d "$runs/$2" ] || { first=$runs; mkdir -p "$runs/$2"; } || exit "$refused"
+[ -d "$runs/$own" ] || { first=$runs; mkdir -p "$runs/$own"; } || exit "$refused"
 if [ -n "$size" ] && [ ! -e "$d.boot" ]; then
   cat > "$d.in.$$" && arrived=$(($(wc -c < "$d.in.$$"))) && command exec 7< "$d.in.$$"
   rm -f -- "$d.in.$$"
@@ -88,15 +95,15 @@ command exec 9>>"$d.lock" && flock 9 || exit "$refused"
 [ ! -e "$d.boot" ] || report
 void=0
 [ ! -s "$d.void" ] || IFS= read -r void < "$d.void"
-if [ "$1" = ask ]; then
-  [ ! -e "$runs/$2/forgotten" ] || { printf 'belay-receipt unknown forgotten\n'; exit 0; }
-  if [ "$4" -gt "$void" ]; then
-    printf '%s\n' "$4" > "$d.void.new"
-    IFS= read -r void < "$d.void.new" && [ "$void" = "$4" ] && mv -f -- "$d.void.new" "$d.void" || exit 75
+if [ "$verb" = ask ]; then
+  [ ! -e "$runs/$own/forgotten" ] || { printf 'belay-receipt unknown forgotten\n'; exit 0; }
+  if [ "$attempt" -gt "$void" ]; then
+    printf '%s\n' "$attempt" > "$d.void.new"
+    IFS= read -r void < "$d.void.new" && [ "$void" = "$attempt" ] && mv -f -- "$d.void.new" "$d.void" || exit 75
   fi
   never
 fi
-[ "$4" -gt "$void" ] || never
+[ "$attempt" -gt "$void" ] || never
 if [ -z "$size" ]; then exec 7< /dev/null; elif [ -z "$arrived" ]; then exit 70; fi
 
 drop() { rm -f -- "$d.boot"; exit "$1"; }
@@ -114,7 +121,7 @@ passes || refuse
 if [ -n "$fence" ] && [ "$token" != "$mine" ]; then
   mutex || drop $?
   passes || refuse
-  [ "$token" = "$mine" ] || { rm -f -- "$k/before"; token=$mine run=$2 until=0 note=''; save; }
+  [ "$token" = "$mine" ] || { rm -f -- "$k/before"; token=$mine run=$own until=0 note=''; save; }
   exec 8>&-
 fi
 trap : HUP INT TERM
@@ -129,9 +136,9 @@ if [ "$first" ] && [ "$fence" ]; then
   ) || drop 70
 fi
 printf '%s\n' "$boot" > "$d.boot" || drop 70
-{ (sync "$d.boot" "$runs/$2" ${mark:+"$mark" "$k"} && passes && echo) || rm -f -- "$d.boot"; } |
-  timeout -k 5 "$6" sh -c "read -r _ <&3 || exit; exec 3<&- 9>&-
-    $5" 3<&0 <&7 7<&- >"$d.out" 2>"$d.err"
+{ (sync "$d.boot" "$runs/$own" ${mark:+"$mark" "$k"} && passes && echo) || rm -f -- "$d.boot"; } |
+  timeout -k 5 "$seconds" sh -c "read -r _ <&3 || exit; exec 3<&- 9>&-
+    $act" 3<&0 <&7 7<&- >"$d.out" 2>"$d.err"
 code=$?
 if [ "$code" = 143 ]; then
   read -r _ _ _ _ group _ < /proc/$$/stat
@@ -156,7 +163,7 @@ sweep() {
 }
 {
   { [ ! -s "$d.out" ] && [ ! -s "$d.err" ] || sync "$d.out" "$d.err"; } && [ -e "$d.exit" ] && echo whole >> "$d.exit"
-  sync "$d.exit" "$runs/$2"
+  sync "$d.exit" "$runs/$own"
   [ -z "$first" ] || sweep
 } </dev/null >/dev/null 2>&1 &
 report

@@ -81,14 +81,13 @@ struct ReceiptOrder {
   init?(_ request: CommandRequest) {
     guard request.command.hasPrefix(Self.prefix) else { return nil }
     let words = shellWords(request.command.utf8.dropFirst(Self.prefix.utf8.count))
-    guard words.count >= 4, let verb = Verb(rawValue: words[0]) else { return nil }
+    guard words.count >= 2, let verb = Verb(rawValue: words[0]) else { return nil }
     self.verb = verb
     run = words[1]
-    name = words[2]
-    (command, timeoutSeconds) = ("", 0)
+    (name, command, timeoutSeconds) = ("-", "", 0)
     if verb != .forget {
-      guard let number = Int(words[3]) else { return nil }
-      attempt = number
+      guard words.count >= 4, let number = Int(words[3]) else { return nil }
+      (name, attempt) = (words[2], number)
     }
     if verb == .run {
       guard words.count == 7, let seconds = Int(words[5]) else { return nil }

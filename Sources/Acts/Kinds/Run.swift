@@ -1,5 +1,6 @@
 import Expressions
 package import Model
+import NodeScripts
 
 /// `run:` with its `rollback:`.
 struct PlannedRun: PlannedAct {
@@ -75,18 +76,7 @@ extension PreparedCommand {
 extension String {
   /// This command, run as the user. Its request must have the same user as `rootFor`.
   package func run(as user: String?) -> String {
-    guard let user = user.map(shellWord) else { return self }
-    return """
-      set -- sh -c \(shellQuoted(self))
-      [ "$(id -un)" != \(user) ] || exec "$@"
-      if [ "$(id -u)" != 0 ]; then
-        echo "only root can run this as "\(user) >&2
-        exit 1
-      fi
-      HOME=$(getent passwd \(user) | cut -d: -f6)
-      export HOME
-      exec runuser -u \(user) -- "$@"
-      """
+    user.map { "exec " + NodeScript.user.command([$0, self]) } ?? self
   }
 }
 
