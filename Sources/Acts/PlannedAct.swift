@@ -17,9 +17,15 @@ package protocol PlannedAct: Sendable {
   func cleanUpCommand(in site: ActSite) -> String?
   /// Why the act cannot be undone without that backup; nil if it can.
   var reasonToNeedBackup: String? { get }
+  /// The file that belay inspects before it undoes the act of an ended run.
+  var probeBeforeUndo: Probe? { get }
+  /// Why that undo would overwrite a later change; nil if it would not.
+  func changeSinceTheRun(_ now: ProbeResult) -> String?
 
   var display: String { get }
   var undoDisplay: String { get }
+  /// How many bytes the act sends, if its progress is worth showing.
+  var transferSize: Int? { get }
   /// Nil if belay has not inspected the node.
   var before: StateBefore? { get }
   /// Why a saved plan is stale, if this act is the reason.
@@ -32,6 +38,9 @@ extension PlannedAct {
   package var isRefusedOnMembers: Bool { false }
   package func cleanUpCommand(in site: ActSite) -> String? { nil }
   package var reasonToNeedBackup: String? { nil }
+  package var probeBeforeUndo: Probe? { nil }
+  package func changeSinceTheRun(_ now: ProbeResult) -> String? { nil }
+  package var transferSize: Int? { nil }
   package var before: StateBefore? { nil }
 
   package func difference(toAny fresh: (any PlannedAct)?, in step: StepID) -> String? {

@@ -4,11 +4,7 @@ package import Model
 extension Plan {
   /// The system's `before_run`, if any command of the plan begins with it.
   package var beforeRun: String? {
-    for task in steps.lazy.flatMap(\.tasks) {
-      if case .command(let command) = task.kind, let before = command.before { return before }
-      if let before = task.undo?.before { return before }
-    }
-    return nil
+    steps.lazy.flatMap(\.tasks).flatMap(\.commands).compactMap(\.before).first
   }
 
   /// The confirmation phrases of this plan, each once.
@@ -35,8 +31,7 @@ extension Plan {
         case .leader, .anyOf: found.append("where \(step.id) runs")
         case .node, .belay: break
         }
-        if case .command(let command) = task.kind { found += command.late.keys.sorted().map { "${\($0)}" } }
-        found += task.undo?.late.keys.sorted().map { "${\($0)}" } ?? []
+        found += task.lateValues.map { "${\($0.path)}" }
       }
     }
     return found.withoutRepetitions
@@ -61,6 +56,17 @@ extension Plan {
 }
 
 extension PlannedTask {
+  /// The shell commands of the task and of its undo.
+  fileprivate var commands: [PlannedCommand] {
+    guard case .command(let command) = kind else { return [undo].compactMap(\.self) }
+    return [command, undo].compactMap(\.self)
+  }
+
+  /// The values that belay looks up right before a command runs, with their values at planning time.
+  package var lateValues: [(path: String, now: String?)] {
+    commands.flatMap { $0.late.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
+  }
+
   package var placeText: String {
     place.text + (loop.map { " for \($0.node)" } ?? "") + (become.map { " as \($0)" } ?? "")
   }

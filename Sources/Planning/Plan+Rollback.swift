@@ -29,8 +29,9 @@ extension Plan {
     activeActs.contains { $0.effect != nil || $0.tasks.contains { $0.place != .node(.controller) } }
   }
 
-  package var irreversibleSteps: [PlannedStep] {
-    steps.filter { if case .none = $0.undo { !$0.isSkipped } else { false } }
+  /// The acts with `rollback: none`, each with its reason.
+  package var irreversibleActs: [(step: PlannedStep, because: String)] {
+    activeActs.compactMap { if case .none(let because) = $0.undo { ($0, because) } else { nil } }
   }
 }
 

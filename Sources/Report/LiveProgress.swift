@@ -124,9 +124,7 @@ package struct LiveProgress: Sendable {
       if measurements[task.step]?.unit != unit { measurements[task.step] = Measurement(unit, whole: whole) }
       measurements[task.step]?.note(left, at: now)
     }
-    if case .copy(let copy) = tasks[task.index].kind, let size = copy.content?.size,
-      let arrived = progress.arrived
-    {
+    if let size = tasks[task.index].act?.transferSize, let arrived = progress.arrived {
       note(Double(max(0, size - arrived)), of: Double(size), .bytes)
     } else if let done = percentage(in: progress.line) {
       note(100 - done, of: 100, .percent)

@@ -70,7 +70,7 @@ import Testing
     let remove = try EtcdScenario.removeNode.plan()
     #expect(remove.rollback("remove") == [])
     #expect(remove.rollback("gone") == [])
-    #expect(remove.irreversibleSteps.map(\.id.rawValue) == ["remove", "quiet", "aside"])
+    #expect(remove.irreversibleActs.map(\.step.id.rawValue) == ["remove", "quiet", "aside"])
     #expect(remove.rollback("no-such-step") == [])
   }
 

@@ -75,6 +75,7 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
   package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
   package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 
+  package var transferSize: Int? { content?.size }
   package var display: String { "copy \(source) to \(path)" + (content.map { " (\($0.text))" } ?? "") }
   package var undoDisplay: String { file.undoDisplay }
   package var before: StateBefore? {

@@ -106,6 +106,8 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
   package func cleanUpCommand(in site: ActSite) -> String? { file.cleanUpCommand(in: site) }
   package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 
+  package var probeBeforeUndo: Probe? { .content(path) }
+
   /// Why a later undo must leave the file alone: it is neither what the run wrote nor the previous version.
   package func changeSinceTheRun(_ now: ProbeResult) -> String? {
     guard parts == nil else { return nil }

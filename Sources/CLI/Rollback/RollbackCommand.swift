@@ -66,10 +66,10 @@ extension Workspace {
     for step in replay.machine.plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {
         let key = TaskKey(step.id, index)
-        guard case .file(let file) = task.kind, replay.machine.undos[key] != .undone,
+        guard let probe = task.act?.probeBeforeUndo, replay.machine.undos[key] != .undone,
           let node = replay.machine.sentTo[key]
         else { continue }
-        files[key] = await transport.look(at: NodeProbe(.content(file.path), on: node), for: task.become)
+        files[key] = await transport.look(at: NodeProbe(probe, on: node), for: task.become)
       }
     }
     let plan = try RollbackPlan(

@@ -84,9 +84,8 @@ extension RunMachine {
 
   /// The irreversible acts that the run has done.
   package var irreversible: [(task: TaskKey, because: String)] {
-    plan.irreversibleSteps.compactMap { step in
-      guard case .none(let because) = step.undo else { return nil }
-      return step.taskKeys.first { tasks[$0] == .done }.map { ($0, because) }
+    plan.irreversibleActs.compactMap { step, because in
+      step.taskKeys.first { tasks[$0] == .done }.map { ($0, because) }
     }
   }
 

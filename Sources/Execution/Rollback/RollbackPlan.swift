@@ -119,8 +119,8 @@ package struct RollbackPlan: Sendable {
     judge(&undo, &preparation)
     if preparation.machine.hasEndedWell { undo.block(task.act?.reasonToNeedBackup) }
     // If several acts wrote one file, only the last one's content can still be there.
-    if case .file(let written) = task.kind, let file, isFirst(written.path, on: undo.node) {
-      undo.block(written.changeSinceTheRun(file))
+    if let act = task.act, let probe = act.probeBeforeUndo, let file, isFirst(probe, on: undo.node) {
+      undo.block(act.changeSinceTheRun(file))
     }
     undos.append(undo)
     guard undo.membership != nil else { return }
@@ -136,11 +136,9 @@ package struct RollbackPlan: Sendable {
     }
   }
 
-  private func isFirst(_ path: String, on node: NodeName?) -> Bool {
-    !undos.contains { undo in
-      guard undo.node == node, case .file(let file)? = plan.step(undo.task.step)?.tasks[undo.task.index].kind
-      else { return false }
-      return file.path == path
+  private func isFirst(_ probe: Probe, on node: NodeName?) -> Bool {
+    !undos.contains {
+      $0.node == node && plan.step($0.task.step)?.tasks[$0.task.index].act?.probeBeforeUndo == probe
     }
   }
 

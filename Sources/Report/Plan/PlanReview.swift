@@ -72,12 +72,9 @@ extension PlanReview {
   package init(_ plan: Plan, digest: String, past: [[StepID: Double]] = []) {
     self.digest = digest
     rollbacks = plan.rollbacks
-    irreversible = plan.irreversibleSteps.compactMap { step in
-      guard case .none(let because) = step.undo else { return nil }
-      return IrreversibleAct(step: step.id, because: because)
-    }
+    irreversible = plan.irreversibleActs.map { IrreversibleAct(step: $0.step.id, because: $0.because) }
     late = plan.lateValues
-    let coverage = plan.undoCoverage
+    let coverage = plan.safety?.coverage ?? plan.undoCoverage
     func rows(_ act: UndoCoverage) -> [Restoring] { act.restores.map { Restoring(step: act.step, what: $0) } }
     restores = coverage.filter { $0.kind != .never }.flatMap(rows)
     keeps = coverage.filter { $0.kind == .never }.flatMap(rows)
@@ -89,15 +86,11 @@ extension Plan {
   fileprivate var lateValues: [PlanReview.LateValue] {
     var found: [String: PlanReview.LateValue] = [:]
     for step in steps {
-      for task in step.tasks {
-        var late = task.undo?.late ?? [:]
-        if case .command(let command) = task.kind { late.merge(command.late) { mine, _ in mine } }
-        for (path, now) in late {
-          var value = found[path] ?? PlanReview.LateValue(path: path, now: nil, steps: [])
-          value.now = value.now ?? now
-          if value.steps.last != step.id { value.steps.append(step.id) }
-          found[path] = value
-        }
+      for (path, now) in step.tasks.flatMap(\.lateValues) {
+        var value = found[path] ?? PlanReview.LateValue(path: path, now: nil, steps: [])
+        value.now = value.now ?? now
+        if value.steps.last != step.id { value.steps.append(step.id) }
+        found[path] = value
       }
     }
     return found.values.sorted { $0.path < $1.path }
