@@ -54,8 +54,11 @@ extension RunMachine {
         undone: backwards, next: "belay show \(run)")
     default:
       let start = reopening == nil ? "failed, and only partly rolled back" : "only partly rolled back"
+      // The comparison covers only the members. It must not sound as if everything were undone.
+      let members = plan.before == nil ? "" : "; the members are as they were before the run"
+      let compared = restoration.map { $0 == .restored ? members : "; \($0.text)" }
       return RunSummary(
-        happened: "\(start): \(reason)" + (restoration.map { "; \($0.text)" } ?? ""), undone: backwards,
+        happened: "\(start): \(reason)" + (compared ?? ""), undone: backwards,
         stillToUndo: pendingWork.map(\.text),
         next: "belay rollback \(run)"
           + (stillToUndo.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))

@@ -124,7 +124,7 @@ package struct ProgressText: Sendable {
 
   private func compared(_ restoration: Restoration) -> String {
     switch restoration {
-    case .restored where plan.before == nil: "all acts are undone; this run had no cluster to compare"
+    case .restored where plan.before == nil: "the rollback has ended; this run has no cluster to compare"
     case .restored: "verified: \(restoration.text)"
     case .differs, .unknown: paint("not verified: ", .error) + lines(restoration.text)
     }

@@ -205,7 +205,7 @@ import Transport
     #expect(first.restoration == .restored && first.stillToUndo.count == 1)
     // The summary must not contradict the comparison.
     let ending = first.summary(exit: .needsOperator, run: bench.run).happened
-    #expect(ending.hasSuffix("; the cluster is as it was before the run"), "\(ending)")
+    #expect(ending.hasSuffix("; the members are as they were before the run"), "\(ending)")
     #expect(bench.acts() == ["drop"])
 
     let plan = try await bench.rollback(bench.transport())

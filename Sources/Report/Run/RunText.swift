@@ -116,7 +116,7 @@ extension RunLog.Replay {
       "format": 1, "run": start.run, "runbook": machine.plan.runbook, "cluster": machine.plan.cluster,
       "plan_digest": start.planDigest, "state": machine.stateText,
       "started": events.first?.time.description, "seconds": seconds,
-      "by": start.operatorName, "exit": exit?.rawValue, "happened": summary.happened,
+      "by": start.operatorName, "exit": (exit ?? machine.exitCode)?.rawValue, "happened": summary.happened,
       "approvals": approvals, "undone": summary.undone, "owed": summary.stillToUndo,
       "todo": summary.todo ?? [String](),
     ])
