@@ -64,6 +64,12 @@ extension SSHEndpoint {
 
   private static func withoutRoutes(_ nodes: [Node], timeout: Duration?) async throws -> [SSHEndpoint] {
     let configs = try await ClientConfig.all(of: nodes)
+    if let node = nodes.first(where: { $0.ssh.client == .libssh && configs[$0.name]?["proxycommand"] != nil })
+    {
+      throw Stop(
+        .invalid, "\(node.name): your ssh_config has a ProxyCommand for it, which libssh cannot use",
+        help: "remove `client: libssh` from the inventory. To connect without the proxy, add `jump: none`")
+    }
     var endpoints = nodes.map { SSHEndpoint($0, configs[$0.name] ?? ClientConfig(""), timeout: timeout) }
     let certified = nodesWithHostCertificates(endpoints)
     for index in endpoints.indices where certified.contains(endpoints[index].node) {
@@ -81,12 +87,13 @@ extension SSHEndpoint {
     let identities =
       ssh.identityFiles
       ?? (config.all("identityfile") ?? usualIdentities).map(atHome).filter { fileKind($0) == .file }
-    let knownHosts = [config.words("userknownhostsfile"), config.words("globalknownhostsfile")]
+    let knownHosts = [config.files("userknownhostsfile"), config.files("globalknownhostsfile")]
       .compactMap { $0 }.flatMap { $0 }
     let hasKnownHosts = config.all("userknownhostsfile") != nil
     let agent = config["identityagent"]
     let host = ssh.host ?? node.address
-    let written = ssh.connectTimeoutSeconds ?? config["connecttimeout"].flatMap(Double.init)
+    let written =
+      ssh.connectTimeoutSeconds ?? config["connecttimeout"].flatMap(Double.init).flatMap { $0 > 0 ? $0 : nil }
     // libssh cannot sign with a security key.
     let isForClient =
       config.needsClient || identities.contains(where: certificateNeedsClient)

@@ -22,8 +22,8 @@ extension Command {
     let expected = Set(arguments.values(.fingerprint))
     var new: [ShownHostKey] = []
     var code = ExitCode.done
-    // Each question is a process.
-    let answers = await inParallel(endpoints, atMost: 16) { endpoint in
+    // Each question logs in to the bastion, and sshd begins to drop connections when 10 log in at once.
+    let answers = await inParallel(endpoints, atMost: 8) { endpoint in
       do throws(TransportFailure) {
         return Result<ShownHostKey, TransportFailure>.success(try await endpoint.shownHostKey())
       } catch {
@@ -33,11 +33,13 @@ extension Command {
     for answer in answers {
       switch answer {
       case .failure(let failure):
-        session.say("\(failure.node)  \(failure.message)")
+        session.fail("\(failure.node): \(failure.message)", help: failure.help)
         if code == .done { code = .unreachable }
       case .success(let key):
         switch key.standing {
         case .known: session.print("\(key.node)  \(key.place)  \(key.fingerprint)  known")
+        case .certified:
+          session.print("\(key.node)  \(key.place)  \(key.fingerprint)  signed by a known authority")
         case .refused(let why):
           session.fail("\(key.node): \(why)", help: "find out why before you log in there")
           code = .refused

@@ -5,9 +5,10 @@ package struct GivenHost: Hashable, Sendable {
   package var port: Int?
 
   package init(_ text: String) {
-    let parts = text.split(separator: "@", maxSplits: 1).map(String.init)
-    if parts.count == 2 { user = parts[0] }
-    host = parts.last ?? text
+    // The name of a user may contain an @ too.
+    let at = text.lastIndex(of: "@")
+    user = at.flatMap { $0 == text.startIndex ? nil : String(text[..<$0]) }
+    host = at.map { String(text[$0...].dropFirst()) } ?? text
     // The pattern is compiled for each use, which a large inventory would feel.
     guard host.utf8.contains(UInt8(ascii: ":")) || host.hasPrefix("[") else { return }
     // An IPv6 address has more than one colon; with a port it stands in brackets.

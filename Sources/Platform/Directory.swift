@@ -87,6 +87,11 @@ package func removeEmptyDirectory(_ path: String) throws(SystemError) {
   guard unsafe rmdir(path) == 0 else { throw SystemError.last("remove", path) }
 }
 
+package func makeSymbolicLink(_ path: String, to target: String) throws(SystemError) {
+  try refuseNull(in: path + target)
+  guard unsafe symlink(target, path) == 0 else { throw SystemError.last("create", path) }
+}
+
 package func currentDirectory() throws(SystemError) -> String {
   guard let path = unsafe getcwd(nil, 0) else { throw SystemError.last("find", "the working directory") }
   defer { unsafe free(path) }

@@ -12,7 +12,7 @@ extension Subprocess {
     let (input, output, errors) = try (makePipe(), makePipe(), makePipe())
     let pid = try spawn(
       stdin: input.reader.descriptor, stdout: output.writer.descriptor, stderr: errors.writer.descriptor,
-      ownSession: false)
+      ownSession: hasOwnSession)
     for end in [input.reader, output.writer, errors.writer] { end.close() }
     for end in [input.writer, output.reader, errors.reader] { _ = fcntl(end.descriptor, F_SETFL, O_NONBLOCK) }
     var supervision = Supervision(

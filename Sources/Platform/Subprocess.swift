@@ -14,6 +14,8 @@ package struct Subprocess: Sendable {
   /// How many bytes of each stream are kept; the rest is counted and dropped.
   package var outputLimit: Int
   package var timeout: Duration
+  /// If true, the program cannot open the terminal.
+  package var hasOwnSession = false
 
   package init(
     _ program: String, _ arguments: [String] = [], environment: [String: String]? = nil,

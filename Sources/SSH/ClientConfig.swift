@@ -27,21 +27,34 @@ package struct ClientConfig: Sendable, Equatable {
       .flatMap { key in (values[key] ?? [""]).map { "\(key) \($0)\n" } }.joined()
   }
 
-  private static let files = ["identityfile", "userknownhostsfile", "globalknownhostsfile", "identityagent"]
+  private static let keysOfFiles = [
+    "identityfile", "userknownhostsfile", "globalknownhostsfile", "identityagent",
+  ]
   private static let unknownToLibssh = [
     "proxycommand", "certificatefile", "pkcs11provider", "bindaddress", "bindinterface", "knownhostscommand",
-    "revokedhostkeys",
+    "revokedhostkeys", "setenv",
+  ]
+  /// The algorithms that libssh asks for first. If ssh_config forbids one of them, libssh must not be used.
+  private static let firstChoices = [
+    ("ciphers", "chacha20-poly1305@openssh.com"), ("ciphers", "aes256-gcm@openssh.com"),
+    ("kexalgorithms", "curve25519-sha256"),
   ]
 
   /// Nil if it is not set, or `none`.
   package subscript(_ key: String) -> String? { values[key]?.first { $0 != "none" } }
   package func isNone(_ key: String) -> Bool { values[key] == ["none"] }
 
-  /// Each value of a key that may be given several times, or that takes a list of words. Nil if it is not set, and empty
+  /// Each value of a key that may be given several times. Nil if it is not set, and empty
   /// for `none`.
   package func all(_ key: String) -> [String]? { values[key]?.filter { $0 != "none" } }
-  package func words(_ key: String) -> [String]? {
-    all(key)?.flatMap { $0.split(separator: " ").map(String.init) }
+
+  /// A list of files. `ssh -G` prints no quotes, so a word without a leading `/` or `~` continues the path before it.
+  package func files(_ key: String) -> [String]? {
+    all(key)?.flatMap { $0.split(separator: " ", omittingEmptySubsequences: false) }.reduce(into: [String]())
+    { paths, word in
+      let isStart = word.hasPrefix("/") || word.hasPrefix("~") || paths.last?.hasPrefix("/") != true
+      if isStart { paths.append(String(word)) } else { paths[paths.count - 1] += " \(word)" }
+    }
   }
 
   /// Leaves what holds for other hosts with the same settings.
@@ -50,8 +63,15 @@ package struct ClientConfig: Sendable, Equatable {
   /// Whether libssh cannot log in with these settings. `ssh -G` leaves tokens such as `%h` in the names of files.
   package var needsClient: Bool {
     Self.unknownToLibssh.contains { self[$0] != nil }
-      || Self.files.contains { all($0)?.contains { $0.utf8.contains(where: "%$".utf8.contains) } == true }
+      || Self.keysOfFiles.contains {
+        all($0)?.contains { $0.utf8.contains(where: "%$".utf8.contains) } == true
+      }
       || self["addressfamily"].map { $0 != "any" } == true
+      || Self.firstChoices.contains { key, name in
+        self[key].map {
+          !$0.utf8.split(separator: UInt8(ascii: ",")).contains { $0.elementsEqual(name.utf8) }
+        } == true
+      }
   }
 
   /// `arguments`: those of a login. `file`: an ssh_config file; nil means the user's own.

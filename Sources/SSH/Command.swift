@@ -25,6 +25,8 @@ final class Command {
   /// How often the server refused it a channel, and when to ask again.
   var refusals = 0
   var retryAt: ContinuousClock.Instant?
+  /// Set while other commands use all channels: when it stops waiting, and moves to another connection.
+  var leavesAt: ContinuousClock.Instant?
   /// Whether it was already moved to a new session once.
   var wasMoved = false
 

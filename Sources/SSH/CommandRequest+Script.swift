@@ -2,12 +2,60 @@ import Model
 import NodeScripts
 package import Transport
 
+/// How a command travels to its node. sshd gives it to the user's login shell, which may be fish or tcsh, and may print a
+/// greeting. So the login shell only starts `sh`, and `sh` prints a mark before the command starts.
 extension CommandRequest {
-  /// The script for the node's `sh`. The node ends the command soon after belay's own timeout, together with
-  /// everything that the command has started. It does so even if the connection is gone.
-  package var lineForNode: String {
+  /// The script for the node's `sh`. The node ends the command soon after belay's own timeout, together with everything
+  /// that the command has started. It does so even if the connection is gone.
+  package var script: String {
     guard endsOnNode else { return command }
     let limit = max(timeout, .zero).milliseconds / 1000 + 2
     return "exec timeout -k 5 \(limit) " + NodeScript.limit.command([command])
   }
+
+  /// The request as sshd gets it. Read its result with `CommandResult.afterStart`.
+  func forLoginShell(becoming other: OtherUser.Way?, isTrial: Bool = false) -> CommandRequest {
+    var request = self
+    request.command = "echo \(startMark) || exit\n\(script)"
+    request = other?.wrapping(request, isTrial: isTrial) ?? request
+    request.command = loginShellLine(running: request.command)
+    request.outputLimit = min(max(0, outputLimit), .max - greetingLimit) + greetingLimit
+    return request
+  }
+}
+
+private let startMark = "belay: the command starts"
+private let greetingLimit = 1 << 16
+
+extension CommandResult {
+  /// The command's own result, without the greeting. Nil if the node has not confirmed that the command started.
+  func afterStart(outputLimit: Int) -> CommandResult? {
+    guard let start = stdout.bytes.firstRange(of: "\(startMark)\n".utf8)?.upperBound else { return nil }
+    let limit = max(0, outputLimit)
+    return CommandResult(
+      exit: exit,
+      stdout: CapturedOutput(bytes: Array(stdout.bytes[start...].prefix(limit)), total: stdout.total - start),
+      stderr: CapturedOutput(bytes: Array(stderr.bytes.prefix(limit)), total: stderr.total))
+  }
+
+  /// The last line that the node printed, preferably as an error.
+  var lastWords: String? { lastLine(of: stderr.text) ?? lastLine(of: stdout.text) }
+}
+
+/// A command line that makes `sh` run the script. It means the same in sh, bash, zsh, fish and tcsh.
+///
+/// Inside single quotes, fish reads `\` and tcsh reads `!`, so these stand outside. tcsh allows no line break there. So
+/// each line is an argument, and `"$*"` joins them with the first character of IFS.
+func loginShellLine(running script: String) -> String {
+  var line = Array(#"exec sh -c 'IFS=$(echo; echo x); set -- "$*"; unset IFS; eval "$1"' belay '"#.utf8)
+  line.reserveCapacity(line.count + script.utf8.count * 5 / 4)
+  let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
+  for byte in script.utf8 {
+    switch byte {
+    case quote, backslash, UInt8(ascii: "!"): line += [quote, backslash, byte, quote]
+    case UInt8(ascii: "\n"): line += [quote, UInt8(ascii: " "), quote]
+    default: line.append(byte)
+    }
+  }
+  return String(decoding: line + [quote], as: UTF8.self)
 }

@@ -45,6 +45,8 @@ package struct ConfigFamilies: Sendable {
       let words = line.split(whereSeparator: blanks.contains).map { String(decoding: $0, as: UTF8.self) }
       switch words.first?.lowercased() {
       case "host":
+        // belay does not repeat the rules by which ssh removes these.
+        if line.contains(where: #"'\"#.utf8.contains) { isByName = false }
         add(block)
         block = Block(patterns: Array(words.dropFirst()))
       case "match":
@@ -55,7 +57,8 @@ package struct ConfigFamilies: Sendable {
         block = Block(patterns: ["*"])
       case "canonicalizehostname": if words.last?.lowercased() != "no" { return false }
       case "hostname": block.isByHost = true
-      case "user": block.isByHost = block.isByHost || line.contains(UInt8(ascii: "%"))
+      case "user", "userknownhostsfile", "identityagent", "hostkeyalias", "revokedhostkeys":
+        block.isByHost = block.isByHost || line.contains(UInt8(ascii: "%"))
       case "include": if line.contains(UInt8(ascii: "%")) { return false }
       case "proxycommand": continue
       default: break

@@ -105,8 +105,7 @@ extension SSHEndpoint {
 
   /// The failure of a bastion as that of a node behind it. Advice for nodes does not fit a bastion.
   func failure(of bastion: SSHEndpoint, _ cause: TransportFailure) -> TransportFailure {
-    let label = "through a bastion: "
-    if cause.message.hasPrefix(label) { return failure(cause.kind, cause.message, help: cause.help) }
-    return failure(cause.kind, label + cause.message, help: bastion.helpByHand(for: cause.kind))
+    failure(
+      throughBastion: cause, help: cause.mayBeOverloaded ? cause.help : bastion.helpByHand(for: cause.kind))
   }
 }

@@ -7,6 +7,9 @@ extension Connection {
   /// otherwise hold the channel open for as long as it lives.
   static let grace = Duration.seconds(1)
 
+  /// How long a command waits for a channel, before it moves to another connection.
+  private static let channelWait = Duration.seconds(2)
+
   /// Moves every command as far as it goes without waiting.
   func advanceCommands() {
     guard case .ready(let session) = phase else { return }
@@ -50,6 +53,21 @@ extension Connection {
       command.stage = .opening(channel)
       free -= 1
     }
+    for command in commands where free <= 0 && command.isQueued && command.leavesAt == nil {
+      let time = Instant.now + Self.channelWait
+      command.leavesAt = time
+      reactor.note(time)
+    }
+  }
+
+  /// Gives commands that have waited too long for a channel to another connection.
+  private func passOnWaitingCommands(_ now: Instant) {
+    for command in commands where command.leavesAt.map({ $0 <= now }) == true {
+      command.leavesAt = nil
+      guard command.isQueued, isReady, let other = reactor.otherConnection?(self) else { continue }
+      command.stage = .done
+      other.submit(command.ticket)
+    }
   }
 
   private func step(_ command: Command, _ session: Session) {
@@ -62,16 +80,14 @@ extension Connection {
           ahead.noteWait(command.ticket.request.timeout - (deadline - .now), far: endpoint.farAway)
         }
         if let limit = command.ticket.request.startBefore, limit < Instant.now {
-          command.abandon(
-            unstarted: endpoint.failure(.timeout, "not sent: it had to wait for \(endpoint.place) too long"),
-            reason: "")
+          command.abandon(unstarted: endpoint.waitedTooLong, reason: "")
         } else {
           command.stage = .requesting(channel)
         }
       }
     }
     if case .requesting(let channel) = command.stage {
-      switch channel.request(command.ticket.request.lineForNode) {
+      switch channel.request(command.ticket.request.command) {
       case .pending: return
       case .failed where session.isConnected && !channel.isClosed && channel.exit == nil:
         return command.finish(
@@ -168,7 +184,8 @@ extension Connection {
   }
 
   func expireCommands(_ now: Instant) {
-    var acted = false
+    passOnWaitingCommands(now)
+    var acted = commands.contains { $0.isQueued && $0.leavesAt == nil }
     for command in commands {
       if let deadline = command.deadline, deadline <= now {
         let limit = durationText(command.ticket.request.timeout)
@@ -190,6 +207,7 @@ extension Connection {
       if let deadline = command.deadline { reactor.note(deadline) }
       if let quiet = command.quiet { reactor.note(quiet.until) }
       if let retryAt = command.retryAt { reactor.note(retryAt) }
+      if let leavesAt = command.leavesAt { reactor.note(leavesAt) }
     }
   }
 

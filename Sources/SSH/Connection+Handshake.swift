@@ -108,8 +108,13 @@ extension Connection {
     switch session.exchangeKeys() {
     case .pending: settle(session)
     case .failed:
+      if session.wasDropped {
+        return failHandshake(endpoint.hungUp("\(endpoint.place) hung up before the SSH handshake"))
+      }
       let failure = brokenHandshake(session.errorText)
-      failHandshake(failure, remedy: failure.kind == .broken ? .openSSHClient : nil)
+      // An old server signs with its RSA key only in a way that ssh_config has to allow.
+      let mayBeOld = knownKeys.contains { $0.type == "ssh-rsa" }
+      failHandshake(failure, remedy: failure.kind == .broken || mayBeOld ? .openSSHClient : remedyForHostKey)
     case .done:
       do throws(TransportFailure) {
         guard let key = session.serverKey() else {
@@ -118,9 +123,14 @@ extension Connection {
         try endpoint.verify(key, among: knownKeys)
         authenticate(session, prepareAuthentication())
       } catch {
-        failHandshake(error)
+        failHandshake(error, remedy: remedyForHostKey)
       }
     }
+  }
+
+  /// The recorded key may be out of date, while the node has a valid certificate. libssh cannot check that.
+  private var remedyForHostKey: Remedy? {
+    reactor.credentials.hasAuthority(for: endpoint) ? .openSSHClient : nil
   }
 
   /// Fails the commands that waited for this session. The next command tries again.

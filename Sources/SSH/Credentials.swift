@@ -66,6 +66,21 @@ private func base64PublicHalf(_ key: ssh_key) -> String? {
   return unsafe String(cString: text)
 }
 
+/// A key file that the operator has decrypted.
+struct UnlockedKey: Sendable {
+  let key: PrivateKey
+  let passphrase: String
+
+  /// Nil if the passphrase is wrong.
+  init?(_ path: String, passphrase: String) {
+    var raw: ssh_key?
+    let status = unsafe ssh_pki_import_privkey_file(expandingHome(path), passphrase, nil, nil, &raw)
+    guard status == SSH_OK, let raw = unsafe raw else { return nil }
+    key = unsafe PrivateKey(path: path, owning: raw)
+    self.passphrase = passphrase
+  }
+}
+
 /// An identity file: a key, or the reason why there is none.
 enum Identity {
   case key(PrivateKey)
@@ -100,14 +115,6 @@ enum Identity {
       } ?? .unusable(problem)
     }
     return .key(unsafe PrivateKey(path: path, owning: key))
-  }
-
-  /// Nil if the passphrase is wrong.
-  static func unlock(_ path: String, with passphrase: String) -> PrivateKey? {
-    var key: ssh_key?
-    let status = unsafe ssh_pki_import_privkey_file(expandingHome(path), passphrase, nil, nil, &key)
-    guard status == SSH_OK, let key = unsafe key else { return nil }
-    return unsafe PrivateKey(path: path, owning: key)
   }
 
   private static func readPublicHalf(_ file: String) -> (type: String, base64: String)? {
@@ -155,7 +162,22 @@ final class Credentials {
   }
 
   func hostKeys(for endpoint: SSHEndpoint) throws(TransportFailure) -> [KnownHostKey] {
-    try hosts(of: endpoint).keys(for: endpoint.knownHostsName)
+    let hosts = try hosts(of: endpoint)
+    let keys = hosts.keys(for: endpoint.knownHostsName)
+    guard let name = endpoint.nameWithoutPort, keys.allSatisfy(\.isRevoked) else { return keys }
+    return keys
+      + hosts.keys(for: name).map { key in
+        var key = key
+        key.isForAnotherPort = true
+        return key
+      }
+  }
+
+  /// Whether known_hosts names an authority that may have signed the node's host key.
+  func hasAuthority(for endpoint: SSHEndpoint) -> Bool {
+    guard let hosts = try? hosts(of: endpoint) else { return false }
+    return hosts.hasAuthority(for: endpoint.knownHostsName)
+      || endpoint.nameWithoutPort.map(hosts.hasAuthority) == true
   }
 
   /// A missing file counts as empty.

@@ -4,10 +4,12 @@ import Transport
 /// The event loop: takes messages, wakes connections and watches deadlines.
 final class Hub {
   private let reactor: Reactor
-  private let connections: [Connection]
+  private var connections: [Connection]
   /// Without the bastions, which stay open.
   private let nodes: [Connection]
   private let byName: [NodeName: Connection]
+  /// Further connections to nodes whose first one was full.
+  private var further: [NodeName: [Connection]] = [:]
   private let connectionLimit: Int
 
   init(endpoints: [SSHEndpoint], reactor: Reactor, connectionLimit: Int) {
@@ -33,6 +35,8 @@ final class Hub {
   }
 
   func run() {
+    reactor.otherConnection = connection(besides:)
+    defer { reactor.otherConnection = nil }
     while true {
       for message in reactor.mailbox.take() {
         if case .stop = message { return close(reason: "the transport was discarded") }
@@ -53,6 +57,22 @@ final class Hub {
     }
   }
 
+  private func connection(besides full: Connection) -> Connection? {
+    let all = connections(to: full.endpoint.node)
+    if let free = all.first(where: { $0 !== full && $0.commands.count < $0.channelLimit }) { return free }
+    guard all.count < SSHEndpoint.connectionsPerNode else { return nil }
+    let new = Connection(
+      endpoint: full.endpoint, index: connections.count, reactor: reactor, bastion: full.bastion)
+    new.channelLimit = full.channelLimit
+    connections.append(new)
+    further[full.endpoint.node, default: []].append(new)
+    return new
+  }
+
+  private func connections(to node: NodeName) -> [Connection] {
+    (byName[node].map { [$0] } ?? []) + (further[node] ?? [])
+  }
+
   /// Whether one more connection can open. If no descriptor is free, this closes the connection that was idle for
   /// longest.
   private func hasRoom() -> Bool {
@@ -65,7 +85,8 @@ final class Hub {
   private func handle(_ message: Message) {
     switch message {
     case .run(let ticket): byName[ticket.request.node]?.submit(ticket)
-    case .cancel(let ticket): byName[ticket.request.node]?.cancel(ticket)
+    case .cancel(let ticket):
+      for connection in connections(to: ticket.request.node) { connection.cancel(ticket) }
     case .connect(let node):
       byName[node]?.ahead.expectCommands()
       byName[node]?.open()

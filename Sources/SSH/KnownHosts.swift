@@ -7,7 +7,11 @@ struct KnownHostKey: Equatable {
   var isRevoked: Bool
   var file: String
   var line: Int
+  /// Such a key is accepted. But a different key has not changed: another sshd may listen on this port.
+  var isForAnotherPort = false
 
+  /// Whether the node should show this key.
+  var isExpected: Bool { !isRevoked && !isForAnotherPort }
   var place: String { "\(file):\(line)" }
   var fingerprint: String? { PublicKey(type: type, base64: base64)?.fingerprint }
 
@@ -75,10 +79,7 @@ struct KnownHosts {
     return keys
   }
 
-  /// Whether an authority vouches for this host, and no key of its own is recorded.
-  func needsCertificate(_ name: String) -> Bool {
-    authorities.contains { matches($0.hosts, name) } && keys(for: name).allSatisfy(\.isRevoked)
-  }
+  func hasAuthority(for name: String) -> Bool { authorities.contains { matches($0.hosts, name) } }
 
   private func matches(_ hosts: String, _ name: String) -> Bool {
     if hosts.hasPrefix("|") { return HashedName(hosts)?.matches(Array(name.utf8)) == true }

@@ -3,38 +3,39 @@ import Transport
 
 /// Finds out how to run commands as another user on each node: with `sudo` or `doas`, or else with `su`.
 actor OtherUser {
-  enum Way: Sendable {
-    case sudo
-    case sudoWithPassword(String)
-    case doas
-    /// With the other user's password.
-    case su(String)
+  struct Way: Sendable {
+    enum Program: String, Sendable { case sudo, doas, su }
 
-    /// The password comes first on standard input; sudo reads only its line. `-k` makes sudo ask in any case: a cached
-    /// login would leave the password to the command.
-    func request(_ request: CommandRequest, as user: String, isTrial: Bool = false) -> CommandRequest {
-      var request = request
-      if case .su(let password) = self {
-        // su leaves PATH as it is, and prints its prompt among the errors of the command.
-        let command = "exec 2>&3 3>&-; PATH=$PATH:/usr/sbin:/sbin; export PATH\n\(request.lineForNode)"
-        let call = "exec su -s /bin/sh -c \(shellQuoted(command)) \(shellWord(user)) 3>&2"
-        request.command = "exec sh -c \(shellQuoted(call + (isTrial ? "" : " 2>/dev/null")))"
-        request.endsOnNode = false
-        request.stdin = Array("\(password)\n".utf8) + request.stdin
-        return request
+    var program: Program
+    var user: String
+    /// For `sudo`, that of the login. For `su`, that of the other user.
+    var password: String?
+
+    private static let inputMark = "belay: the input starts"
+
+    /// The whole script runs as the other user, also its time limit: `timeout` could not end that user's processes.
+    func wrapping(_ request: CommandRequest, isTrial: Bool) -> CommandRequest {
+      var (request, script) = (request, request.command)
+      if let password {
+        // The password comes first on standard input. If the program does not ask for it, the command must not get it.
+        let mark = request.stdin.isEmpty ? "" : "\(Self.inputMark)\n"
+        request.stdin = Array("\(password)\n\(mark)".utf8) + request.stdin
+        script =
+          "while IFS= read -r skipped && [ \"$skipped\" != '\(Self.inputMark)' ]; do :; done; unset skipped\n"
+          + script
       }
-      let call =
-        switch self {
-        case .sudo: "sudo -n -H -u"
-        case .sudoWithPassword: "sudo -k -S -p '' -H -u"
-        case .doas, .su: "doas -n -u"
-        }
-      let end = if case .doas = self { "" } else { "-- " }
-      // The time limit runs under sudo too: another user's `timeout` could not end root's processes.
-      request.command = "exec \(call) \(shellWord(user)) \(end)sh -c \(shellQuoted(request.lineForNode))"
-      request.endsOnNode = false
-      if case .sudoWithPassword(let password) = self {
-        request.stdin = Array("\(password)\n".utf8) + request.stdin
+      let user = shellWord(user)
+      switch program {
+      case .sudo:
+        // `-k` ignores a password that sudo still remembers: it may forget it in the middle of the run.
+        let options = password == nil ? "-k -n" : "-k -S -p ''"
+        request.command = "exec sudo \(options) -H -u \(user) -- sh -c \(shellQuoted(script))"
+      case .doas: request.command = "exec doas -n -u \(user) sh -c \(shellQuoted(script))"
+      case .su:
+        // su leaves PATH as it is, and prints its prompt among the errors of the command.
+        script = "exec 2>&3 3>&-; PATH=$PATH:/usr/sbin:/sbin; export PATH\n" + script
+        request.command =
+          "exec su -s /bin/sh -c \(shellQuoted(script)) \(user) 3>&2" + (isTrial ? "" : " 2>/dev/null")
       }
       return request
     }
@@ -52,7 +53,7 @@ actor OtherUser {
 
   init(password: @escaping @Sendable (String) async -> String?) { askPassword = password }
 
-  /// Found out once for each node and user: later a refusal by sudo would look like a failure of the command.
+  /// Found out once for each node and user.
   func way(
     to user: String, on endpoint: SSHEndpoint, _ deliver: @escaping Deliver
   ) async throws(TransportFailure) -> Way {
@@ -69,66 +70,72 @@ actor OtherUser {
     searches[endpoint.node, default: [:]][user] = search
     let result = await search.value
     // The next command tries again, as the node may be back by then.
-    if case .failure = result { searches[endpoint.node]?[user] = nil }
+    if case .failure = result { forgetWays(on: endpoint.node) }
     return try result.get()
   }
+
+  /// Call this if a command did not start: the rules of sudo may have changed.
+  func forgetWays(on node: NodeName) { searches[node] = nil }
 
   private func find(
     _ user: String, _ endpoint: SSHEndpoint, _ deliver: Deliver
   ) async throws(TransportFailure) -> Way {
-    guard let refused = try await refusal(.sudo, user, endpoint, deliver) else { return .sudo }
     let (login, other) = (printable(endpoint.user), printable(user))
     let sudoers = "add this line with `visudo`: \(login) ALL=(\(other)) NOPASSWD: ALL"
-    if refused.exit != .status(127) {
-      return try await way(
-        Way.sudoWithPassword, "password for sudo on the nodes:", help: sudoers, refused, user, endpoint,
-        deliver)
+    var way = Way(program: .sudo, user: user)
+    guard var refused = try await refusal(way, endpoint, deliver) else { return way }
+    var (question, help) = ("password for sudo on the nodes:", sudoers)
+    if refused.stderr.text.contains("must have a tty") {
+      throw failure(
+        refused, way, endpoint, help: "add this line with `visudo`: Defaults:\(login) !requiretty")
     }
-    guard let refused = try await refusal(.doas, user, endpoint, deliver) else { return .doas }
-    if refused.exit != .status(127) {
-      let line = "permit nopass \(login) as \(other)"
-      throw failure(refused, user, endpoint, help: "add this line to /etc/doas.conf: \(line)")
+    if refused.exit == .status(127) {
+      way.program = .doas
+      guard let result = try await refusal(way, endpoint, deliver) else { return way }
+      guard result.exit == .status(127) else {
+        throw failure(
+          result, way, endpoint, help: "add this line to /etc/doas.conf: permit nopass \(login) as \(other)")
+      }
+      (way.program, refused) = (.su, result)
+      (question, help) = ("password of \(other) on the nodes, for su:", "install sudo there, and \(sudoers)")
     }
-    return try await way(
-      Way.su, "password of \(other) on the nodes, for su:", help: "install sudo there, and \(sudoers)",
-      refused, user, endpoint, deliver)
-  }
-
-  private func way(
-    _ way: (String) -> Way, _ question: String, help: String, _ refused: CommandResult, _ user: String,
-    _ endpoint: SSHEndpoint, _ deliver: Deliver
-  ) async throws(TransportFailure) -> Way {
-    let asking = passwords[question] ?? Task { [askPassword] in await askPassword(question) }
+    let asking = passwords[question] ?? Task { [askPassword, question] in await askPassword(question) }
     passwords[question] = asking
-    guard let password = await asking.value else {
-      throw failure(refused, user, endpoint, help: "set BELAY_SUDO_PASSWORD, or \(help)")
+    way.password = await asking.value
+    guard way.password != nil else {
+      throw failure(refused, way, endpoint, help: "set BELAY_SUDO_PASSWORD, or \(help)")
     }
-    if let refused = try await refusal(way(password), user, endpoint, deliver) {
-      let failure = failure(refused, user, endpoint, help: "check the password, or \(help)")
-      wrongPassword[endpoint.node, default: [:]][user] = failure
-      throw failure
-    }
-    return way(password)
+    guard let result = try await refusal(way, endpoint, deliver) else { return way }
+    let isForbidden = result.stderr.text.contains(Self.forbidden)
+    let failure = failure(result, way, endpoint, help: isForbidden ? help : "check the password, or \(help)")
+    wrongPassword[endpoint.node, default: [:]][user] = failure
+    throw failure
   }
 
+  /// Nil if a command starts in this way.
   private func refusal(
-    _ way: Way, _ user: String, _ endpoint: SSHEndpoint, _ deliver: Deliver
+    _ way: Way, _ endpoint: SSHEndpoint, _ deliver: Deliver
   ) async throws(TransportFailure) -> CommandResult? {
-    let question = CommandRequest(node: endpoint.node, command: "exit 0", timeout: .seconds(30))
-    let result = try await deliver(way.request(question, as: user, isTrial: true))
+    let trial = CommandRequest(node: endpoint.node, command: "exit 0", timeout: .seconds(30))
+    let result = try await deliver(trial.forLoginShell(becoming: way, isTrial: true))
     if case .unknown(let why) = result.exit {
-      throw endpoint.failure(.broken, "no answer from sudo, doas or su: \(why)")
+      throw endpoint.failure(.broken, "no answer from \(way.program): \(why)")
     }
-    return result.exit.isSuccess ? nil : result
+    return result.afterStart(outputLimit: 0) == nil ? result : nil
   }
+
+  /// sudo's message goes on with the whole script.
+  private static let forbidden = "is not allowed to execute"
 
   private func failure(
-    _ refusal: CommandResult, _ user: String, _ endpoint: SSHEndpoint, help: String
+    _ refusal: CommandResult, _ way: Way, _ endpoint: SSHEndpoint, help: String
   ) -> TransportFailure {
-    let why = lastLine(of: refusal.stderr.text) ?? "\(refusal.exit)"
+    let why =
+      refusal.stderr.text.contains(Self.forbidden)
+      ? "sudo does not allow sh" : refusal.lastWords ?? "\(refusal.exit)"
     return endpoint.failure(
       .authentication,
-      "\(printable(endpoint.user)) may not run commands as \(printable(user)) on \(endpoint.node): \(why)",
+      "\(printable(endpoint.user)) may not run commands as \(printable(way.user)) on \(endpoint.node): \(why)",
       help: help)
   }
 }

@@ -16,6 +16,8 @@ final class Reactor {
   /// How many more handshakes may begin, and the connections that wait for one.
   var freeSlots: Int
   var slotQueue: ArraySlice<Int> = []
+  /// Another connection to the same node that has a free channel. Nil if the node may have no more connections.
+  var otherConnection: ((Connection) -> Connection?)?
 
   init(mailbox: Mailbox, poller: Poller, handshakeLimit: Int) {
     self.mailbox = mailbox

@@ -9,14 +9,16 @@ extension SSHEndpoint {
     let given = GivenHost(last)
     var bastion = self
     bastion.node = NodeName((bastions + [clientConfig ?? "", clientSettings]).joined(separator: "\n"))
-    (bastion.host, bastion.port, bastion.clientHost) = (given.host, given.port ?? 22, given.host)
+    (bastion.host, bastion.port, bastion.clientHost) = (given.host, given.port ?? 0, given.host)
     bastion.bastions.removeLast()
-    bastion.client = .openssh
+    (bastion.client, bastion.connectionNumber) = (.openssh, 0)
     // As with `ssh -J`, the node's own arguments are not for its bastion.
     bastion.clientArguments =
       (given.user.map { ["-l", $0] } ?? []) + (given.port.map { ["-p", "\($0)"] } ?? [])
     return bastion
   }
+
+  var connectionName: String { "\(connectionNumber) \(node)" }
 
   /// The arguments that name the node to the OpenSSH client.
   var clientCall: [String] { clientArguments + ["--", clientHost ?? host] }

@@ -23,9 +23,11 @@ extension SSHEndpoint {
     var why =
       messages.last { line in !noise.contains { line.contains($0) } } ?? messages.last ?? "ssh gave no reason"
     if why.hasSuffix(".") { why.removeLast() }
+    if let revoked = messages.first(where: { $0.contains("revoked by file") }) { why = revoked }
     if why.contains(Self.noForwarding) { why = Self.noWay }
     let kinds: [(String, TransportFailure.Kind)] = [
       ("REMOTE HOST IDENTIFICATION HAS CHANGED", .hostKeyChanged), ("REVOKED", .hostKeyChanged),
+      ("revoked by file", .hostKeyChanged),
       ("Host key verification failed", .hostKeyUnknown), ("host key is known", .hostKeyUnknown),
       ("Permission denied", .authentication), ("Too many authentication failures", .authentication),
       ("timed out", .timeout), ("refused", .unreachable), ("No route to host", .unreachable),
@@ -33,13 +35,29 @@ extension SSHEndpoint {
     ]
     let kind = kinds.first { kind in messages.contains { $0.contains(kind.0) } }?.1 ?? .broken
     let message = "ssh could not log in to \(place): \(why)"
+    // Behind a proxy, the address is UNKNOWN, and the node may simply be down.
+    let isDirect = messages.contains { $0.contains(/^Connection (closed|reset) by (?!UNKNOWN)/) }
+    if isDirect, lines.contains(where: { $0.contains(noise[0]) }) { return hungUp(message) }
     guard kind == .authentication else { return failure(kind, message, help: helpByHand(for: kind)) }
     let keys = OfferedKeys(lines)
     return failure(
       kind, message + keys.summary,
       help: keys.accepted == nil
         ? helpByHand(for: kind)
-        : "if the key has a passphrase, unlock it with `ssh-add`. If not, see: \(call)")
+        : "without a terminal, a key with a passphrase must be in the agent (`ssh-add`). If it has none, see: \(call)"
+    )
+  }
+
+  /// The key file that the server would accept if `ssh` had its passphrase. `text`: the output of `ssh -v`.
+  func encryptedKey(_ text: String) -> String? {
+    guard let accepted = OfferedKeys(text.split(whereSeparator: \.isNewline).map(String.init)).accepted else {
+      return nil
+    }
+    // The line begins with the path of the key, or with that of its certificate.
+    let named = accepted.split(separator: " ").dropLast(2).joined(separator: " ")
+    return ([named] + identityFiles).first {
+      if case .locked(let key) = Identity.read($0) { key.isEncrypted } else { false }
+    }
   }
 
   func helpByHand(for kind: TransportFailure.Kind) -> String {

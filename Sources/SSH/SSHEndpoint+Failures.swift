@@ -9,6 +9,23 @@ extension SSHEndpoint {
   }
 
   var cancelled: TransportFailure { failure(.cancelled, "cancelled before the command started") }
+  var waitedTooLong: TransportFailure { failure(.timeout, "not sent: it had to wait for \(place) too long") }
+
+  func notStarted(_ why: String) -> TransportFailure {
+    failure(
+      .configuration, "\(place) did not start the command: \(why)",
+      help:
+        "check the login shell of \(printable(user)), its startup files, ForceCommand in sshd_config, and sudo"
+    )
+  }
+
+  func failure(throughBastion cause: TransportFailure, help: String?) -> TransportFailure {
+    let label = "through a bastion: "
+    var failure = cause
+    failure.node = node
+    if !cause.message.hasPrefix(label) { (failure.message, failure.help) = (label + cause.message, help) }
+    return failure
+  }
 
   func noKeys(_ authentication: Authentication) -> TransportFailure {
     var problems = authentication.unusable

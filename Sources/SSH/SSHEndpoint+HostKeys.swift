@@ -17,8 +17,10 @@ package func recordedHostKeys(for endpoints: [SSHEndpoint]) -> [NodeName: [Strin
 /// The nodes whose host keys only a certificate authority vouches for. libssh cannot check certificates.
 package func nodesWithHostCertificates(_ endpoints: [SSHEndpoint]) -> Set<NodeName> {
   let files = Credentials()
-  return Set(
-    endpoints.filter { (try? files.hosts(of: $0))?.needsCertificate($0.knownHostsName) == true }.map(\.node))
+  let certified = endpoints.filter { endpoint in
+    files.hasAuthority(for: endpoint) && (try? files.hostKeys(for: endpoint))?.allSatisfy(\.isRevoked) == true
+  }
+  return Set(certified.map(\.node))
 }
 
 /// Strict host key checking: belay trusts only recorded keys, and never asks.
@@ -30,7 +32,7 @@ extension SSHEndpoint {
   /// The algorithms to ask the server for. Empty means any: the host is unknown, and the error message shall show its
   /// key.
   func algorithms(for known: [KnownHostKey]) throws(TransportFailure) -> [String] {
-    let trusted = known.filter { !$0.isRevoked }
+    let trusted = known.filter(\.isExpected)
     let algorithms = trusted.flatMap(\.algorithms).withoutRepetitions
     if algorithms.isEmpty, let key = trusted.first {
       throw failure(
@@ -55,7 +57,7 @@ extension SSHEndpoint {
       isTrusted = true
     }
     if isTrusted { return }
-    guard let first = known.first(where: { !$0.isRevoked }) else {
+    guard let first = known.first(where: \.isExpected) else {
       throw failure(
         .hostKeyUnknown,
         "the host key of \(place) is unknown: it shows \(key.shown), and \(knownHostsList) has no key for "
@@ -70,8 +72,16 @@ extension SSHEndpoint {
     )
   }
 
+  /// The file in which `belay trust` records a key. Nil if ssh_config keeps no keys.
+  var fileForNewKeys: String? { knownHostsFiles.first.flatMap { $0 == "/dev/null" ? nil : $0 } }
+
   var recordKeyHelp: String {
-    "compare it with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the node's own console, and record it with "
+    guard fileForNewKeys != nil else {
+      return "your ssh_config keeps no host keys, but belay always checks them. Write "
+        + "`ssh: { known_hosts: ~/.ssh/known_hosts }` in the inventory, and then type `belay trust \(node)`"
+    }
+    return
+      "compare it with `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the node's own console, and record it with "
       + "`belay trust \(node)`"
   }
 }

@@ -44,6 +44,8 @@ package struct SSHEndpoint: Sendable, Hashable {
   /// The bastions for libssh, the nearest first. Nodes with an equal route share the connections to them.
   package var route: [SSHEndpoint] = []
   var isBastion = false
+  /// Above 0 for a further connection of the OpenSSH client to the same node.
+  var connectionNumber = 0
   /// The user that commands run as, through `sudo`; nil means the user that logs in.
   package var become: String?
 
@@ -67,14 +69,21 @@ extension SSHEndpoint {
   /// observation would otherwise wait for a dead node in full.
   static let unreachableTimeout = Duration.milliseconds(1500)
 
-  /// The address, as messages show it.
-  var place: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  /// sshd limits the commands on one connection (MaxSessions). If long commands fill it, belay opens another one, so that
+  /// heartbeats and observations do not wait for them.
+  static let connectionsPerNode = 8
+
+  /// The address, as messages show it. The port is 0 if only the program `ssh` knows it.
+  var place: String { port == 0 ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
   /// The name to look up in known_hosts. As in ssh, an alias stands alone, and the port is part of the name only if it
   /// is not 22.
   var knownHostsName: String {
     (hostKeyAlias ?? (port == 22 ? host : "[\(host)]:\(port)")).lowercased()
   }
+
+  /// If known_hosts has no key for the host with its port, `ssh` also accepts a key for the host alone.
+  var nameWithoutPort: String? { hostKeyAlias == nil && port != 22 ? host.lowercased() : nil }
 
   func failure(_ kind: TransportFailure.Kind, _ message: String, help: String? = nil) -> TransportFailure {
     TransportFailure(node: node, kind: kind, message: message, help: help)

@@ -15,15 +15,14 @@ package final class SSHTransport: CommandTransport {
   private let handshakeLimit: Int
   /// Nil until the first command or `connect(to:)` starts the thread.
   private let mailbox = Mutex<Mailbox?>(nil)
-  private let openSSH = OpenSSHClient()
+  private let openSSH: OpenSSHClient
   /// Background logins that `connect(to:)` has started. `close()` cancels them.
   private let logins = Mutex<[Task<Void, Never>]>([])
   /// The client for each node that libssh could not log in to.
   private let choices = Mutex<[NodeName: SSHClient]>([:])
   private let otherUser: OtherUser
-  private let askPassphrase: @Sendable (String) async -> String?
-  /// One passphrase prompt for each key file, shared by all nodes. True if the key was decrypted.
-  private let unlocking = Mutex<[String: Task<Bool, Never>]>([:])
+  private let passphrases: Passphrases
+  private let retries = LoginRetries()
 
   /// - Parameters:
   ///   - handshakeLimit: How many nodes may be connecting at the same time.
@@ -35,7 +34,8 @@ package final class SSHTransport: CommandTransport {
     password: @escaping @Sendable (String) async -> String? = { _ in nil },
     passphrase: @escaping @Sendable (String) async -> String? = { _ in nil }
   ) {
-    askPassphrase = passphrase
+    passphrases = Passphrases(ask: passphrase)
+    openSSH = OpenSSHClient(passphrases: passphrases)
     otherUser = OtherUser(password: password)
     ordered = endpoints
     self.endpoints = Dictionary(endpoints.map { ($0.node, $0) }, uniquingKeysWith: { first, _ in first })
@@ -65,11 +65,20 @@ package final class SSHTransport: CommandTransport {
       request.command = "export BELAY_USER=\(shellWord(usual))\n\(request.command)"
       user = endpoint.user == "root" ? nil : "root"
     }
-    guard let user else { return try await deliver(request, to: endpoint) }
-    let way = try await otherUser.way(to: user, on: endpoint) { (request) throws(TransportFailure) in
-      try await self.deliver(request, to: endpoint)
+    let deliver: OtherUser.Deliver = { [self] (request) throws(TransportFailure) in
+      try await retries.run(on: endpoint.node) { () throws(TransportFailure) in
+        try await self.deliver(request, to: endpoint)
+      }
     }
-    return try await deliver(way.request(request, as: user), to: endpoint)
+    var way: OtherUser.Way?
+    if let user { way = try await otherUser.way(to: user, on: endpoint, deliver) }
+    let result = try await deliver(request.forLoginShell(becoming: way))
+    if let own = result.afterStart(outputLimit: request.outputLimit) { return own }
+    if case .unknown = result.exit { return CommandResult(exit: result.exit) }
+    // The exit status is that of the login shell or of sudo, and says nothing about the command.
+    await otherUser.forgetWays(on: endpoint.node)
+    if let why = result.lastWords, !result.stdout.isTruncated { throw endpoint.notStarted(why) }
+    return CommandResult(exit: .unknown(reason: "the node did not confirm that the command started"))
   }
 
   package func connect(to nodes: [NodeName]) {
@@ -90,7 +99,8 @@ package final class SSHTransport: CommandTransport {
     let client = endpoint.client ?? choices.withLock { $0[endpoint.node] }
     if client == .openssh { return try await openSSH.run(request, on: endpoint) }
     var (answer, remedy) = try await send(request, to: endpoint)
-    while case .passphrase(let file)? = remedy, await unlock(file) {
+    while case .passphrase(let file)? = remedy, let unlocked = await passphrases.unlock(file) {
+      mailbox.withLock { $0?.post(.unlocked(unlocked.key)) }
       (answer, remedy) = try await send(request, to: endpoint)
     }
     guard case .failure(let failure) = answer, remedy != nil, client == nil else { return try answer.get() }
@@ -98,6 +108,7 @@ package final class SSHTransport: CommandTransport {
     do throws(TransportFailure) {
       try await openSSH.logIn(to: endpoint)
     } catch {
+      if error.mayBeOverloaded { throw error }
       if error.kind != .cancelled { choose(.libssh, for: endpoint) }
       throw failure.also(error)
     }
@@ -110,25 +121,6 @@ package final class SSHTransport: CommandTransport {
     choices.withLock { choices in
       if choices[endpoint.node] == nil { choices[endpoint.node] = client }
     }
-  }
-
-  private func unlock(_ file: String) async -> Bool {
-    let task = unlocking.withLock { tasks in
-      let task =
-        tasks[file]
-        ?? Task { [askPassphrase] in
-          for _ in 0..<3 {
-            guard let text = await askPassphrase(file), !text.isEmpty else { return false }
-            guard let key = Identity.unlock(file, with: text) else { continue }
-            self.mailbox.withLock { $0?.post(.unlocked(key)) }
-            return true
-          }
-          return false
-        }
-      tasks[file] = task
-      return task
-    }
-    return await task.value
   }
 
   private func send(

@@ -72,6 +72,11 @@ import Transport
   /// Shows whether a call has read packets. They may hold data for another channel.
   var bytesRead: UInt64 { unsafe counter.pointee.in_bytes }
 
+  /// Whether the server hung up before its greeting. sshd then sends at most a short reason.
+  var wasDropped: Bool {
+    unsafe ssh_get_serverbanner(raw) == nil && bytesRead <= "Not allowed at this time\r\n".utf8.count
+  }
+
   var errorText: String {
     guard let text = unsafe ssh_get_error(UnsafeMutableRawPointer(raw)) else { return "unknown error" }
     let message = unsafe String(cString: text)

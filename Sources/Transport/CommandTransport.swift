@@ -18,7 +18,7 @@ extension CommandTransport {
 
 package struct CommandRequest: Sendable {
   package var node: NodeName
-  /// A complete shell command line; the node's login shell reads it.
+  /// A script for `sh`.
   package var command: String
   package var stdin: [UInt8]
   package var timeout: Duration
@@ -81,6 +81,8 @@ package struct TransportFailure: Error, Sendable, Equatable {
   package var message: String
   /// Advice for the operator.
   package var help: String?
+  /// The server hung up at once. Another try may succeed.
+  package var mayBeOverloaded = false
 
   package init(node: NodeName, kind: Kind, message: String, help: String? = nil) {
     self.node = node

@@ -66,6 +66,14 @@ import Transport
         ProxyJump hen
       Host revoked
         RevokedHostKeys \(here)/revoked
+      Host cipher
+        Ciphers aes256-ctr
+      Host variable
+        SetEnv ROLE=dba
+      Host spaced
+        UserKnownHostsFile "/my dir/known" /other
+        GlobalKnownHostsFile none
+        ConnectTimeout 0
 
       """, to: "config")
   }
@@ -121,9 +129,28 @@ import Transport
     #expect(await ConfigFamilies(file: matching, host: "db1") == nil)
   }
 
-  @Test(arguments: ["token", "certified", "touched", "bound", "proxied", "hidden", "revoked"])
+  @Test(arguments: [
+    "token", "certified", "touched", "bound", "proxied", "hidden", "revoked", "cipher", "variable",
+  ])
   func settingsThatLibsshLacksSelectOpenSSH(host: String) async throws {
     #expect(try await endpoint(host, config: try writeConfig()).client == .openssh)
+  }
+
+  @Test func libsshDoesNotBypassAProxy() async throws {
+    let config = try writeConfig()
+    await #expect(throws: Stop.self) { try await endpoint("proxied", config: config, ssh: "client: libssh") }
+  }
+
+  @Test func aPathMayHaveASpace() async throws {
+    let spaced = try await endpoint("spaced", config: try writeConfig())
+    #expect(spaced.knownHostsFiles == ["/my dir/known", "/other"] && spaced.connectTimeout == .seconds(10))
+  }
+
+  @Test(arguments: ["Host 'db5'\n  HostName other\n", "Host *\n  UserKnownHostsFile /known_%h\n"])
+  func nodesWithOwnSettingsAreNotGrouped(text: String) async throws {
+    let families = try #require(
+      await ConfigFamilies(file: try scratch.write(text, to: "config"), host: "db1"))
+    #expect(families.key(of: "db5") == nil)
   }
 
   @Test func theInventoryNamesBastions() async throws {

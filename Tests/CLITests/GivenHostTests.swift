@@ -9,6 +9,8 @@ import Testing
     #expect(hosts.map(\.host) == ["db1", "db1", "2001:db8::7", "2001:db8::7"])
     #expect(hosts.map(\.user) == [nil, "deploy", nil, "root"])
     #expect(hosts.map(\.port) == [nil, 22, nil, 2222])
+    let mail = GivenHost("ann@example.org@gate")
+    #expect(mail.user == "ann@example.org" && mail.host == "gate")
   }
 
   @Test func rangesAreThoseOfAnsibleAndBelay() throws {

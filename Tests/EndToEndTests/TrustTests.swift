@@ -55,6 +55,16 @@ import Testing
     #expect(silent.exit == 10, "\(silent)")
   }
 
+  @Test func aKeyIsNotRecordedWhereItWouldBeLost() async throws {
+    let server = try SSHDFixture()
+    var belay = try program(server)
+    let text = try FixtureFiles.read(try #require(belay.inventory))
+    belay.inventory = try belay.scratch.write(
+      text.replacing(belay.scratch.path(of: "known"), with: "/dev/null"), to: "null.yaml")
+    let result = try await belay.run("trust", "--fingerprint", try await fingerprint(of: server))
+    #expect(result.exit == 10 && result.says("known_hosts: ~/.ssh/known_hosts"), "\(result)")
+  }
+
   @Test func readOnlyCommandsSayOnceHowToTrust() async throws {
     let server = try SSHDFixture()
     let belay = try program(server)

@@ -16,7 +16,7 @@ import Transport
     let slow = CommandRequest(
       node: NodeName("n1"), command: "(trap '' TERM; exec sleep 60) & echo $! > process; sleep 60; echo over",
       timeout: .zero)
-    let result = try await machine.run(slow.lineForNode)
+    let result = try await machine.run(slow.script)
     #expect(!result.isSuccess)
     #expect(result.stdout.text == "")
     let process = try #require(machine.text("process").flatMap { pid_t($0.dropLast()) })
@@ -24,7 +24,7 @@ import Transport
     for _ in 0..<100 where isRunning(process) { try await Task.sleep(for: .milliseconds(20)) }
     #expect(!isRunning(process))
     let quick = CommandRequest(node: NodeName("n1"), command: "cat; echo \"it's\"; exit 3")
-    let answer = try await machine.run(quick.lineForNode, stdin: Array("in\n".utf8))
+    let answer = try await machine.run(quick.script, stdin: Array("in\n".utf8))
     #expect(answer.exit == .status(3))
     #expect(answer.stdout.text == "in\nit's\n")
   }
@@ -37,7 +37,7 @@ import Transport
       node: NodeName("n1"), command: "(trap '' TERM; exec sleep 60) & echo $! >> processes; sleep 60 & wait",
       timeout: .zero)
     _ = try await machine.run(
-      "for i in $(seq 40); do (\(slow.lineForNode)) 2>&1 </dev/null | sleep 0.3 & done; wait")
+      "for i in $(seq 40); do (\(slow.script)) 2>&1 </dev/null | sleep 0.3 & done; wait")
     let processes = try #require(machine.text("processes")).split(separator: "\n").compactMap { pid_t($0) }
     #expect(processes.count == 40)
     for _ in 0..<300 where processes.contains(where: isRunning) {

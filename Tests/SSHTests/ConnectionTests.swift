@@ -92,7 +92,7 @@ extension SSHTests {
     }
 
     static let greetings = [
-      "nothing": "", "web": "HTTP/1.1 400 Bad Request\r\n\r\n", "old": "SSH-1.5-old\r\n",
+      "web": "HTTP/1.1 400 Bad Request\r\n\r\n", "old": "SSH-1.5-old\r\n",
       "garbage": "SSH-2.0-x\r\n\u{7f}\u{7f}\u{7f}\u{7f}garbage",
       "endless": String(repeating: "A", count: 100_000),
     ]

@@ -95,7 +95,7 @@ extension SSHTests {
       ("db1", "db1", 22, nil, true),
       ("DB1", "db1", 22, nil, true),
       ("db1", "Db1", 22, nil, true),
-      ("db1", "db1", 2222, nil, false),
+      ("db1", "db1", 2222, nil, true),
       ("[db1]:2222", "db1", 2222, nil, true),
       ("a,db1,c", "db1", 22, nil, true),
       ("db*", "db1", 22, nil, true),

@@ -8,14 +8,20 @@ import Transport
 extension SSHTests {
   /// Too few descriptors, and commands that do not end.
   @Suite struct LimitTests {
-    @Test(arguments: [false, true]) func reachesMoreNodesThanItHasDescriptors(hasBastion: Bool) async throws {
-      let count = hasBastion ? 30 : 60
+    @Test(arguments: [Client.libssh, .tunnel, .openSSH])
+    func reachesMoreNodesThanItHasDescriptors(client: Client) async throws {
+      let count = client == .libssh ? 60 : client == .tunnel ? 30 : 16
+      let hasBastion = client == .tunnel
       let server = try SSHDFixture(addressCount: count)
+      let arguments = client == .openSSH ? server.clientArguments : []
       let words = [server.user, server.identityFile, server.knownHostsFile] + server.addresses
       let reaper = FixtureProcess.reapForgottenChildren()
       defer { reaper.cancel() }
       await #expect(processExitsWith: .success) {
-        [words = words as [String], port = server.port as Int, hasBastion = hasBastion as Bool] in
+        [
+          words = words as [String], port = server.port as Int, hasBastion = hasBastion as Bool,
+          arguments = arguments as [String]
+        ] in
         var limit = rlimit(rlim_cur: 48, rlim_max: 48)
         guard unsafe setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { exit(2) }
         let addresses = words.dropFirst(3)
@@ -26,6 +32,10 @@ extension SSHTests {
         }
         let route = hasBastion ? [endpoints[0]] : []
         for index in endpoints.indices { endpoints[index].route = route }
+        for index in endpoints.indices where !arguments.isEmpty {
+          (endpoints[index].client, endpoints[index].clientConfig) = (.openssh, "none")
+          endpoints[index].clientArguments = arguments
+        }
         let transport = SSHTransport(endpoints: endpoints)
         // Twice: in the second round, most connections have been closed for others.
         for _ in 0..<2 {
@@ -42,6 +52,7 @@ extension SSHTests {
           }
           guard answers.count == addresses.count, answers.allSatisfy(\.self) else { exit(3) }
         }
+        await transport.close()
         exit(0)
       }
     }

@@ -101,7 +101,8 @@ extension SSHTests {
         .way(to: "root", on: endpoint, deliver)
       let request = CommandRequest(
         node: endpoint.node, command: "cat; echo \"it's\" >&2; exit 3", stdin: Array("in".utf8))
-      let result = try await deliver(way.request(request, as: "root"))
+      let result = try #require(
+        try await deliver(request.forLoginShell(becoming: way)).afterStart(outputLimit: 99))
       #expect(result.exit == .status(3) && result.stdout.text == "in" && result.stderr.text == "it's\n")
 
       let refused = await #expect(throws: TransportFailure.self) {

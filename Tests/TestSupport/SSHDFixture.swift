@@ -111,7 +111,8 @@ package final class SSHDFixture: Sendable {
   }
 
   private func configuration(_ addresses: ArraySlice<String>) -> String {
-    var lines = settings
+    // For this option, the last line counts.
+    var lines = ["MaxStartups 200"] + settings
     lines += addresses.map { "ListenAddress \($0):\(port)" }
     lines += hostKeyTypes.map { "HostKey \(hostKeyFile($0))" }
     let certificates = hostKeyTypes.map { "\(hostKeyFile($0))-cert.pub" }
@@ -119,7 +120,7 @@ package final class SSHDFixture: Sendable {
     lines += [
       "AuthorizedKeysFile \(authorizedKeysFile)", "PidFile none", "StrictModes no", "UsePAM no", "UseDNS no",
       "PasswordAuthentication no", "KbdInteractiveAuthentication no", "PermitRootLogin yes", "PrintMotd no",
-      "MaxStartups 200", "LogLevel VERBOSE",
+      "LogLevel VERBOSE",
       // The shell finds no profile there, so the user's own profile has no effect.
       "SetEnv HOME=\(directory) BELAY_LOCKS=\(directory)/locks",
     ]

@@ -1,0 +1,117 @@
+import Model
+import Platform
+import Transport
+
+/// Opens the shared connection to a node or a bastion.
+extension OpenSSHClient {
+  /// A node behind a bastion is reached over the one connection to that bastion, which all such nodes share.
+  func open(_ endpoint: SSHEndpoint, _ connection: Connection) async -> TransportFailure? {
+    guard let bastion = endpoint.bastion else { return await open(endpoint, connection, over: nil) }
+    for isSecondTry in [false, true] {
+      let shared: Connection
+      do throws(TransportFailure) {
+        shared = try await connect(bastion)
+      } catch {
+        return endpoint.failure(throughBastion: error, help: error.help)
+      }
+      let failure = await open(endpoint, connection, over: shared)
+      if failure == nil || isSecondTry || Task.isCancelled { return failure }
+      if await control("check", shared.socket) { return failure }
+      forget(shared, of: bastion)
+    }
+    return nil
+  }
+
+  private func open(
+    _ endpoint: SSHEndpoint, _ connection: Connection, over bastion: Connection?
+  ) async -> TransportFailure? {
+    // Without the shared connection, this `ssh` must not open one of its own.
+    let proxy = bastion.map {
+      ["-o", "ProxyCommand=ssh -F none -S \($0.socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"]
+    }
+    func logIn(agent: String?) async -> Refusal? {
+      let options = (proxy ?? []) + (agent.map { ["-o", "IdentityAgent=\($0)"] } ?? [])
+      return await logins.holdingOne { await self.logIn(endpoint, connection, options) }
+    }
+    if let agent = await passphrases.agent(holdingOneOf: endpoint.identityFiles) {
+      let failure = await logIn(agent: agent)?.failure
+      guard failure?.kind == .authentication else { return failure }
+    }
+    guard let refusal = await logIn(agent: nil) else { return nil }
+    guard refusal.failure.kind == .authentication else { return refusal.failure }
+    if await borrow(for: endpoint, connection) { return nil }
+    guard let file = refusal.encryptedKey,
+      let agent = await passphrases.agent(holding: file, in: Path.parent(of: connection.socket))
+    else { return refusal.failure }
+    return await logIn(agent: agent)?.failure
+  }
+
+  private struct Refusal {
+    var failure: TransportFailure
+    /// A key that the server accepts, but that needs its passphrase.
+    var encryptedKey: String?
+  }
+
+  private func logIn(_ endpoint: SSHEndpoint, _ connection: Connection, _ options: [String]) async -> Refusal?
+  {
+    let closed = Refusal(failure: endpoint.failure(.cancelled, "the connections were closed"))
+    if Task.isCancelled { return closed }
+    func call(_ more: [String], command: [String] = []) async throws -> SubprocessResult {
+      let seconds = max(1, endpoint.connectTimeout.milliseconds / 1000)
+      let arguments = ["-F", connection.config, "-o", "ConnectTimeout=\(seconds)"] + options + more
+      // A login through a bastion takes two connections.
+      let limit = endpoint.connectTimeout * 2 + .seconds(5)
+      return try await ssh(arguments + endpoint.clientCall + command, timeout: limit)
+    }
+    let sharing = [
+      "-M", "-N", "-f", "-S", connection.socket, "-o", "ControlPersist=60",
+      "-o", "ServerAliveInterval=\((endpoint.keepalive ?? .zero).milliseconds / 1000)",
+    ]
+    let start = ContinuousClock.now
+    do {
+      let result = try await call(sharing)
+      let duration = ContinuousClock.now - start
+      if result.isSuccess {
+        longestLogin = max(longestLogin, duration)
+        return nil
+      }
+      if result.exit == .cancelled { return closed }
+      let failure = endpoint.clientFailure(result.stderr.text)
+      let isLate = duration >= endpoint.connectTimeout && [.unreachable, .broken].contains(failure.kind)
+      if failure.kind == .timeout || isLate { return Refusal(failure: endpoint.noAnswer(within: duration)) }
+      // If the client is not set, libssh has already said why.
+      if endpoint.client == nil && ![.unreachable, .broken].contains(failure.kind) || failure.mayBeOverloaded
+      {
+        return Refusal(failure: failure)
+      }
+      // A shared connection hides what the login to the bastion prints. So `ssh` logs in again, without sharing.
+      let second = try await call(["-v", "-S", "none"], command: ["exit 0"])
+      if second.isSuccess, failure.kind != .authentication {
+        return Refusal(failure: endpoint.hungUp(failure.message))
+      }
+      if second.isSuccess || second.stderr.text.isEmpty { return Refusal(failure: failure) }
+      return Refusal(
+        failure: endpoint.clientFailure(second.stderr.text),
+        encryptedKey: endpoint.encryptedKey(second.stderr.text))
+    } catch {
+      let help = "install the OpenSSH client: apt-get install openssh-client"
+      return Refusal(failure: endpoint.failure(.configuration, "\(error)", help: help))
+    }
+  }
+
+  /// Uses the operator's own shared connection (ControlMaster), if one is open. It may have needed a one-time password,
+  /// which belay cannot give. Call this only after a refused login: that login has checked the host key.
+  private func borrow(for endpoint: SSHEndpoint, _ connection: Connection) async -> Bool {
+    func socket(_ options: [String]) async -> String? {
+      let arguments = ["-G", "-F", connection.config] + options + endpoint.clientCall
+      return (try? await ssh(arguments, timeout: .seconds(20))).flatMap {
+        ClientConfig($0.stdout.text)["controlpath"]
+      }
+    }
+    // A ControlPath that is the same for all hosts may lead to another machine.
+    guard let theirs = await socket([]), await socket(["-o", "HostName=other.invalid"]) != theirs,
+      await control("check", theirs)
+    else { return false }
+    return (try? makeSymbolicLink(connection.socket, to: theirs)) != nil
+  }
+}
