@@ -117,8 +117,9 @@ package enum CommandLineTool {
   static var overview: String {
     var text = "belay: safe runbooks over SSH for stateful clusters\n\nusage: belay COMMAND …\n\n"
     text += "  add-node NODE, remove-node NODE, replace-node OLD --with NEW, rolling-restart\n"
-    text += "      plan it, show the plan, ask, apply; undone if its verification fails\n\n"
+    text += "      show the plan, ask, apply it; undo a change that fails\n\n"
     text += twoColumns(Command.all.map { ("  \($0.name) \($0.usage)", $0.summary) })
     return text + "\n`belay COMMAND --help` tells more, also of add-node and the other verbs.\n"
+      + "All commands take --offline and --no-color.\n"
   }
 }

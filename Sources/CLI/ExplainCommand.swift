@@ -5,7 +5,7 @@ import Report
 extension Command {
   static let explain = Command(
     name: "explain", usage: "[CODE]",
-    summary: "what a finding of `belay check` means, with an example; without CODE, list all", flags: []
+    summary: "explain a finding of `belay check`; without CODE, list all", flags: []
   ) { arguments, session in
     guard let code = try arguments.optionalWord(or: "belay explain takes one code") else {
       let rows = Explanation.all.flatMap { entry in entry.codes.map { ($0, entry.summary) } }

@@ -25,7 +25,7 @@ struct Flag: Equatable, Sendable {
     help: "override a guard, if its system allows that; needs --because")
   static let because = Flag(
     name: "because", value: "TEXT",
-    help: "the reason for an override, a settled outcome, a node left out or a rollback; journaled")
+    help: "your reason, for the journal")
   static let forks = Flag(
     name: "forks", short: "f", value: "N", help: "work on at most N nodes at once (default 64)")
   static let timeout = Flag(

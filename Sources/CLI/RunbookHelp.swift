@@ -33,9 +33,10 @@ extension Runbook {
       return input.defaultText == nil && input.type != .cluster ? word : "[\(word)]"
     }
     let model = isDiagnosis ? Command.diagnose : .run
-    let manner =
-      isDiagnosis
-      ? "It changes nothing." : "It shows the plan and asks first, and is undone if its verification fails."
+    let afterFailure =
+      steps.contains { $0.loop?.onFailure == .pause }
+      ? "If a node fails, belay undoes that node and pauses." : "If a step fails, belay rolls back."
+    let manner = isDiagnosis ? "It changes nothing." : "It shows the plan and asks first. \(afterFailure)"
     let command = Command(
       name: verb ?? "\(model.name) \(self.name)", usage: words.joined(separator: " "),
       summary: "\(summary)\n\(manner)", flags: model.flags, run: model.run)

@@ -41,7 +41,8 @@ struct CommandLines {
       } else {
         throw FalseExample("belay has no command \(name)")
       }
-      for word in words.prefix(while: { $0 != "#" }) where word.hasPrefix("-") || word.hasPrefix("[-") {
+      for word in words.prefix(while: { $0 != "#" && $0 != "--" })
+      where word.hasPrefix("-") || word.hasPrefix("[-") {
         let flag = word.drop { $0 == "[" }.prefix { $0 != "=" && $0 != "]" }
         guard flags.contains(where: { $0.matches(String(flag)) }) else {
           throw FalseExample("belay \(name) knows no \(flag)")

@@ -30,7 +30,11 @@ import Testing
     var seen: Set<String> = []
     for flag in Command.all.flatMap(\.flags) + Flag.common + [.help]
     where seen.insert(flag.usage + flag.help).inserted {
-      page += "| `\(cell(flag.usage))` | \(cell(flag.help)) |\n"
+      // Some flags have another meaning in some commands.
+      let users = Command.all.filter { $0.flags.contains { $0.name == flag.name } }
+      let own = users.filter { $0.flags.contains { $0.name == flag.name && $0.help == flag.help } }
+      let place = own.count < users.count && own.count == 1 ? "`\(own[0].name)`: " : ""
+      page += "| `\(cell(flag.usage))` | \(place)\(cell(flag.help)) |\n"
     }
     return page
   }

@@ -151,7 +151,7 @@ extension Workspace {
     let others = Set(plan.sources.keys).union(now.keys).filter { plan.sources[$0] != now[$0] }.sorted()
     guard !others.isEmpty else { return }
     let changed = "changed since the run was planned: \(others.commaList)"
-    session.warn("\(changed); the rollback uses the undo steps of the original plan", as: "note")
+    session.warn("\(changed); belay uses the steps of the original plan", as: "note")
   }
 }
 
