@@ -16,21 +16,22 @@ extension CommandRequest {
   /// The request as sshd gets it. Read its result with `CommandResult.afterStart`.
   func forLoginShell(becoming other: OtherUser.Way?, isTrial: Bool = false) -> CommandRequest {
     var request = self
-    request.command = "echo \(startMark) || exit\n\(script)"
+    // The mark is not written out here, in case a startup file prints the command.
+    request.command = "printf '\(startMark.dropLast())%s' \(startMark.suffix(1)) || exit\n\(script)"
     request = other?.wrapping(request, isTrial: isTrial) ?? request
-    request.command = loginShellLine(running: request.command)
+    request.command = loginShellLine(running: request.command, below: other?.words ?? [])
     request.outputLimit = min(max(0, outputLimit), .max - greetingLimit) + greetingLimit
     return request
   }
 }
 
-private let startMark = "belay: the command starts"
+private let startMark = "belay: the command starts:"
 private let greetingLimit = 1 << 16
 
 extension CommandResult {
   /// The command's own result, without the greeting. Nil if the node has not confirmed that the command started.
   func afterStart(outputLimit: Int) -> CommandResult? {
-    guard let start = stdout.bytes.firstRange(of: "\(startMark)\n".utf8)?.upperBound else { return nil }
+    guard let start = stdout.bytes.firstRange(of: startMark.utf8)?.upperBound else { return nil }
     let limit = max(0, outputLimit)
     return CommandResult(
       exit: exit,
@@ -42,20 +43,31 @@ extension CommandResult {
   var lastWords: String? { lastLine(of: stderr.text) ?? lastLine(of: stdout.text) }
 }
 
-/// A command line that makes `sh` run the script. It means the same in sh, bash, zsh, fish and tcsh.
+/// A command line that makes `sh` run the script, below a program such as sudo. It means the same in sh, bash, zsh, fish
+/// and tcsh.
 ///
-/// Inside single quotes, fish reads `\` and tcsh reads `!`, so these stand outside. tcsh allows no line break there. So
-/// each line is an argument, and `"$*"` joins them with the first character of IFS.
-func loginShellLine(running script: String) -> String {
-  var line = Array(#"exec sh -c 'IFS=$(echo; echo x); set -- "$*"; unset IFS; eval "$1"' belay '"#.utf8)
-  line.reserveCapacity(line.count + script.utf8.count * 5 / 4)
-  let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
-  for byte in script.utf8 {
-    switch byte {
-    case quote, backslash, UInt8(ascii: "!"): line += [quote, backslash, byte, quote]
-    case UInt8(ascii: "\n"): line += [quote, UInt8(ascii: " "), quote]
-    default: line.append(byte)
+/// tcsh allows no line break in quotes. So each line is an argument, and `"$*"` joins them with the first character of IFS.
+private func loginShellLine(running script: String, below program: [String]) -> String {
+  let shell = ["sh", "-c", #"IFS=$(echo; echo x); set -- "$*"; unset IFS; eval "$1""#, "belay"]
+  let lines = Array(script.utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+  var line = Array("exec".utf8)
+  for word in (program + shell).map({ ArraySlice($0.utf8) }) + lines { line.appendWord(word) }
+  return String(decoding: line, as: UTF8.self)
+}
+
+extension [UInt8] {
+  /// Inside single quotes, fish reads `\` and tcsh reads `!`. So these stand outside, like the quote itself.
+  fileprivate mutating func appendWord(_ word: ArraySlice<UInt8>) {
+    let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
+    self += [UInt8(ascii: " "), quote]
+    var isQuoted = true
+    for byte in word {
+      let isSpecial = byte == quote || byte == backslash || byte == UInt8(ascii: "!")
+      if isSpecial == isQuoted { append(quote) }
+      if isSpecial { append(backslash) }
+      append(byte)
+      isQuoted = !isSpecial
     }
+    if isQuoted { append(quote) }
   }
-  return String(decoding: line + [quote], as: UTF8.self)
 }

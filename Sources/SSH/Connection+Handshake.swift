@@ -138,6 +138,10 @@ extension Connection {
     releaseSlot()
     reactor.credentials.forget()
     drop()
+    if let first {
+      lastRefusal = .now
+      for command in exchange(&commands, with: []) { first.submit(command.ticket) }
+    }
     for command in exchange(&commands, with: []) {
       command.ticket.remedy = remedy
       command.ticket.answer(.failure(failure))

@@ -48,6 +48,10 @@ final class Connection {
   /// Channels for the next commands, if the node is far away.
   var ahead = ChannelsAhead()
 
+  /// Set for a further connection to a node. If its login fails, its commands return to the first one.
+  weak var first: Connection?
+  var lastRefusal: Instant?
+
   /// The last bastion on the way. It owns the tunnel.
   let bastion: Connection?
   weak var tunnel: Tunnel?

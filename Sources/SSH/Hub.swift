@@ -59,11 +59,13 @@ final class Hub {
 
   private func connection(besides full: Connection) -> Connection? {
     let all = connections(to: full.endpoint.node)
-    if let free = all.first(where: { $0 !== full && $0.commands.count < $0.channelLimit }) { return free }
-    guard all.count < SSHEndpoint.connectionsPerNode else { return nil }
+    let mayLogIn = !all.contains { $0.lastRefusal.map { .now - $0 < .seconds(30) } == true }
+    let free = all.first { $0 !== full && $0.commands.count < $0.channelLimit && ($0.isReady || mayLogIn) }
+    if let free { return free }
+    guard mayLogIn, all.count < SSHEndpoint.connectionsPerNode else { return nil }
     let new = Connection(
       endpoint: full.endpoint, index: connections.count, reactor: reactor, bastion: full.bastion)
-    new.channelLimit = full.channelLimit
+    (new.channelLimit, new.first) = (full.channelLimit, all.first)
     connections.append(new)
     further[full.endpoint.node, default: []].append(new)
     return new

@@ -30,8 +30,7 @@ extension OpenSSHClient {
       ["-o", "ProxyCommand=ssh -F none -S \($0.socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"]
     }
     func logIn(agent: String?) async -> Refusal? {
-      let options = (proxy ?? []) + (agent.map { ["-o", "IdentityAgent=\($0)"] } ?? [])
-      return await logins.holdingOne { await self.logIn(endpoint, connection, options) }
+      await logins.holdingOne { await self.logIn(endpoint, connection, proxy ?? [], agent: agent) }
     }
     if let agent = await passphrases.agent(holdingOneOf: endpoint.identityFiles) {
       let failure = await logIn(agent: agent)?.failure
@@ -39,7 +38,7 @@ extension OpenSSHClient {
     }
     guard let refusal = await logIn(agent: nil) else { return nil }
     guard refusal.failure.kind == .authentication else { return refusal.failure }
-    if await borrow(for: endpoint, connection) { return nil }
+    if endpoint.isBastion, await borrow(for: endpoint, connection) { return nil }
     guard let file = refusal.encryptedKey,
       let agent = await passphrases.agent(holding: file, in: Path.parent(of: connection.socket))
     else { return refusal.failure }
@@ -52,7 +51,8 @@ extension OpenSSHClient {
     var encryptedKey: String?
   }
 
-  private func logIn(_ endpoint: SSHEndpoint, _ connection: Connection, _ options: [String]) async -> Refusal?
+  private func logIn(_ endpoint: SSHEndpoint, _ connection: Connection, _ options: [String], agent: String?)
+    async -> Refusal?
   {
     let closed = Refusal(failure: endpoint.failure(.cancelled, "the connections were closed"))
     if Task.isCancelled { return closed }
@@ -61,7 +61,7 @@ extension OpenSSHClient {
       let arguments = ["-F", connection.config, "-o", "ConnectTimeout=\(seconds)"] + options + more
       // A login through a bastion takes two connections.
       let limit = endpoint.connectTimeout * 2 + .seconds(5)
-      return try await ssh(arguments + endpoint.clientCall + command, timeout: limit)
+      return try await ssh(arguments + endpoint.clientCall + command, agent: agent, timeout: limit)
     }
     let sharing = [
       "-M", "-N", "-f", "-S", connection.socket, "-o", "ControlPersist=60",
@@ -100,16 +100,14 @@ extension OpenSSHClient {
   }
 
   /// Uses the operator's own shared connection (ControlMaster), if one is open. It may have needed a one-time password,
-  /// which belay cannot give. Call this only after a refused login: that login has checked the host key.
-  private func borrow(for endpoint: SSHEndpoint, _ connection: Connection) async -> Bool {
-    func socket(_ options: [String]) async -> String? {
-      let arguments = ["-G", "-F", connection.config] + options + endpoint.clientCall
-      return (try? await ssh(arguments, timeout: .seconds(20))).flatMap {
-        ClientConfig($0.stdout.text)["controlpath"]
-      }
-    }
-    // A ControlPath that is the same for all hosts may lead to another machine.
-    guard let theirs = await socket([]), await socket(["-o", "HostName=other.invalid"]) != theirs,
+  /// which belay cannot give.
+  ///
+  /// belay cannot tell for certain where that connection leads. So this is only for bastions: the host key of the node behind
+  /// it is checked all the same.
+  private func borrow(for bastion: SSHEndpoint, _ connection: Connection) async -> Bool {
+    let settings = try? await ssh(
+      ["-G", "-F", connection.config] + bastion.clientCall, timeout: .seconds(20))
+    guard let theirs = ClientConfig(settings?.stdout.text ?? "")["controlpath"],
       await control("check", theirs)
     else { return false }
     return (try? makeSymbolicLink(connection.socket, to: theirs)) != nil

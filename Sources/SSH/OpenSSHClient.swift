@@ -53,16 +53,25 @@ actor OpenSSHClient {
   func run(_ request: CommandRequest, on endpoint: SSHEndpoint) async throws(TransportFailure)
     -> CommandResult
   {
-    var endpoint = endpoint
-    for attempt in 0..<(6 * SSHEndpoint.connectionsPerNode) {
+    var (endpoint, mayOpenMore) = (endpoint, true)
+    let deadline = ContinuousClock.now + request.timeout
+    for attempt in 0... {
       if Task.isCancelled { throw endpoint.cancelled }
       // If a connection stays full for about 1.5 s, the command moves on to the next one.
-      endpoint.connectionNumber = attempt / 6
-      let connection = try await connect(endpoint)
+      endpoint.connectionNumber = mayOpenMore ? attempt / 6 % SSHEndpoint.connectionsPerNode : 0
+      let connection: Connection
+      do {
+        connection = try await connect(endpoint)
+      } catch {
+        guard endpoint.connectionNumber > 0 else { throw error }
+        mayOpenMore = false
+        continue
+      }
       if let result = try await send(request, endpoint, over: connection) { return result }
       // The server takes only so many commands at once, or the connection has ended.
       try? await Task.sleep(for: .milliseconds(20 << (attempt % 6)))
-      if await !control("check", connection.socket) { forget(connection, of: endpoint) }
+      if await !control("check", connection.socket), !Task.isCancelled { forget(connection, of: endpoint) }
+      if attempt > 0, ContinuousClock.now > deadline { break }
     }
     throw endpoint.failure(
       .broken, "\(endpoint.place) opens no channel for a command",
@@ -118,6 +127,7 @@ actor OpenSSHClient {
         let isDead = ["No route to host", SSHEndpoint.noWay].contains {
           failure?.message.contains($0) == true
         }
+        guard endpoint.connectionNumber == 0 else { return failure }
         if failure?.kind == .timeout || isDead {
           unreachable.insert(endpoint.node)
         } else if failure?.kind != .cancelled {
@@ -144,8 +154,14 @@ actor OpenSSHClient {
     (try? await ssh(["-F", "none", "-S", socket, "-O", act, "node"], timeout: .seconds(5)))?.isSuccess == true
   }
 
-  func ssh(_ arguments: [String], timeout: Duration) async throws -> SubprocessResult {
-    try await processes.holdingOne { try await Subprocess("ssh", arguments, timeout: timeout).run() }
+  /// `agent`: another agent than the user's, also for the `ssh` of a proxy command.
+  func ssh(_ arguments: [String], agent: String? = nil, timeout: Duration) async throws -> SubprocessResult {
+    var call = Subprocess(
+      "ssh", (agent.map { ["-o", "IdentityAgent=\($0)"] } ?? []) + arguments, timeout: timeout)
+    call.environment = agent.map { Host.variables.merging(["SSH_AUTH_SOCK": $0]) { $1 } }
+    // A proxy command that asked at the terminal would be stopped, and would seem to hang.
+    call.hasOwnSession = true
+    return try await processes.holdingOne { try await call.run() }
   }
 
   // MARK: Command
@@ -169,7 +185,7 @@ actor OpenSSHClient {
     switch result.exit {
     case .status(255):
       let text = result.stderr.text
-      if text.contains(Self.noConnection) { return nil }
+      if text.contains(Self.noConnection), result.stdout.total == 0 { return nil }
       let why = "the connection to \(endpoint.place) was lost, or the command itself ended with 255"
       exit = .unknown(reason: "ssh ended with 255: \(lastLine(of: text) ?? why)")
     case .status(let status): exit = .status(Int(status))

@@ -13,7 +13,17 @@ actor OtherUser {
 
     private static let inputMark = "belay: the input starts"
 
-    /// The whole script runs as the other user, also its time limit: `timeout` could not end that user's processes.
+    /// The call before `sh`. So the time limit runs as the other user too: `timeout` could not end that user's processes.
+    var words: [String] {
+      switch program {
+      // `-k` ignores a password that sudo still remembers: it may forget it in the middle of the run.
+      case .sudo: ["sudo", "-k"] + (password == nil ? ["-n"] : ["-S", "-p", ""]) + ["-H", "-u", user, "--"]
+      case .doas: ["doas", "-n", "-u", user]
+      case .su: []
+      }
+    }
+
+    /// Adds the password, and the call of su, which takes its command as one word.
     func wrapping(_ request: CommandRequest, isTrial: Bool) -> CommandRequest {
       var (request, script) = (request, request.command)
       if let password {
@@ -24,19 +34,13 @@ actor OtherUser {
           "while IFS= read -r skipped && [ \"$skipped\" != '\(Self.inputMark)' ]; do :; done; unset skipped\n"
           + script
       }
-      let user = shellWord(user)
-      switch program {
-      case .sudo:
-        // `-k` ignores a password that sudo still remembers: it may forget it in the middle of the run.
-        let options = password == nil ? "-k -n" : "-k -S -p ''"
-        request.command = "exec sudo \(options) -H -u \(user) -- sh -c \(shellQuoted(script))"
-      case .doas: request.command = "exec doas -n -u \(user) sh -c \(shellQuoted(script))"
-      case .su:
-        // su leaves PATH as it is, and prints its prompt among the errors of the command.
-        script = "exec 2>&3 3>&-; PATH=$PATH:/usr/sbin:/sbin; export PATH\n" + script
-        request.command =
-          "exec su -s /bin/sh -c \(shellQuoted(script)) \(user) 3>&2" + (isTrial ? "" : " 2>/dev/null")
-      }
+      request.command = script
+      guard program == .su else { return request }
+      // su leaves PATH as it is, and prints its prompt among the errors of the command.
+      script = "exec 2>&3 3>&-; PATH=$PATH:/usr/sbin:/sbin; export PATH\n" + script
+      request.command =
+        "exec su -s /bin/sh -c \(shellQuoted(script)) \(shellWord(user)) 3>&2"
+        + (isTrial ? "" : " 2>/dev/null")
       return request
     }
   }

@@ -11,7 +11,7 @@ extension SSHEndpoint {
     bastion.node = NodeName((bastions + [clientConfig ?? "", clientSettings]).joined(separator: "\n"))
     (bastion.host, bastion.port, bastion.clientHost) = (given.host, given.port ?? 0, given.host)
     bastion.bastions.removeLast()
-    (bastion.client, bastion.connectionNumber) = (.openssh, 0)
+    (bastion.client, bastion.connectionNumber, bastion.isBastion) = (.openssh, 0, true)
     // As with `ssh -J`, the node's own arguments are not for its bastion.
     bastion.clientArguments =
       (given.user.map { ["-l", $0] } ?? []) + (given.port.map { ["-p", "\($0)"] } ?? [])

@@ -50,11 +50,11 @@ extension SSHEndpoint {
 
   /// The key file that the server would accept if `ssh` had its passphrase. `text`: the output of `ssh -v`.
   func encryptedKey(_ text: String) -> String? {
-    guard let accepted = OfferedKeys(text.split(whereSeparator: \.isNewline).map(String.init)).accepted else {
-      return nil
-    }
+    let keys = OfferedKeys(text.split(whereSeparator: \.isNewline).map(String.init))
+    // If `ssh` offered no key, a proxy command was refused. It does not say which key it needs.
+    guard keys.accepted != nil || keys.offered.isEmpty else { return nil }
     // The line begins with the path of the key, or with that of its certificate.
-    let named = accepted.split(separator: " ").dropLast(2).joined(separator: " ")
+    let named = keys.accepted?.split(separator: " ").dropLast(2).joined(separator: " ") ?? ""
     return ([named] + identityFiles).first {
       if case .locked(let key) = Identity.read($0) { key.isEncrypted } else { false }
     }

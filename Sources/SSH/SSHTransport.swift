@@ -72,7 +72,15 @@ package final class SSHTransport: CommandTransport {
     }
     var way: OtherUser.Way?
     if let user { way = try await otherUser.way(to: user, on: endpoint, deliver) }
-    let result = try await deliver(request.forLoginShell(becoming: way))
+    let sent = request.forLoginShell(becoming: way)
+    // Linux takes no longer argument. For a much longer one, sshd even closes the connection.
+    guard sent.command.utf8.count < 128 << 10 else {
+      throw endpoint.failure(
+        .configuration,
+        "the command is too long: \(sent.command.utf8.count >> 10) KiB with its quotes, and the limit is 128 KiB",
+        help: "write the script to the node with a `file:` act, and run that file")
+    }
+    let result = try await deliver(sent)
     if let own = result.afterStart(outputLimit: request.outputLimit) { return own }
     if case .unknown = result.exit { return CommandResult(exit: result.exit) }
     // The exit status is that of the login shell or of sudo, and says nothing about the command.

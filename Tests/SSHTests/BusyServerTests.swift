@@ -22,6 +22,19 @@ extension SSHTests {
       await transport.close()
     }
 
+    @Test(
+      "a command waits for the open connection if no other one can log in",
+      arguments: [Client.libssh, .openSSH])
+    func noFurtherLogin(client: Client) async throws {
+      let server = try SSHDFixture(settings: ["MaxSessions 1"])
+      let transport = server.transport(client)
+      async let long = transport.run(": > ~/authorized_keys; touch ~/begun; sleep 4")
+      #expect(await eventually { fileKind(server.directory + "/begun") != nil })
+      #expect(try await transport.run("echo once >> ~/log; cat ~/log").stdout.text == "once\n")
+      #expect(try await long.exit == .status(0))
+      await transport.close()
+    }
+
     @Test("a login that the server drops is tried again", arguments: [Client.libssh, .openSSH])
     func droppedLogins(client: Client) async throws {
       let server = try SSHDFixture(addressCount: 8, settings: ["MaxStartups 3"])

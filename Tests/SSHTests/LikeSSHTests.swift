@@ -28,25 +28,43 @@ extension SSHTests {
     }
 
     /// The key is taken away after the operator's login, like a one-time password.
-    @Test("belay uses the operator's own connection where it cannot log in", arguments: ["%C", "all"])
-    func sharedConnection(socket: String) async throws {
+    @Test("belay uses the operator's own connection to a bastion, but never one to a node")
+    func sharedConnection() async throws {
       let (gate, node) = try (SSHDFixture(), SSHDFixture())
       let config = gate.directory + "/config"
       try FixtureFiles.write(
-        gate.configuration(as: "gate") + "  ControlPath \(gate.directory)/\(socket)\n"
-          + node.configuration(as: "node"),
-        to: config)
-      #expect(try await Subprocess("ssh", ["-F", config, "-M", "-N", "-f", "gate"]).run().isSuccess)
-      try FixtureFiles.write("", to: gate.directory + "/authorized_keys")
-      let transport = node.transport { endpoint in
-        (endpoint.client, endpoint.clientConfig) = (.openssh, config)
-        (endpoint.clientHost, endpoint.bastions) = ("node", ["gate"])
+        "ControlPath \(gate.directory)/%C\n" + gate.configuration(as: "gate")
+          + node.configuration(as: "node"), to: config)
+      for (name, server) in [("gate", gate), ("node", node)] {
+        #expect(try await Subprocess("ssh", ["-F", config, "-M", "-N", "-f", name]).run().isSuccess)
+        try FixtureFiles.write("", to: server.directory + "/authorized_keys")
+        let transport = node.transport { endpoint in
+          (endpoint.client, endpoint.clientConfig) = (.openssh, config)
+          (endpoint.clientHost, endpoint.bastions) = ("node", ["gate"])
+        }
+        #expect(((try? await transport.run("echo in"))?.stdout.text == "in\n") == (name == "gate"))
+        await transport.close()
       }
-      // A path without the name of the host may lead to any machine.
-      #expect(((try? await transport.run("echo in"))?.stdout.text == "in\n") == (socket == "%C"))
+      for name in ["gate", "node"] {
+        let end = try await Subprocess("ssh", ["-F", config, "-O", "exit", name]).run()
+        #expect(end.isSuccess, "belay has left the connection open")
+      }
+    }
+
+    @Test func theSSHOfAProxyCommandGetsAnEncryptedKey() async throws {
+      let server = try SSHDFixture()
+      let locked = try server.makeKey("locked", passphrase: "secret words")
+      try server.authorize(locked)
+      let arguments = server.clientArguments.map { $0 == server.identityFile ? locked : $0 }
+      let proxy =
+        "ProxyCommand=ssh -F none \(arguments.joined(separator: " ")) -W %h:%p \(server.addresses[0])"
+      let endpoint = server.endpoint { endpoint in
+        (endpoint.client, endpoint.clientConfig, endpoint.identityFiles) = (.openssh, "none", [locked])
+        endpoint.clientArguments = ["-o", proxy] + arguments
+      }
+      let transport = SSHTransport(endpoints: [endpoint], passphrase: { _ in "secret words" })
+      #expect(try await transport.run("echo in").stdout.text == "in\n")
       await transport.close()
-      let end = try await Subprocess("ssh", ["-F", config, "-O", "exit", "gate"]).run()
-      #expect(end.isSuccess, "belay has left the connection open")
     }
 
     @Test func aKeyForTheHostWithoutItsPortCounts() async throws {

@@ -39,6 +39,17 @@ extension SSHTests {
       #expect(result.stdout == CapturedOutput(bytes: Array("abcd".utf8), total: 7))
     }
 
+    @Test func aCommandThatIsTooLongIsRefusedBeforeItIsSent() async throws {
+      let server = try SSHDFixture()
+      let transport = server.transport()
+      let lines = String(repeating: ": 'a'\n", count: 4000)
+      #expect(try await transport.run(lines + "echo in", endsOnNode: true).stdout.text == "in\n")
+      let failure = await #expect(throws: TransportFailure.self) {
+        try await transport.run(String(repeating: lines, count: 8))
+      }
+      #expect(failure?.message.hasPrefix("the command is too long") == true)
+    }
+
     @Test("guarantee 4: a command that did not start is no success", arguments: [Client.libssh, .openSSH])
     func notStarted(client: Client) async throws {
       let refusing = try server(running: "echo This account is not available")
