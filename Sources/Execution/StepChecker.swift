@@ -145,7 +145,7 @@ package struct StepChecker: Sendable {
     }
     do {
       let parsed = try result.map { try step.parse.parse($0.stdout.bytes) } ?? .null
-      let bindings = scope.at(scope.node(at: task.place), loop: task.loop).bindings
+      lazy var bindings = scope.at(scope.node(at: task.place), loop: task.loop).bindings
       if let left = step.poll?.progress?.left {
         attempt.left = try Query.compile(left).firstValue(parsed, bindings).numberValue
       }

@@ -10,9 +10,11 @@ package struct CapturedOutput: Sendable, Equatable {
     self.total = total ?? bytes.count
   }
 
-  package mutating func append(_ new: some Collection<UInt8>, limit: Int) {
+  package mutating func append(_ new: UnsafeRawBufferPointer, limit: Int) {
     total += new.count
-    if bytes.count < limit { bytes += new.prefix(limit - bytes.count) }
+    if bytes.count < limit {
+      unsafe bytes += UnsafeRawBufferPointer(rebasing: new.prefix(limit - bytes.count))
+    }
   }
 
   package var isTruncated: Bool { total > bytes.count }

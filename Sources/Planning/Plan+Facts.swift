@@ -4,7 +4,12 @@ package import Model
 extension Plan {
   /// The system's `before_run`, if any command of the plan begins with it.
   package var beforeRun: String? {
-    steps.lazy.flatMap(\.tasks).flatMap(\.commands).compactMap(\.before).first
+    for step in steps {
+      for task in step.tasks {
+        for command in task.commands where command.before != nil { return command.before }
+      }
+    }
+    return nil
   }
 
   /// The confirmation phrases of this plan, each once.

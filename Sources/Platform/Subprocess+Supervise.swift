@@ -87,7 +87,7 @@ private final class PipeEnd {
   func read(into output: inout CapturedOutput, limit: Int) {
     unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65536) { buffer in
       let count = transferred(unsafe Glibc.read(descriptor, buffer.baseAddress, buffer.count))
-      unsafe output.append(buffer.prefix(count), limit: limit)
+      unsafe output.append(UnsafeRawBufferPointer(start: buffer.baseAddress, count: count), limit: limit)
     }
   }
 

@@ -16,7 +16,7 @@ extension CommandRequest {
   /// The request as sshd gets it. Read its result with `CommandResult.afterStart`.
   func forLoginShell(becoming other: OtherUser.Way?, isTrial: Bool = false) -> CommandRequest {
     var request = self
-    // The mark is not written out here, in case a startup file prints the command.
+    // The script has the mark in two parts, because a startup file may print the script.
     request.command = "printf '\(startMark.dropLast())%s' \(startMark.suffix(1)) || exit\n\(script)"
     request = other?.wrapping(request, isTrial: isTrial) ?? request
     request.command = loginShellLine(running: request.command, below: other?.words ?? [])
@@ -31,7 +31,11 @@ private let greetingLimit = 1 << 16
 extension CommandResult {
   /// The command's own result, without the greeting. Nil if the node has not confirmed that the command started.
   func afterStart(outputLimit: Int) -> CommandResult? {
-    guard let start = stdout.bytes.firstRange(of: startMark.utf8)?.upperBound else { return nil }
+    // Most nodes print no greeting, and the search is slow.
+    let mark = startMark.utf8
+    guard
+      let start = stdout.bytes.starts(with: mark) ? mark.count : stdout.bytes.firstRange(of: mark)?.upperBound
+    else { return nil }
     let limit = max(0, outputLimit)
     return CommandResult(
       exit: exit,

@@ -175,7 +175,7 @@ final class Credentials {
 
   /// Whether known_hosts names an authority that may have signed the node's host key.
   func hasAuthority(for endpoint: SSHEndpoint) -> Bool {
-    guard let hosts = try? hosts(of: endpoint) else { return false }
+    guard let hosts = try? hosts(of: endpoint), hosts.hasAuthorities else { return false }
     return hosts.hasAuthority(for: endpoint.knownHostsName)
       || endpoint.nameWithoutPort.map(hosts.hasAuthority) == true
   }

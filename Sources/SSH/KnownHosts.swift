@@ -79,6 +79,7 @@ struct KnownHosts {
     return keys
   }
 
+  var hasAuthorities: Bool { !authorities.isEmpty }
   func hasAuthority(for name: String) -> Bool { authorities.contains { matches($0.hosts, name) } }
 
   private func matches(_ hosts: String, _ name: String) -> Bool {

@@ -7,21 +7,21 @@ import Transport
 final class LoginRetries: Sendable {
   /// Nodes that hung up in every try last time. A port forwarding to a dead node does that, and must not delay every
   /// observation of the cluster.
-  private let hopeless = Mutex<Set<NodeName>>([])
+  private let alwaysHungUp = Mutex<Set<NodeName>>([])
 
   func run<Answer>(
     on node: NodeName, _ logIn: () async throws(TransportFailure) -> Answer
   ) async throws(TransportFailure) -> Answer {
-    var pauses = hopeless.withLock { $0.contains(node) } ? [] : [50, 100, 200, 400, 800, 1600][...]
+    var pauses = alwaysHungUp.withLock { $0.contains(node) } ? [] : [50, 100, 200, 400, 800, 1600][...]
     while true {
       do {
         let answer = try await logIn()
-        hopeless.withLock { _ = $0.remove(node) }
+        alwaysHungUp.withLock { _ = $0.remove(node) }
         return answer
       } catch {
         guard error.mayBeOverloaded, !Task.isCancelled else { throw error }
         guard let pause = pauses.popFirst() else {
-          hopeless.withLock { _ = $0.insert(node) }
+          alwaysHungUp.withLock { _ = $0.insert(node) }
           throw error
         }
         // Without the random part, the same logins would meet again.

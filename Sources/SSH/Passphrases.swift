@@ -25,7 +25,7 @@ actor Passphrases {
     return await task.value
   }
 
-  /// The socket of belay's own agent, which then holds this key. The program `ssh` can get a decrypted key only so.
+  /// The socket of belay's own agent, which then holds this key. The program `ssh` takes a decrypted key only from an agent.
   /// `directory`: a private place for the socket.
   func agent(holding file: String, in directory: String) async -> String? {
     let task =

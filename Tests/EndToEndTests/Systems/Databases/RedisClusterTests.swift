@@ -50,8 +50,10 @@ extension EndToEndTests.Databases {
         "timeout 30 sh -c 'until \(cli) info replication | grep -q link_status:up; do sleep 0.1; done'"
       _ = try await lab.whileWriting {
         for name in ["n2", "n5", "n2"] { try await belay.run("move-leader \(name) --yes", exits: 0) }
+        // n5 ignores the request until gossip has told it that n2 is its replica.
+        let takeOver = "until \(cli) role | grep -qx master; do \(cli) cluster failover; sleep 0.5; done"
+        _ = try await lab.output("n2", "timeout 50 sh -c '\(takeOver)'")
         // After a restart, n5 has forgotten its election. The other masters still remember their votes.
-        _ = try await lab.output("n2", "\(cli) cluster failover")
         _ = try await lab.output("n5", "\(follow) && systemctl restart redis-server && \(follow)")
         try await belay.run("move-leader n2 --yes", exits: 0)
       }
