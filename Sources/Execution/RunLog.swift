@@ -87,9 +87,7 @@ package enum RunLog {
   }
 
   fileprivate static func value(_ encodable: some Encodable) throws -> Value {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    return try JSONReader.parse(Array(try encoder.encode(encodable)))
+    try JSONReader.parse(canonicalJSON(encodable))
   }
 
   fileprivate static func decode<T: Decodable>(_ value: Value, of record: JournalRecord) throws -> T {

@@ -56,7 +56,9 @@ package func jsonNumber(_ number: Double) -> String {
   return DecimalDigits(number)?.text ?? "null"
 }
 
-package func writeJSONString(_ text: String, into out: inout [UInt8], limit: Int = .max) {
+package func writeJSONString(
+  _ text: String, into out: inout [UInt8], limit: Int = .max, escapesDelete: Bool = true
+) {
   out.append(UInt8(ascii: "\""))
   for byte in text.utf8 {
     if out.count >= limit { return }
@@ -67,6 +69,7 @@ package func writeJSONString(_ text: String, into out: inout [UInt8], limit: Int
     case 0x0A: out += "\\n".utf8
     case 0x0C: out += "\\f".utf8
     case 0x0D: out += "\\r".utf8
+    case 0x7F where !escapesDelete: out.append(byte)
     case 0..<0x20, 0x7F:
       out.append("\\u" as StaticString)
       out.append(hex: UInt32(byte), digits: 4)

@@ -43,12 +43,6 @@ extension Plan {
   }
 }
 
-package func canonicalJSON(_ value: some Encodable) throws -> [UInt8] {
-  let encoder = JSONEncoder()
-  encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-  return Array(try encoder.encode(value))
-}
-
 extension PlannedStep {
   /// The step without values that are only a preview: belay looks them up again before it uses them.
   package var withoutPreviews: PlannedStep {
