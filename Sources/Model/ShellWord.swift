@@ -1,6 +1,7 @@
 /// The text as one word of any POSIX shell.
 package func shellQuoted(_ text: String) -> String {
   var bytes: [UInt8] = [UInt8(ascii: "'")]
+  bytes.reserveCapacity(text.utf8.count + 2)
   for byte in text.utf8 {
     if byte == UInt8(ascii: "'") { bytes += "'\\''".utf8 } else { bytes.append(byte) }
   }

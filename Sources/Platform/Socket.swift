@@ -55,6 +55,13 @@ package enum Socket {
     #endif
   }
 
+  /// While this is on, the kernel collects small writes, for 200 ms at most. Switching it off sends them as one packet.
+  package static func collectWrites(_ descriptor: Int32, _ isOn: Bool) {
+    #if os(Linux)
+      set(descriptor, tcp, TCP_CORK, isOn ? 1 : 0)
+    #endif
+  }
+
   /// As the kernel measured it while connecting: the event loop may notice a connection late. Zero if it is unknown.
   package static func roundTripTime(_ descriptor: Int32) -> Duration {
     #if os(Linux)

@@ -15,6 +15,7 @@ final class Command {
   }
 
   let ticket: Ticket
+  private let reactor: Reactor
   var stage = Stage.queued
   /// Set when the command gets its channel.
   var deadline: ContinuousClock.Instant?
@@ -30,8 +31,9 @@ final class Command {
   /// Whether it was already moved to a new session once.
   var wasMoved = false
 
-  init(_ ticket: Ticket) {
+  init(_ ticket: Ticket, reactor: Reactor) {
     self.ticket = ticket
+    self.reactor = reactor
   }
 
   var isQueued: Bool { if case .queued = stage { true } else { false } }
@@ -40,7 +42,7 @@ final class Command {
 
   func finish(_ answer: Ticket.Answer) {
     stage = .done
-    ticket.answer(answer)
+    reactor.answer(ticket, answer)
   }
 
   func finish(_ channel: Channel, exit: CommandExit) {

@@ -16,8 +16,7 @@ extension CommandRequest {
   /// The request as sshd gets it. Read its result with `CommandResult.afterStart`.
   func forLoginShell(becoming other: OtherUser.Way?, isTrial: Bool = false) -> CommandRequest {
     var request = self
-    // The script has the mark in two parts, because a startup file may print the script.
-    request.command = "printf '\(startMark.dropLast())%s' \(startMark.suffix(1)) || exit\n\(script)"
+    request.command = printsStartMark + script
     request = other?.wrapping(request, isTrial: isTrial) ?? request
     request.command = loginShellLine(running: request.command, below: other?.words ?? [])
     request.outputLimit = min(max(0, outputLimit), .max - greetingLimit) + greetingLimit
@@ -26,6 +25,8 @@ extension CommandRequest {
 }
 
 private let startMark = "belay: the command starts:"
+/// The mark is in two parts, because a startup file may print the script.
+private let printsStartMark = "printf '\(startMark.dropLast())%s' \(startMark.suffix(1)) || exit\n"
 private let greetingLimit = 1 << 16
 
 extension CommandResult {
@@ -55,6 +56,7 @@ private func loginShellLine(running script: String, below program: [String]) -> 
   let shell = ["sh", "-c", #"IFS=$(echo; echo x); set -- "$*"; unset IFS; eval "$1""#, "belay"]
   let lines = Array(script.utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
   var line = Array("exec".utf8)
+  line.reserveCapacity(script.utf8.count * 2)
   for word in (program + shell).map({ ArraySlice($0.utf8) }) + lines { line.appendWord(word) }
   return String(decoding: line, as: UTF8.self)
 }
@@ -63,7 +65,7 @@ extension [UInt8] {
   /// Inside single quotes, fish reads `\` and tcsh reads `!`. So these stand outside, like the quote itself.
   fileprivate mutating func appendWord(_ word: ArraySlice<UInt8>) {
     let (quote, backslash) = (UInt8(ascii: "'"), UInt8(ascii: "\\"))
-    self += [UInt8(ascii: " "), quote]
+    append(" '" as StaticString)
     var isQuoted = true
     for byte in word {
       let isSpecial = byte == quote || byte == backslash || byte == UInt8(ascii: "!")

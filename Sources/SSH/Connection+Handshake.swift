@@ -144,7 +144,7 @@ extension Connection {
     }
     for command in exchange(&commands, with: []) {
       command.ticket.remedy = remedy
-      command.ticket.answer(.failure(failure))
+      command.finish(.failure(failure))
     }
     for node in exchange(&waitingNodes, with: []) {
       node.failHandshake(node.endpoint.failure(of: endpoint, failure), remedy: remedy)

@@ -84,8 +84,8 @@ final class Connection {
   // MARK: Called by the loop
 
   func submit(_ ticket: Ticket) {
-    if ticket.wasCancelled { return ticket.answer(.failure(endpoint.cancelled)) }
-    commands.append(Command(ticket))
+    if ticket.wasCancelled { return reactor.answer(ticket, .failure(endpoint.cancelled)) }
+    commands.append(Command(ticket, reactor: reactor))
     open()
     advanceCommands()
   }
@@ -98,7 +98,15 @@ final class Connection {
 
   /// Call this when the socket is ready.
   func wake() {
-    let descriptor = watched?.descriptor
+    let descriptor = bastion == nil ? watched?.descriptor : nil
+    // libssh writes each message by itself, and packets cost more CPU than anything except the key exchange.
+    if let descriptor { Socket.collectWrites(descriptor, true) }
+    defer {
+      if let descriptor, watched?.descriptor == descriptor {
+        Socket.collectWrites(descriptor, false)
+        Socket.acknowledgeQuickly(descriptor)
+      }
+    }
     switch phase {
     case .idle, .waiting, .resolving, .tunnelling: return
     case .dialling(let socket, let remaining, _): finishDial(socket, remaining)
@@ -107,9 +115,6 @@ final class Connection {
     case .askingAgent(let session, _):
       if session.pump() { settle(session) } else { failHandshake(hungUpWhileAskingAgent(session)) }
     case .ready: advanceCommands()
-    }
-    if let descriptor, bastion == nil, watched?.descriptor == descriptor {
-      Socket.acknowledgeQuickly(descriptor)
     }
   }
 

@@ -164,7 +164,7 @@ final class Credentials {
   func hostKeys(for endpoint: SSHEndpoint) throws(TransportFailure) -> [KnownHostKey] {
     let hosts = try hosts(of: endpoint)
     let keys = hosts.keys(for: endpoint.knownHostsName)
-    guard let name = endpoint.nameWithoutPort, keys.allSatisfy(\.isRevoked) else { return keys }
+    guard keys.allSatisfy(\.isRevoked), let name = endpoint.nameWithoutPort else { return keys }
     return keys
       + hosts.keys(for: name).map { key in
         var key = key

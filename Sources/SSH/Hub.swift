@@ -78,8 +78,10 @@ final class Hub {
   /// Whether one more connection can open. If no descriptor is free, this closes the connection that was idle for
   /// longest.
   private func hasRoom() -> Bool {
-    if nodes.count <= connectionLimit || nodes.count(where: \.isOpen) < connectionLimit { return true }
-    guard let idle = nodes.filter(\.isIdle).min(by: { $0.lastUse < $1.lastUse }) else { return false }
+    if nodes.count <= connectionLimit && further.isEmpty { return true }
+    let all = nodes + further.values.joined()
+    if all.count(where: \.isOpen) < connectionLimit { return true }
+    guard let idle = all.filter(\.isIdle).min(by: { $0.lastUse < $1.lastUse }) else { return false }
     idle.drop()
     return true
   }
@@ -108,5 +110,6 @@ final class Hub {
   private func close(reason: String) {
     for connection in connections { connection.close(reason: reason) }
     reactor.credentials.forget()
+    reactor.deliverAnswers()
   }
 }

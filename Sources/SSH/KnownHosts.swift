@@ -49,9 +49,9 @@ struct KnownHosts {
       var fields = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
       if fields.first?.hasPrefix("#") == true { continue }
       let marker = fields.first?.hasPrefix("@") == true ? fields.removeFirst() : nil
-      guard fields.count >= 3,
-        [nil, "@revoked", "@cert-authority"].contains(marker)
-      else { continue }
+      guard fields.count >= 3, marker == nil || marker == "@revoked" || marker == "@cert-authority" else {
+        continue
+      }
       let hosts = fields[0]
       let key = KnownHostKey(
         type: fields[1], base64: fields[2], isRevoked: marker == "@revoked", file: file, line: number)
@@ -60,10 +60,14 @@ struct KnownHosts {
         authorities.append(Line(hosts: hosts, key: key))
       } else if hosts.hasPrefix("|") {
         if let name = HashedName(hosts) { hashed.append((name, key)) }
-      } else if hosts.utf8.contains(where: "*?!".utf8.contains) {
+      } else if hosts.utf8.contains(where: {
+        $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "!")
+      }) {
         patterns.append(Line(hosts: hosts, key: key))
       } else {
-        for name in hosts.split(separator: ",") { named[name.lowercased(), default: []].append(key) }
+        for name in Array(hosts.utf8).split(separator: UInt8(ascii: ",")) {
+          named[hostName(name), default: []].append(key)
+        }
       }
     }
   }
@@ -87,13 +91,18 @@ struct KnownHosts {
     var isMatch = false
     for pattern in hosts.split(separator: ",") {
       if pattern.hasPrefix("!") {
-        if glob(pattern.dropFirst().lowercased(), name) { return false }
-      } else if glob(pattern.lowercased(), name) {
+        if glob(hostName(pattern.utf8.dropFirst()), name) { return false }
+      } else if glob(hostName(pattern.utf8), name) {
         isMatch = true
       }
     }
     return isMatch
   }
+}
+
+/// The name in lower case. As in OpenSSH, only ASCII letters have a case.
+func hostName(_ name: some Collection<UInt8>) -> String {
+  String(decoding: name.map { $0 &- UInt8(ascii: "A") < 26 ? $0 | 0x20 : $0 }, as: UTF8.self)
 }
 
 /// A pattern of OpenSSH. Only `*` and `?` are special: brackets enclose a host that has a port.

@@ -19,6 +19,9 @@ final class Reactor {
   /// Another connection to the same node that has a free channel. Nil if the node may have no more connections.
   var otherConnection: ((Connection) -> Connection?)?
 
+  /// Answers are delivered together, before the loop waits. Each one by itself would wake another thread.
+  private var answers: [(ticket: Ticket, answer: Ticket.Answer)] = []
+
   init(mailbox: Mailbox, poller: Poller, handshakeLimit: Int) {
     self.mailbox = mailbox
     self.poller = poller
@@ -27,6 +30,7 @@ final class Reactor {
 
   /// Waits for a ready connection, a message or a deadline. Then calls `wake` for each ready connection.
   func wait(wake: (Int) -> Void) {
+    deliverAnswers()
     let milliseconds = timeout()
     ready.removeAll(keepingCapacity: true)
     swap(&ready, &due)
@@ -43,6 +47,12 @@ final class Reactor {
   }
 
   static let mailboxToken = -1
+
+  func answer(_ ticket: Ticket, _ answer: Ticket.Answer) { answers.append((ticket, answer)) }
+
+  func deliverAnswers() {
+    for (ticket, answer) in exchange(&answers, with: []) { ticket.answer(answer) }
+  }
 
   func wakeAgain(_ connection: Int) {
     if due.last != connection { due.append(connection) }

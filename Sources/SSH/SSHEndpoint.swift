@@ -79,11 +79,11 @@ extension SSHEndpoint {
   /// The name to look up in known_hosts. As in ssh, an alias stands alone, and the port is part of the name only if it
   /// is not 22.
   var knownHostsName: String {
-    (hostKeyAlias ?? (port == 22 ? host : "[\(host)]:\(port)")).lowercased()
+    hostName((hostKeyAlias ?? (port == 22 ? host : "[\(host)]:\(port)")).utf8)
   }
 
   /// If known_hosts has no key for the host with its port, `ssh` also accepts a key for the host alone.
-  var nameWithoutPort: String? { hostKeyAlias == nil && port != 22 ? host.lowercased() : nil }
+  var nameWithoutPort: String? { hostKeyAlias == nil && port != 22 ? hostName(host.utf8) : nil }
 
   func failure(_ kind: TransportFailure.Kind, _ message: String, help: String? = nil) -> TransportFailure {
     TransportFailure(node: node, kind: kind, message: message, help: help)
