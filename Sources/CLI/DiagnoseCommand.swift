@@ -53,7 +53,7 @@ extension Command {
       try observation?.refuseIfUnreachable()
       let diagnosis = Diagnosis(
         planner: workspace.planner, transport: workspace.transport, observer: workspace.observer,
-        secrets: workspace.secrets.values)
+        secrets: workspace.secrets.values, atOnce: try arguments.forks())
       return try await diagnosis.report(on: observation)
     }
   }

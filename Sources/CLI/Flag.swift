@@ -27,7 +27,7 @@ struct Flag: Equatable, Sendable {
     name: "because", value: "TEXT",
     help: "your reason, for the journal")
   static let forks = Flag(
-    name: "forks", short: "f", value: "N", help: "work on at most N nodes at once (default 64)")
+    name: "forks", short: "f", value: "N", help: "run at most N commands at once (default 64)")
   static let timeout = Flag(
     name: "timeout", value: "DURATION", help: "how long connecting to a node may take (default 10s)")
   static let json = Flag(name: "json", help: "machine-readable output")

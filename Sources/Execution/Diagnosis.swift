@@ -8,10 +8,12 @@ package struct Diagnosis: Sendable {
   private let checker: StepChecker
 
   package init(
-    planner: Planner, transport: any CommandTransport, observer: Observer?, secrets: [String: Secret] = [:]
+    planner: Planner, transport: any CommandTransport, observer: Observer?, secrets: [String: Secret] = [:],
+    atOnce: Int = .max
   ) {
     self.planner = planner
-    checker = StepChecker(transport: transport, observer: observer, secrets: secrets)
+    checker = StepChecker(
+      transport: LimitedTransport(transport, atOnce: atOnce), observer: observer, secrets: secrets)
   }
 
   package struct StepReport: Sendable {

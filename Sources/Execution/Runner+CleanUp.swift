@@ -21,7 +21,7 @@ extension Runner {
         }
       }
     }
-    _ = await inParallel(commands.withoutRepetitions) { [transport = world.transport] in
+    _ = await inParallel(commands.withoutRepetitions, atMost: world.atOnce) { [transport = world.transport] in
       try? await transport.run(
         CommandRequest(node: $0.node, command: $0.command, timeout: .seconds(10), rootFor: $0.user))
     }

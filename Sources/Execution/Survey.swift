@@ -7,7 +7,7 @@ package import Transport
 /// results of diagnose steps that do not depend on an act.
 package struct Survey: Sendable {
   private let checker: StepChecker
-  /// On how many nodes a step may run at the same time.
+  /// How many commands may run at the same time.
   let atOnce: Int
 
   package init(
@@ -15,7 +15,9 @@ package struct Survey: Sendable {
     clock: any RunClock = SystemClock(), atOnce: Int = .max
   ) {
     self.atOnce = atOnce
-    checker = StepChecker(transport: transport, observer: observer, secrets: secrets, clock: clock)
+    checker = StepChecker(
+      transport: LimitedTransport(transport, atOnce: atOnce), observer: observer, secrets: secrets,
+      clock: clock)
   }
 
   var transport: any CommandTransport { checker.transport }
