@@ -98,8 +98,7 @@ struct Session: Sendable {
   /// Like `askLine`, but the terminal does not show the answer.
   func askHidden(_ question: String) -> String? {
     guard canAsk else { return nil }
-    write("\(question) ")
-    let line = StandardStream.readHiddenLine()
+    let line = StandardStream.readHiddenLine { write("\(question) ") }
     write("\n")
     return line
   }

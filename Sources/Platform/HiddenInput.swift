@@ -4,7 +4,7 @@ internal import Synchronization
 extension StandardStream {
   /// Reads a line from a terminal that does not show what is typed; nil at the end of the input, and after a signal. The
   /// terminal's settings are restored in any case. A run may be going on, and its own handling of signals stays.
-  package static func readHiddenLine() -> String? {
+  package static func readHiddenLine(after prompt: () -> Void) -> String? {
     var settings = termios()
     guard unsafe tcgetattr(input.rawValue, &settings) == 0 else { return nil }
     let shown = settings
@@ -16,6 +16,7 @@ extension StandardStream {
       isStopped.store(true, ordering: .releasing)
     }) {
       set(settings)
+      prompt()
       while !input.isReadable {
         if isStopped.load(ordering: .acquiring) { return nil }
         usleep(50_000)

@@ -1,4 +1,5 @@
 import Model
+import Synchronization
 import Transport
 
 /// Finds out how to run commands as another user on each node: with `sudo` or `doas`, or else with `su`.
@@ -48,14 +49,12 @@ actor OtherUser {
   typealias Deliver = @Sendable (CommandRequest) async throws(TransportFailure) -> CommandResult
   private typealias Search = Task<Result<Way, TransportFailure>, Never>
 
-  private let askPassword: @Sendable (String) async -> String?
-  /// By question. One answer is for all nodes.
-  private var passwords: [String: Task<String?, Never>] = [:]
+  private let passwords: Passwords
   private var searches: [NodeName: [String: Search]] = [:]
   /// Nodes that did not take the password. Some lock a login after three wrong ones.
   private var wrongPassword: [NodeName: [String: TransportFailure]] = [:]
 
-  init(password: @escaping @Sendable (String) async -> String?) { askPassword = password }
+  init(password: @escaping @Sendable (String) async -> String?) { passwords = Passwords(ask: password) }
 
   /// Found out once for each node and user.
   func way(
@@ -82,7 +81,7 @@ actor OtherUser {
   func forgetWays(on node: NodeName) { searches[node] = nil }
 
   private func find(
-    _ user: String, _ endpoint: SSHEndpoint, _ deliver: Deliver
+    _ user: String, _ endpoint: SSHEndpoint, _ deliver: @escaping Deliver
   ) async throws(TransportFailure) -> Way {
     let (login, other) = (printable(endpoint.user), printable(user))
     let sudoers = "add this line with `visudo`: \(login) ALL=(\(other)) NOPASSWD: ALL"
@@ -93,25 +92,40 @@ actor OtherUser {
       throw failure(
         refused, way, endpoint, help: "add this line with `visudo`: Defaults:\(login) !requiretty")
     }
+    let doas = Way(program: .doas, user: user)
+    guard let refusedByDoas = try await refusal(doas, endpoint, deliver) else { return doas }
     if refused.exit == .status(127) {
-      way.program = .doas
-      guard let result = try await refusal(way, endpoint, deliver) else { return way }
-      guard result.exit == .status(127) else {
+      guard refusedByDoas.exit == .status(127) else {
         throw failure(
-          result, way, endpoint, help: "add this line to /etc/doas.conf: permit nopass \(login) as \(other)")
+          refusedByDoas, doas, endpoint,
+          help: "add this line to /etc/doas.conf: permit nopass \(login) as \(other)")
       }
-      (way.program, refused) = (.su, result)
+      (way.program, refused) = (.su, refusedByDoas)
       (question, help) = ("password of \(other) on the nodes, for su:", "install sudo there, and \(sudoers)")
     }
-    let asking = passwords[question] ?? Task { [askPassword, question] in await askPassword(question) }
-    passwords[question] = asking
-    way.password = await asking.value
-    guard way.password != nil else {
-      throw failure(refused, way, endpoint, help: "set BELAY_SUDO_PASSWORD, or \(help)")
+    let program = way.program
+    let last = Mutex(refused)
+    let outcome = try await passwords.answer(question, on: endpoint.node) {
+      (password) throws(TransportFailure) in
+      let way = Way(program: program, user: user, password: password)
+      guard let result = try await self.refusal(way, endpoint, deliver) else { return .accepted(password) }
+      last.withLock { $0 = result }
+      // With these words, sudo does not refuse the password.
+      let rules = [Self.forbidden, "is not in the sudoers file", " run sudo on ", "unknown user"]
+      return rules.contains { result.stderr.text.contains($0) } ? .forbidden : .wrong
     }
-    guard let result = try await refusal(way, endpoint, deliver) else { return way }
-    let isForbidden = result.stderr.text.contains(Self.forbidden)
-    let failure = failure(result, way, endpoint, help: isForbidden ? help : "check the password, or \(help)")
+    switch outcome {
+    case .accepted(let password): return Way(program: program, user: user, password: password)
+    case .missing: throw failure(refused, way, endpoint, help: "set BELAY_SUDO_PASSWORD, or \(help)")
+    case .notTried(let nodes):
+      let others = nodes.map(\.rawValue).joined(separator: " and ")
+      throw endpoint.failure(
+        .authentication, "belay did not try the password on \(endpoint.node): it failed on \(others)",
+        help: "check the password, or \(help)")
+    case .wrong: help = "check the password, or \(help)"
+    case .forbidden: break
+    }
+    let failure = failure(last.withLock { $0 }, way, endpoint, help: help)
     wrongPassword[endpoint.node, default: [:]][user] = failure
     throw failure
   }

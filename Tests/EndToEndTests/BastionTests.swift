@@ -128,9 +128,12 @@ extension EndToEndTests.OnOneLab {
       belay.variables["BELAY_SUDO_PASSWORD"] = "wrong horse"
       let wrong = try await belay.run("plan", "add-node", "n4")
       #expect(wrong.exit == 10 && wrong.err.contains("check the password"), "\(wrong)")
-      let failures = try await lab.output(
-        "n1", "journalctl -q --no-pager | grep -c 'sudo:auth): authentication failure' || true")
-      #expect(failures == "1\n", "a login may be locked after three")
+      var failures = 0
+      for node in lab.nodes {
+        let log = try await lab.output(node.name, "journalctl -q --no-pager -t sudo")
+        failures += log.ranges(of: /sudo:auth\): authentication failure.*ruser=ops/).count
+      }
+      #expect(failures == 2, "a login may be locked after three")
       belay.variables["BELAY_SUDO_PASSWORD"] = "right horse"
       #expect(try await belay.run("add-node", "n4", "--yes").exit == 0)
       #expect(try await lab.memberList().count == 4)

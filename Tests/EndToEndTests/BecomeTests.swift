@@ -42,6 +42,15 @@ extension EndToEndTests.OnOneLab {
       belay.inventory = try belay.scratch.write(
         try FixtureFiles.read(lab.files.inventory).replacing("user: root", with: "user: ann\n  become: root"),
         to: "inventory.yaml")
+      // The pattern does not match itself.
+      let search =
+        "sh -c 'ps -ef; cat /proc/[0-9]*/environ' | grep -ac 'right hors[e]'; grep -rl 'right hors[e]' /var/lib/belay /tmp"
+      let typed = try await belay.atTerminal(
+        ["exec", "lab", "--", "\(search); id"], typing: "wrong horse\nright horse", at: "password for sudo")
+      #expect(
+        typed.exit == 0 && typed.says("uid=0") && typed.out.ranges(of: "wrong on n").count == 1, "\(typed)")
+      #expect(!typed.says("horse") && typed.out.contains(/\s0\s+uid=0/), "\(typed)")
+
       belay.variables["BELAY_SUDO_PASSWORD"] = "right horse"
       let run = try await belay.run(
         "run", try belay.scratch.write(Self.runbook, to: "rule.yaml"), "n5", "--yes")
@@ -62,6 +71,7 @@ extension EndToEndTests.OnOneLab {
           printf 'ann ALL=(root) ALL\\nDefaults timestamp_type=global\\n' > \(rules)
           echo 'right horse' | runuser -u ann -- sudo -S true 2>/dev/null
           """, says: "set BELAY_SUDO_PASSWORD")
+      try await expect(after: "echo 'permit nopass ann as root' > /etc/doas.conf", says: "uid=0")
       try await expect(
         after: "mv /usr/bin/sudo /root/ && : > /etc/doas.conf", says: "permit nopass ann as root")
       try await expect(after: "echo 'permit nopass ann as root' > /etc/doas.conf", says: "uid=0")

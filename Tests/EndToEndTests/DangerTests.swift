@@ -88,16 +88,19 @@ import Testing
 }
 
 extension BelayProgram {
-  /// As at a terminal, with everything typed ahead or after a while.
-  func atTerminal(_ words: [String], typing text: String, after wait: Duration = .zero) async throws -> Result
-  {
+  /// As at a terminal, with everything typed ahead, or when belay shows the prompt.
+  func atTerminal(_ words: [String], typing text: String, at prompt: String? = nil) async throws -> Result {
     func quoted(_ words: [String]) -> String {
       words.map { "'\($0.replacing("'", with: #"'\''"#))'" }.joined(separator: " ")
     }
-    let typed = "sleep \(wait.inSeconds); cat"
-    let script = quoted(["script", "-qec", quoted([Self.path] + words), "/dev/null"])
+    let wait = prompt.map {
+      "for _ in $(seq 500); do grep -qsF \(quoted([$0])) screen && break; sleep 0.1; done;"
+    }
+    let typed = "\(wait ?? "") cat"
+    let script = quoted(["script", "-qefc", quoted([Self.path] + words), "screen"])
     let result = try await Subprocess(
-      "sh", ["-c", "{ \(typed); } | \(script)"], environment: environment, directory: scratch.path,
+      "sh", ["-c", "{ \(typed); } | \(script); ended=$?; rm screen; exit $ended"], environment: environment,
+      directory: scratch.path,
       stdin: Array((text + "\n").utf8), outputLimit: 8 << 20, timeout: .seconds(60)
     ).run()
     var exit = -1

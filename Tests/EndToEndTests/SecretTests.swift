@@ -146,7 +146,7 @@ import Testing
   @Test func aPersonTypesItUnseen() async throws {
     let belay = try belay()
     let result = try await belay.atTerminal(
-      ["run", "./token.yaml", "--yes"], typing: Self.secret, after: .seconds(1))
+      ["run", "./token.yaml", "--yes"], typing: Self.secret, at: "the token of the cluster):")
     #expect(result.exit == 0 && result.out.contains("token (the token of the cluster):"), "\(result)")
     #expect(try await leaks(belay, result) == [])
   }
