@@ -32,6 +32,7 @@ struct StandInLab: SuiteTrait, TestScoping {
         kind: .machines,
         standIn: script, settings: settings))
     do {
+      try await lab.useSudo()
       try await Self.$current.withValue(lab) { try await function() }
     } catch {
       try await LabControl.down(directory: directory)
@@ -54,6 +55,24 @@ struct StandInCall: CustomStringConvertible {
 }
 
 extension LabDescription {
+  /// From now on belay logs in as a user who may only use sudo. The lab of etcd tests logins as root.
+  fileprivate func useSudo() async throws {
+    let key = try FixtureFiles.read(files.identity + ".pub")
+    for node in nodes {
+      _ = try await output(
+        node.name,
+        """
+        useradd --create-home --password '*' ops && install -d ~ops/.ssh && echo '\(key)' > ~ops/.ssh/authorized_keys &&
+          echo 'ops ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/ops &&
+          sed -i 's/^AllowUsers root$/& ops/' /etc/ssh/sshd_config && systemctl reload ssh
+        """)
+    }
+    let inventory = try FixtureFiles.read(files.inventory)
+    try #require(inventory.contains("  user: root\n"))
+    try FixtureFiles.write(
+      inventory.replacing("  user: root\n", with: "  user: ops\n  become: root\n"), to: files.inventory)
+  }
+
   /// Restores the initial settings and services of the nodes, the shared state, the faults and the log.
   func reset() async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
