@@ -26,7 +26,8 @@ extension Session {
     SSHTransport(
       endpoints: endpoints, handshakeLimit: try arguments.forks(),
       password: { question in terminal.withLock { _ in askSudoPassword(question) } },
-      passphrase: { file in terminal.withLock { _ in askHidden("passphrase of \(file):") } })
+      passphrase: { file in terminal.withLock { _ in askHidden("passphrase of \(file):") } },
+      tell: { say($0) })
   }
 }
 

@@ -94,10 +94,6 @@ extension SSHEndpoint {
     let host = ssh.host ?? node.address
     let written =
       ssh.connectTimeoutSeconds ?? config["connecttimeout"].flatMap(Double.init).flatMap { $0 > 0 ? $0 : nil }
-    // libssh cannot sign with a security key.
-    let isForClient =
-      config.needsClient || identities.contains(where: certificateNeedsClient)
-      || !identities.isEmpty && identities.allSatisfy { $0.hasSuffix("_sk") }
     self.init(
       node: node.name, host: config["hostname"] ?? host,
       port: ssh.port ?? config["port"].flatMap(Int.init) ?? 22,
@@ -110,6 +106,8 @@ extension SSHEndpoint {
     agentSocket = agent == "SSH_AUTH_SOCK" ? nil : agent.map(atHome)
     hostKeyAlias = config["hostkeyalias"]
     become = ssh.become
+    let isForClient =
+      config.needsClient || hasOnlySecurityKeys || identities.contains(where: certificateNeedsClient)
     client = ssh.client ?? (isForClient ? .openssh : nil)
     (clientArguments, clientConfig, clientHost) = (ssh.clientArguments, ssh.configFile, host)
     if let seconds = config["serveraliveinterval"].flatMap(Int.init), seconds > 0 {

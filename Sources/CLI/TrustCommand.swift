@@ -22,14 +22,16 @@ extension Command {
     let expected = Set(arguments.values(.fingerprint))
     var new: [ShownHostKey] = []
     var code = ExitCode.done
-    // Each question logs in to the bastion, and sshd begins to drop connections when 10 log in at once.
+    let transport = try session.transport(to: endpoints, arguments)
+    // A proxy command may log in to a bastion for each node, and sshd begins to drop connections when 10 log in at once.
     let answers = await inParallel(endpoints, atMost: 8) { endpoint in
       do throws(TransportFailure) {
-        return Result<ShownHostKey, TransportFailure>.success(try await endpoint.shownHostKey())
+        return Result<ShownHostKey, TransportFailure>.success(try await transport.hostKey(shownBy: endpoint))
       } catch {
         return .failure(error)
       }
     }
+    await transport.close()
     for answer in answers {
       switch answer {
       case .failure(let failure):

@@ -6,31 +6,35 @@ import Transport
 extension OpenSSHClient {
   /// A node behind a bastion is reached over the one connection to that bastion, which all such nodes share.
   func open(_ endpoint: SSHEndpoint, _ connection: Connection) async -> TransportFailure? {
-    guard let bastion = endpoint.bastion else { return await open(endpoint, connection, over: nil) }
     for isSecondTry in [false, true] {
-      let shared: Connection
-      do throws(TransportFailure) {
-        shared = try await connect(bastion)
-      } catch {
-        return endpoint.failure(throughBastion: error, help: error.help)
-      }
+      let shared: Connection?
+      do { shared = try await bastion(before: endpoint) } catch { return error }
       let failure = await open(endpoint, connection, over: shared)
-      if failure == nil || isSecondTry || Task.isCancelled { return failure }
-      if await control("check", shared.socket) { return failure }
+      guard let shared, let bastion = endpoint.bastion, failure != nil, !isSecondTry, !Task.isCancelled,
+        await !control("check", shared.socket)
+      else { return failure }
       forget(shared, of: bastion)
     }
     return nil
   }
 
-  private func open(
-    _ endpoint: SSHEndpoint, _ connection: Connection, over bastion: Connection?
-  ) async -> TransportFailure? {
-    // Without the shared connection, this `ssh` must not open one of its own.
-    let proxy = bastion.map {
-      ["-o", "ProxyCommand=ssh -F none -S \($0.socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"]
+  /// The connection to the node's last bastion. Nil if it has none.
+  func bastion(before endpoint: SSHEndpoint) async throws(TransportFailure) -> Connection? {
+    guard let bastion = endpoint.bastion else { return nil }
+    do {
+      return try await connect(bastion)
+    } catch {
+      throw endpoint.failure(throughBastion: error, help: error.help)
     }
+  }
+
+  private func open(
+    _ given: SSHEndpoint, _ connection: Connection, over bastion: Connection?
+  ) async -> TransportFailure? {
+    let own = given.isBastion ? await settings(of: given, connection) : nil
+    let endpoint = given.withKeys(of: own)
     func logIn(agent: String?) async -> Refusal? {
-      await logins.holdingOne { await self.logIn(endpoint, connection, proxy ?? [], agent: agent) }
+      await inTurn(endpoint) { await self.logIn(endpoint, connection, bastion?.asProxy ?? [], agent: agent) }
     }
     if let agent = await passphrases.agent(holdingOneOf: endpoint.identityFiles) {
       let failure = await logIn(agent: agent)?.failure
@@ -38,7 +42,7 @@ extension OpenSSHClient {
     }
     guard let refusal = await logIn(agent: nil) else { return nil }
     guard refusal.failure.kind == .authentication else { return refusal.failure }
-    if endpoint.isBastion, await borrow(for: endpoint, connection) { return nil }
+    if let theirs = own?["controlpath"], await borrow(theirs, as: connection) { return nil }
     guard let file = refusal.encryptedKey,
       let agent = await passphrases.agent(holding: file, in: Path.parent(of: connection.socket))
     else { return refusal.failure }
@@ -73,6 +77,8 @@ extension OpenSSHClient {
       let duration = ContinuousClock.now - start
       if result.isSuccess {
         longestLogin = max(longestLogin, duration)
+        // A new login would need another touch, perhaps in the middle of a rollback.
+        if endpoint.hasOnlySecurityKeys { keepOpen(connection) }
         return nil
       }
       if result.exit == .cancelled { return closed }
@@ -104,12 +110,23 @@ extension OpenSSHClient {
   ///
   /// belay cannot tell for certain where that connection leads. So this is only for bastions: the host key of the node behind
   /// it is checked all the same.
-  private func borrow(for bastion: SSHEndpoint, _ connection: Connection) async -> Bool {
-    let settings = try? await ssh(
-      ["-G", "-F", connection.config] + bastion.clientCall, timeout: .seconds(20))
-    guard let theirs = ClientConfig(settings?.stdout.text ?? "")["controlpath"],
-      await control("check", theirs)
-    else { return false }
-    return (try? makeSymbolicLink(connection.socket, to: theirs)) != nil
+  private func borrow(_ theirs: String, as connection: Connection) async -> Bool {
+    await control("check", theirs) && (try? makeSymbolicLink(connection.socket, to: theirs)) != nil
+  }
+
+  private func settings(of bastion: SSHEndpoint, _ connection: Connection) async -> ClientConfig {
+    let result = try? await ssh(["-G", "-F", connection.config] + bastion.clientCall, timeout: .seconds(20))
+    return ClientConfig(result?.stdout.text ?? "")
+  }
+}
+
+extension SSHEndpoint {
+  /// A bastion has keys of its own in ssh_config.
+  fileprivate func withKeys(of config: ClientConfig?) -> SSHEndpoint {
+    var endpoint = self
+    if let files = config?.all("identityfile") {
+      endpoint.identityFiles = files.map(expandingHome).filter { fileKind($0) == .file }
+    }
+    return endpoint
   }
 }

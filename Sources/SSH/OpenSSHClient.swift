@@ -15,8 +15,13 @@ actor OpenSSHClient {
   private var unreachable: Set<NodeName> = []
   var longestLogin = Duration.zero
   let passphrases: Passphrases
-  /// sshd begins to drop connections when 10 log in at once.
-  let logins = Slots(8)
+  private let tell: @Sendable (String) -> Void
+  private let logins: Slots
+  /// A proxy command may log in to the same bastion for each node, and sshd begins to drop connections when 10 log in at
+  /// once.
+  private let newLogins = Slots(8)
+  /// A security key signs for one login at a time.
+  private let securityKey = Slots(1)
   /// Each `ssh` needs six descriptors to start.
   private lazy var processes = Slots(DescriptorRoom(connections: 6 * 4096).connections / 6)
 
@@ -26,9 +31,17 @@ actor OpenSSHClient {
 
     /// Beside the socket.
     var config: String { socket + ".config" }
+    /// The arguments for an `ssh` that reaches its node over this connection. Without the connection, it fails.
+    var asProxy: [String] {
+      ["-o", "ProxyCommand=ssh -F none -S \(socket) -o ProxyCommand=false -W \"[%h]:%p\" bastion"]
+    }
   }
 
-  init(passphrases: Passphrases) { self.passphrases = passphrases }
+  init(passphrases: Passphrases, loginLimit: Int, tell: @escaping @Sendable (String) -> Void) {
+    self.passphrases = passphrases
+    self.tell = tell
+    logins = Slots(loginLimit)
+  }
 
   /// Settings that win over the user's. As a file, and not as arguments, they hold for each bastion too.
   static let rules = """
@@ -98,6 +111,27 @@ actor OpenSSHClient {
 
   func logIn(to endpoint: SSHEndpoint) async throws(TransportFailure) { _ = try await connect(endpoint) }
 
+  /// Waits until one more login may begin. A login that takes over 1 s may be waiting for a dead node, so the next one begins.
+  func inTurn<Answer>(_ endpoint: SSHEndpoint, _ logIn: () async -> Answer) async -> Answer {
+    guard endpoint.hasOnlySecurityKeys, !unreachable.contains(endpoint.node) else {
+      return await logins.holdingOne { await newLogins.holdingOne(atMost: .seconds(1), logIn) }
+    }
+    return await securityKey.holdingOne {
+      // Without a terminal, `ssh` prints no prompt.
+      if !Task.isCancelled { tell("touch your security key to log in to \(endpoint.host)") }
+      return await logIn()
+    }
+  }
+
+  /// Uses the connection now and then, until it is closed. So it stays open while belay runs, but not after a crash.
+  func keepOpen(_ connection: Connection) {
+    Task { [weak self] in
+      repeat {
+        try? await Task.sleep(for: .seconds(20))
+      } while await self?.control("check", connection.socket) == true
+    }
+  }
+
   /// A login through a bastion may take longer than an unreachable node is given. So the login goes on, and a later command
   /// finds it done.
   func connect(_ endpoint: SSHEndpoint) async throws(TransportFailure) -> Connection {
@@ -114,11 +148,7 @@ actor OpenSSHClient {
 
   private func begin(_ endpoint: SSHEndpoint) throws(TransportFailure) -> Connection {
     do {
-      // The path of a socket may have 107 characters at most, so this cannot lie in the working directory.
-      let directory = directory ?? "/tmp/belay-ssh-\(randomHex(digits: 16))"
-      if self.directory == nil { try makeDirectory(directory) }
-      self.directory = directory
-      let socket = Path.join(directory, randomHex(digits: 8))
+      let socket = try newPath()
       var connection = Connection(socket: socket, opening: Task { nil })
       try replaceFile(connection.config, with: Array(endpoint.clientRules.utf8))
       connection.opening = Task { [connection] in
@@ -140,6 +170,15 @@ actor OpenSSHClient {
     } catch {
       throw endpoint.failure(.broken, "cannot prepare a connection of ssh: \(error)")
     }
+  }
+
+  /// An unused name in a private directory.
+  func newPath() throws -> String {
+    // The path of a socket may have 107 characters at most, so this cannot lie in the working directory.
+    let directory = directory ?? "/tmp/belay-ssh-\(randomHex(digits: 16))"
+    if self.directory == nil { try makeDirectory(directory) }
+    self.directory = directory
+    return Path.join(directory, randomHex(digits: 8))
   }
 
   /// Another task may have opened a new connection since.

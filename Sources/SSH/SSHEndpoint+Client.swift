@@ -18,6 +18,11 @@ extension SSHEndpoint {
     return bastion
   }
 
+  /// `ssh-keygen` gives such keys names that end in `_sk`. libssh cannot sign with them.
+  package var hasOnlySecurityKeys: Bool {
+    !identityFiles.isEmpty && identityFiles.allSatisfy { $0.hasSuffix("_sk") }
+  }
+
   var connectionName: String { "\(connectionNumber) \(node)" }
 
   /// The arguments that name the node to the OpenSSH client.

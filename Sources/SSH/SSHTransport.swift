@@ -26,16 +26,18 @@ package final class SSHTransport: CommandTransport {
 
   /// - Parameters:
   ///   - handshakeLimit: How many nodes may be connecting at the same time.
-  ///   - password: Shows a prompt, and returns the password for `sudo` or `su`. Called once for each prompt, and only if
-  ///     a node needs the password.
+  ///   - password: Shows a prompt, and returns the password for `sudo` or `su`. Called only if a node needs the password,
+  ///     and again if the first node refuses it.
   ///   - passphrase: Asks for the passphrase of a key file. Called only if the node accepts this key, and no other worked.
+  ///   - tell: Shows a line to the operator.
   package init(
     endpoints: [SSHEndpoint], handshakeLimit: Int = 64,
     password: @escaping @Sendable (String) async -> String? = { _ in nil },
-    passphrase: @escaping @Sendable (String) async -> String? = { _ in nil }
+    passphrase: @escaping @Sendable (String) async -> String? = { _ in nil },
+    tell: @escaping @Sendable (String) -> Void = { _ in }
   ) {
     passphrases = Passphrases(ask: passphrase)
-    openSSH = OpenSSHClient(passphrases: passphrases)
+    openSSH = OpenSSHClient(passphrases: passphrases, loginLimit: handshakeLimit, tell: tell)
     otherUser = OtherUser(password: password)
     ordered = endpoints
     self.endpoints = Dictionary(endpoints.map { ($0.node, $0) }, uniquingKeysWith: { first, _ in first })
@@ -101,6 +103,13 @@ package final class SSHTransport: CommandTransport {
     }
   }
 
+  /// Does not log in to the node, only to the bastions on the way.
+  package func hostKey(shownBy endpoint: SSHEndpoint) async throws(TransportFailure) -> ShownHostKey {
+    try await retries.run(on: endpoint.node) { () throws(TransportFailure) in
+      try await openSSH.hostKey(shownBy: endpoint)
+    }
+  }
+
   private func deliver(
     _ request: CommandRequest, to endpoint: SSHEndpoint
   ) async throws(TransportFailure) -> CommandResult {
@@ -117,7 +126,8 @@ package final class SSHTransport: CommandTransport {
       try await openSSH.logIn(to: endpoint)
     } catch {
       if error.mayBeOverloaded { throw error }
-      if error.kind != .cancelled { choose(.libssh, for: endpoint) }
+      // The node may answer next time.
+      if ![.cancelled, .timeout, .unreachable].contains(error.kind) { choose(.libssh, for: endpoint) }
       throw failure.also(error)
     }
     choose(.openssh, for: endpoint)

@@ -97,6 +97,25 @@ import Transport
     #expect(endpoint.client == nil, "libssh first")
   }
 
+  @Test func theInventoryWinsOverSSHConfig() async throws {
+    let ssh = "user: bob, port: 24, identity: /own, known_hosts: /own_hosts, connect_timeout: 3s"
+    let own = try await endpoint("db1", config: try writeConfig(), ssh: ssh)
+    #expect(own.user == "bob" && own.port == 24 && own.connectTimeout == .seconds(3))
+    #expect(
+      own.identityFiles == ["/own"] && own.knownHostsFiles == ["/own_hosts"] && own.host == "db1.example.com")
+  }
+
+  @Test func agentKeepaliveAndGlobalHostsComeFromSSHConfig() async throws {
+    let lines = [
+      "IdentityAgent /agent", "ServerAliveInterval 4", "UserKnownHostsFile /mine",
+      "GlobalKnownHostsFile /all",
+    ]
+    let found = try await endpoint(
+      "db1", config: try scratch.write(lines.joined(separator: "\n"), to: "config"))
+    #expect(found.useAgent && found.agentSocket == "/agent" && found.keepalive == .seconds(4))
+    #expect(found.knownHostsFiles == ["/mine", "/all"] && found.client == nil)
+  }
+
   /// belay calls `ssh` once for all nodes with the same settings. This must not change their endpoints.
   @Test func manyNodesAreAskedForAtOnce() async throws {
     let included = try scratch.write("Host db2? !db24\n  User inner\n", to: "included")

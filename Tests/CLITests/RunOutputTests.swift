@@ -74,6 +74,7 @@ import Testing
     try replaceFile(bench.journal(journals[1]) + ".copy", with: [])
     let shown = try JSONReader.parse(try await bench.bench.belay("show", "last", "--json").out)
     #expect(shown["run"]?.stringValue.map { journals[0].hasPrefix($0) } == true, "\(shown)")
+    #expect(shown["exit"] == 0, "\(shown)")
   }
 
   @Test func aRunIsShownAsAPageToo() async throws {

@@ -103,7 +103,7 @@ extension SSHTests {
           old + "@cert-authority * " + FixtureFiles.read(signer + ".pub"), to: server.knownHostsFile)
         let transport = SSHTransport(endpoints: [endpoint])
         #expect(((try? await transport.run("echo in"))?.stdout.text == "in\n") == isRight)
-        #expect(try await (endpoint.shownHostKey().standing == .certified) == isRight)
+        #expect(try await (transport.hostKey(shownBy: endpoint).standing == .certified) == isRight)
         await transport.close()
       }
     }

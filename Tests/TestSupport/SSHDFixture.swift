@@ -15,6 +15,7 @@ package final class SSHDFixture: Sendable {
 
   private let hostKeyTypes: [String]
   private let settings: [String]
+  private let wrapper: [String]
   private let servers = Mutex<[pid_t]>([])
 
   /// Why the fixture cannot run here; nil if it can.
@@ -28,10 +29,11 @@ package final class SSHDFixture: Sendable {
   package static let sshKeygen = "/usr/bin/ssh-keygen"
 
   /// Starts the servers. Without a `network`, such as `127.0.0`, they get random loopback addresses, which other tests
-  /// are unlikely to use. `settings` are lines of sshd_config that override the fixture's own.
+  /// are unlikely to use. `settings` are lines of sshd_config that override the fixture's own. `wrapper` is a
+  /// command that starts sshd, such as `env` with variables.
   package init(
     addressCount: Int = 1, network: String? = nil, hostKeyTypes: [String] = ["ed25519"],
-    settings: [String] = []
+    settings: [String] = [], below wrapper: [String] = []
   ) throws {
     directory = try FixtureFiles.makeDirectory()
     let network = network ?? "127.\(Int.random(in: 16...250)).\(Int.random(in: 0...255))"
@@ -40,6 +42,7 @@ package final class SSHDFixture: Sendable {
     user = FixtureFiles.currentUser()
     self.hostKeyTypes = hostKeyTypes
     self.settings = settings
+    self.wrapper = wrapper
     // sshd needs this directory if root runs it. Its service would have created it.
     if geteuid() == 0 { unsafe mkdir("/run/sshd", 0o755) }
     for type in hostKeyTypes { try replaceHostKey(type) }
@@ -104,7 +107,7 @@ package final class SSHDFixture: Sendable {
       unsafe unlink(log)
       let file = "\(directory)/sshd\(number).conf"
       try FixtureFiles.write(configuration(group), to: file)
-      let server = try FixtureProcess.spawn([SSHDFixture.sshd, "-D", "-f", file, "-E", log])
+      let server = try FixtureProcess.spawn(wrapper + [SSHDFixture.sshd, "-D", "-f", file, "-E", log])
       servers.withLock { $0.append(server) }
       try awaitListening(log, count: group.count)
     }
