@@ -23,6 +23,7 @@ FACTOR_MAX = 2  # belay's cost, as a ratio to the minimal C program
 MANY_FACTOR_MAX = 1.2  # the same for 200 nodes, where fixed costs matter less
 CONFIG_FACTOR_MAX = 1.1  # its CPU with an ssh_config, as a ratio to that without
 HASHED_FACTOR_MAX = 1.25  # its CPU with hashed names in known_hosts, as a ratio to that with plain names
+NODE_KIB_MAX = 50  # the memory for each further node of a large fleet
 FAR_PLAN_SECONDS_MAX = 1.3  # what `belay plan add-node` may take with a round trip of 100 ms
 FAR_ADDED_SECONDS_MAX = 2.5  # what that round trip may add to `belay add-node`
 CHECK_MIB_MAX = 100  # peak memory of `belay check` for the largest workspace
@@ -59,13 +60,18 @@ def connect(tables):
 
 def fleet(tables):
     (more, small), (most, large) = ((count, table["belay plan"]["resident_mib_max"]) for count, table in tables.items())
-    return [], [f"belay keeps its connections open. Each further node costs {(large - small) * 1024 / (most - more):.0f} KiB.",
-                *fan_out_tables(tables)]
+    each = (large - small) * 1024 / (most - more)
+    return [
+        {"sentence": f"Each further node costs {each:.0f} KiB, and may cost {NODE_KIB_MAX}.", "kept": each <= NODE_KIB_MAX},
+    ], ["belay keeps its connections open.", *fan_out_tables(tables)]
 
 
 def bastion(count, table):
-    return [], [f"One command on each of {count} nodes, with the same ssh_config. belay logs in to the bastion once, `ssh` for each node.",
-                "", *cost_table(table)]
+    ratio = table["belay plan"]["wall_median"] / table["ssh -J (curve25519)"]["wall_median"]
+    return [
+        {"sentence": f"belay takes {ratio:.2f} × the time of `ssh -J`, and may take as long.", "kept": ratio <= 1},
+    ], [f"One command on each of {count} nodes, with the same ssh_config. belay logs in to the bastion once, `ssh` for each node.",
+        "", *cost_table(table)]
 
 
 def peers(tables, starts):
