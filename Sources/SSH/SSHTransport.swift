@@ -27,7 +27,7 @@ package final class SSHTransport: CommandTransport {
   /// - Parameters:
   ///   - handshakeLimit: How many nodes may be connecting at the same time.
   ///   - password: Shows a prompt, and returns the password for `sudo` or `su`. Called only if a node needs the password,
-  ///     and again if the first node refuses it.
+  ///     and again if a node refuses it before two have accepted it.
   ///   - passphrase: Asks for the passphrase of a key file. Called only if the node accepts this key, and no other worked.
   ///   - tell: Shows a line to the operator.
   package init(

@@ -6,7 +6,7 @@ import Transport
 @testable import SSH
 
 @Suite struct PasswordsTests {
-  /// What the operator types, the passwords of five nodes, how many nodes accept, and how many wrong passwords they see.
+  /// Each row has the operator's answers, the passwords of five nodes, and the numbers of accepted and wrong tries.
   /// The last answer repeats, like that of `BELAY_SUDO_PASSWORD`.
   static let table: [(typed: [String?], right: String, accepted: Int, wrong: Int)] = [
     (["a"], "aaaaa", 5, 0),
