@@ -67,9 +67,8 @@ let package = Package(
     module(
       "NodeScripts", ["Model"],
       texts: [
-        "checkup", "file", "limit", "lock", "measured", "move", "path", "receipt", "record", "service",
-        "state",
-        "user", "wipe",
+        "checkup", "file", "limit", "lock", "measured", "move", "path", "port", "receipt", "record",
+        "service", "state", "user", "wipe",
       ].map { "\($0).sh" }),
     module("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
     module("Lint", ["Model", "Expressions", "YAML", "Acts"]),

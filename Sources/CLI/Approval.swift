@@ -50,7 +50,7 @@ struct Approvals: Sendable {
     while await !isStopping() {
       if let deadline, clock.now >= deadline {
         session.endQuestion()
-        return .denied(by: "nobody", why: "there was no answer within \(question.withinSeconds ?? 0) s")
+        return .denied(by: "the operator", why: "there was no answer within \(question.withinSeconds ?? 0) s")
       }
       // Do not block in `readLine`: Ctrl-C must still work.
       guard StandardStream.input.isReadable else {

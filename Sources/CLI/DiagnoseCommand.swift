@@ -30,13 +30,14 @@ extension Command {
           help: "`belay runbooks` lists them")
       }
     }
-    var isSerious = false
+    var (isSerious, isComplete) = (false, true)
     for runbook in runbooks {
       let report = try await diagnosis(runbook, arguments, session)
       session.print(arguments.has(.json) ? report.json : report.text(paint: session.outputPaint))
       isSerious = isSerious || report.findings.contains { $0.severity != .info }
+      isComplete = isComplete && report.unchecked.isEmpty
     }
-    return isSerious ? .refused : .done
+    return isSerious ? .refused : isComplete ? .done : .unreachable
   }
 
   private static func diagnosis(_ runbook: String, _ arguments: Arguments, _ session: Session) async throws

@@ -49,6 +49,7 @@ struct Flag: Equatable, Sendable {
   static let detailedExitCode = Flag(
     name: "detailed-exitcode", help: "exit with 20 when there are changes to make")
   static let with = Flag(name: "with", value: "NODE", help: "the replacement node")
+  static let to = Flag(name: "to", value: "NODE", help: "the new leader")
   static let rehearse = Flag(
     name: "rehearse-failure", value: "STEP[:before|at|after]",
     help: "make this act fail on purpose, to test its rollback (for a lab)")

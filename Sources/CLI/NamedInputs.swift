@@ -15,7 +15,7 @@ struct NamedInputs {
 
   init(_ arguments: Arguments) throws {
     positionals = arguments.positionals + arguments.values(.with)
-    set = try arguments.values(.set).map { pair in
+    set = try (arguments.values(.set) + arguments.values(.to).map { "to=\($0)" }).map { pair in
       let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2, !parts[0].isEmpty else {
         throw UsageError("--set takes NAME=VALUE, not \"\(pair)\"")
@@ -58,6 +58,8 @@ struct NamedInputs {
         continue
       }
       guard let text = texts[input.name] else {
+        // The workspace asks the cluster for its leader.
+        if input.mustLead { continue }
         let isWord = input.type.isPositional || input.type.isChoice
         throw UsageError(
           "\(runbook.name) needs \(input.name): \(input.help) "
@@ -72,7 +74,8 @@ struct NamedInputs {
   private func words(for runbook: Runbook, _ cluster: Cluster?) throws -> [String: String] {
     var words = positionals
     let inputs = runbook.inputs.filter { input in
-      (input.type.isPositional || input.type.isChoice) && !input.isOptional && given(input.name) == nil
+      (input.type.isPositional || input.type.isChoice) && (!input.isOptional || input.name == runbook.lost)
+        && given(input.name) == nil
         && (input.type != .cluster || words.contains { $0 == cluster?.name.rawValue })
     }
     guard words.count <= inputs.count else { throw tooMany(words, for: inputs, of: runbook, cluster) }

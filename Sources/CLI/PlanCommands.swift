@@ -6,7 +6,7 @@ import Planning
 
 extension Command {
   static let planning: [Flag] = [
-    .inventory, .set, .limit, .with, .forks, .timeout, .json,
+    .inventory, .set, .limit, .with, .to, .forks, .timeout, .json,
   ]
 
   static let plan = Command(

@@ -135,7 +135,7 @@ extension Workspace {
         exitNow(ExitCode.interrupted.rawValue)
       }
       session.endQuestion()
-      session.say("\(signal): \(choice.promise)")
+      session.say("\(signal): \(choice.promise(for: plan))")
       Task { await choice.apply(to: runner, "stopped by \(signal)") }
     }
     defer { SignalWatch.stopHandling() }

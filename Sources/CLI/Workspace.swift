@@ -56,6 +56,24 @@ struct Workspace: Sendable {
     dependencies = try (cluster?.depends ?? []).map { try Self.cluster($0.value, stillIn: inventory?.value) }
     planner.approval = try PlanApproval.asked(arguments, by: cluster?.approvals)
     planner.overrides = try Workspace.overrides(of: runbook.system, arguments)
+    for input in runbook.runbook.inputs where input.mustLead && inputs[input.name] == nil {
+      planner.inputs[input.name] = .node(try await leader())
+    }
+  }
+
+  private func leader() async throws -> NodeName {
+    let observation = await observer?.observeSettled(within: .seconds(3))
+    let leaders = observation?.membership?.members.filter(\.leads).compactMap(\.node) ?? []
+    if leaders.count == 1 { return leaders[0] }
+    await transport.close()
+    try observation?.refuseIfUnreachable()
+    guard leaders.isEmpty else {
+      throw Stop(.usage, "this cluster has several leaders", help: "name one of them: \(leaders.commaList)")
+    }
+    let why =
+      observation?.membership == nil
+      ? Observation.reasonForNoMembership(observation) : "the cluster has no leader"
+    throw Stop(.refused, "refused, nothing was changed: \(why)", help: "`belay status` shows each member")
   }
 
   /// Loads the files of a saved plan again.

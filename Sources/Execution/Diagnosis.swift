@@ -26,6 +26,8 @@ package struct Diagnosis: Sendable {
       package var loop: LoopBinding?
       package var problem: String?
       package var out: Value.Object
+      /// Whether the check could not run. Then `problem` says nothing about the cluster.
+      package var isUnchecked = false
     }
 
     package var problem: String? { answers.lazy.compactMap(\.problem).first }
@@ -37,6 +39,8 @@ package struct Diagnosis: Sendable {
     package var observation: Observation?
     package var steps: [StepReport]
     package var findings: [FoundProblem]
+    /// What belay could not check, each with its reason.
+    package var unchecked: [String] = []
   }
 
   package func report(on observation: Observation?) async throws -> Report {
@@ -59,9 +63,10 @@ package struct Diagnosis: Sendable {
       }
     }
     let steps = order.compactMap { done[$0] }
+    let judge = FindingJudge(planner: planner, observation: observation, steps: steps)
     return Report(
       runbook: planner.runbook.name, cluster: planner.cluster?.name, observation: observation, steps: steps,
-      findings: FindingJudge(planner: planner, observation: observation, steps: steps).findings())
+      findings: judge.findings(), unchecked: judge.unchecked)
   }
 
   private func run(_ step: PlannedStep, in scope: Scope) async -> StepReport {
@@ -71,7 +76,8 @@ package struct Diagnosis: Sendable {
       scope.now = attempt.observation ?? scope.now
       return StepReport.Answer(
         node: scope.node(at: task.place), loop: task.loop,
-        problem: attempt.outcome == .done ? nil : attempt.reason, out: attempt.output.out)
+        problem: attempt.outcome == .done ? nil : attempt.reason, out: attempt.output.out,
+        isUnchecked: attempt.outcome != .done && !attempt.isDenied)
     }
     return StepReport(step: step, answers: answers)
   }

@@ -23,10 +23,16 @@ struct FindingJudge {
   func findings() -> [FoundProblem] {
     let scope = scope
     let shared = scope.bindings
-    return missingMembers
-      + planner.runbook.findings.flatMap { finding -> [FoundProblem] in
+    var hopeful = scope
+    hopeful.now?.membership = observation?.membership?.ifUnknownMembersServe
+    let ifAllServe = hopeful.now == scope.now ? nil : hopeful.bindings
+    return missingMembers + unsupportedFeatures(shared)
+      + planner.runbook.findings.filter(canBeJudged).flatMap { finding -> [FoundProblem] in
         do throws(QueryError) {
-          return try items(of: finding, shared).prefix(Self.limit).map { item in
+          // A member that belay could not ask is not a finding about the cluster, and causes none.
+          if let ifAllServe, (try? items(of: finding, ifAllServe)) == [] { return [] }
+          let items = try items(of: finding, shared).filter { $0["health"] != "unknown" }
+          return items.prefix(Self.limit).map { item in
             found(finding, about: item, in: scope, shared)
           }
         } catch {
@@ -38,6 +44,43 @@ struct FindingJudge {
           ]
         }
       }
+  }
+
+  /// Nodes and steps that gave no answer. A node that is known to be down explains its own steps.
+  var unchecked: [String] {
+    let reports = observation?.unchecked ?? []
+    let explained = Set(
+      reports.map(\.node) + (observation?.reports ?? []).filter { $0.state == .down }.map(\.node))
+    let strangers = (observation?.membership?.members ?? []).filter {
+      $0.health == .unknown && $0.node == nil
+    }
+    return reports.map { "\($0.node): \($0.why ?? "no answer")" }
+      + strangers.map { "\($0.label): this member is not in the inventory" }
+      + steps.compactMap { report in
+        let open = report.answers.filter { $0.isUnchecked && !($0.node.map(explained.contains) ?? false) }
+        let nodes = open.compactMap(\.node?.rawValue).withoutRepetitions.joined(separator: ", ")
+        return open.isEmpty
+          ? nil : "\(report.step.id)\(nodes.isEmpty ? "" : " on \(nodes)"): \(report.step.title)"
+      }
+  }
+
+  /// Without agreed members, `$cluster` looks like an outage. It is one only if the nodes that belay can ask say so.
+  private func canBeJudged(_ finding: Finding) -> Bool {
+    guard let observation, observation.membership == nil, !observation.unchecked.isEmpty else { return true }
+    let states = Set(observation.reports.filter { $0.isSpare != true }.map(\.state))
+    if states.contains(.down), states.isDisjoint(with: [.unknown, .serves]) { return true }
+    let uses = (try? Query.compile(finding.when.text))?.variables.filter { $0.name == "cluster" } ?? []
+    return uses.isEmpty || uses.contains { $0.path.first == "unknown" || $0.path.first == "nodes" }
+  }
+
+  private func unsupportedFeatures(_ bindings: [String: Value]) -> [FoundProblem] {
+    (planner.system?.unsupported ?? []).compactMap { feature in
+      let seen = try? Query.compile(feature.sightings).firstValue(.null, bindings).arrayValue
+      guard let seen, !seen.isEmpty else { return nil }
+      return FoundProblem(
+        name: feature.name, severity: .info, means: feature.means.text, evidence: seen.compactMap(\.asText),
+        mend: nil)
+    }
   }
 
   /// Reported for every system: queries over the members that exist cannot notice a missing one.

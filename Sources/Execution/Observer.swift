@@ -17,6 +17,7 @@ package struct Observer: Sendable {
   private var changes = MembershipChanges()
   /// Decides whether a rollback has restored the cluster.
   let comparison: RestorationJudge
+  let liveness: LivenessProbe
 
   package init(
     system: ClusterSystem, cluster: Cluster, nodes: [NodeName: Value.Object], transport: any CommandTransport,
@@ -31,6 +32,7 @@ package struct Observer: Sendable {
     view = try Query.compile(system.observe.view.text)
     identify = try Query.compile(system.observe.identify.text)
     comparison = try RestorationJudge(system.observe.compare)
+    liveness = LivenessProbe(rules: system.observe, nodes: nodes, transport: transport)
   }
 
   /// For a run that adds or removes members itself: the inventory does not have these changes yet.
@@ -52,7 +54,14 @@ package struct Observer: Sendable {
     let others = lists.isEmpty ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
     reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
     reports += await ask(others.subtracting(first.map(\.node)).sorted())
+    for index in reports.indices where !members.contains(reports[index].node) {
+      reports[index].isSpare = true
+    }
     var observation = agree(reports.sorted { $0.node < $1.node }, voting: system.voting)
+    if system.observe.port != nil, !observation.unchecked.isEmpty {
+      observation = agree(
+        await liveness.settling(observation).sorted { $0.node < $1.node }, voting: system.voting)
+    }
     observation.noteAbsent(of: expected, except: changes, listsDead: system.observe.listsDead)
     return observation
   }
@@ -73,29 +82,42 @@ package struct Observer: Sendable {
   }
 
   private func ask(_ nodes: [NodeName]) async -> [NodeReport] {
-    await inParallel(nodes) { NodeReport(node: $0, answer: await ask($0)) }.sorted { $0.node < $1.node }
+    await inParallel(nodes) { await ask($0) }.sorted { $0.node < $1.node }
   }
 
-  private func ask(_ node: NodeName) async -> NodeReport.Answer {
+  private func ask(_ node: NodeName) async -> NodeReport {
     do {
       let answers = try await inParallel(questions) { try await answer(to: $0.rule, $0.template, from: node) }
-      return read(answers, of: node)
+      var report = read(answers, of: node)
+      if report.state == .unknown { report.down = await liveness.reasonToCallStopped(node) }
+      return report
     } catch {
       let failure = error as? TransportFailure
-      return .unreachable(why: failure?.message ?? "\(error)", help: failure?.help)
+      return NodeReport(
+        node: node, answer: .unreachable(why: failure?.message ?? "\(error)", help: failure?.help))
     }
   }
 
-  private func read(_ answers: [Answer], of node: NodeName) -> NodeReport.Answer {
+  private func read(_ answers: [Answer], of node: NodeName) -> NodeReport {
+    let failures = answers.sorted { $0.question < $1.question }.compactMap(\.problem)
+    let more =
+      failures.count > 1 ? "; \(failures.count - 1) more of its \(questions.count) questions failed" : ""
+    let failure = failures.first.map { $0 + more }
     var reason = "its answers make no view of the cluster"
     do {
       let input = Value.Object(answers.map { ($0.question, $0.value) })
-      var reading = ViewReading(
-        try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])]), system.voting)
+      let value = try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])])
+      let down = value["down"]?.stringValue
+      if let down, value["self"] == nil { return NodeReport(node: node, answer: .noView(down), down: down) }
+      var reading = ViewReading(value, system.voting)
       if var view = reading.memberView(of: node, identifying: self.node(of:)) {
         let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
         if !problems.isEmpty { view.problems = problems }
-        return .view(view)
+        if !view.isHealthy {
+          view.doubt =
+            failure ?? (value["healthy"] == false ? nil : "its answers do not say whether it serves")
+        }
+        return NodeReport(node: node, answer: .view(view), down: view.isHealthy ? nil : down)
       }
       let problems = reading.problems.isEmpty ? reading.nulls : reading.problems
       if !problems.isEmpty { reason = problems.sorted().joined(separator: "; ") }
@@ -103,10 +125,7 @@ package struct Observer: Sendable {
       reason += ": \(error.message)"
     }
     // If questions failed, report those failures: they are the cause.
-    let failures = answers.sorted { $0.question < $1.question }.compactMap(\.problem)
-    let more =
-      failures.count > 1 ? "; \(failures.count - 1) more of its \(questions.count) questions failed" : ""
-    return .noView((failures.first ?? reason) + more)
+    return NodeReport(node: node, answer: .noView(failure ?? reason))
   }
 
   private struct Answer {
@@ -166,18 +185,21 @@ extension CommandResult {
   /// Why belay cannot use the output: the command failed, or its output is incomplete.
   var problem: String? { exit.isSuccess ? stdout.truncation : failureText }
 
-  /// Why the command did not succeed, in one line.
+  /// Why the command did not succeed, with its last lines: the very last one is often only a hint where to read more.
   package var failureText: String {
-    let said =
-      stderr.text.split(whereSeparator: \.isNewline).last
-      ?? stdout.text.split(whereSeparator: \.isNewline).last
+    let errors = lastLines(of: stderr.text, count: 5)
+    let said = errors.isEmpty ? lastLines(of: stdout.text, count: 1) : errors
     let how =
       switch exit {
       case .status(let status): "exit status \(status)"
       case .signal(let signal): "killed by \(signal)"
       case .unknown(let reason): reason
       }
-    guard let said, !said.isEmpty else { return how }
-    return "\(how): \(said.prefix(300))"
+    return said.isEmpty ? how : "\(how): \(said)"
   }
+}
+
+func lastLines(of text: String, count: Int) -> String {
+  text.split(whereSeparator: \.isNewline).withoutRepetitions.suffix(count).map { $0.prefix(300) }.joined(
+    separator: "\n")
 }

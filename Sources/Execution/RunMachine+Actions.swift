@@ -58,10 +58,12 @@ extension RunMachine {
       return open.filter { undos[$0] == .pending && self.batch(of: $0) == batch }.map { .undo($0) }
     }
     if rollingPause != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
-    guard let restoration else { return [.compare] }
-    let isClean = restoration == .restored && stillToUndo.isEmpty && undecided.isEmpty
-    return [.end(exit: isClean ? 5 : 6)]
+    guard restoration != nil else { return [.compare] }
+    return [.end(exit: hasUndoneAll && irreversible.isEmpty ? 5 : 6)]
   }
+
+  /// Whether all undos have succeeded, and the members are as before.
+  var hasUndoneAll: Bool { restoration == .restored && stillToUndo.isEmpty && undecided.isEmpty }
 
   private var undosOfCurrentStep: [TaskKey] {
     let open = undos.filter { $0.value == .pending || $0.value == .running }.keys

@@ -109,7 +109,7 @@ extension RunMachine {
       && followsRetriedDeferredAct(step, task)
   }
 
-  private func isDone(_ task: TaskKey) -> Bool {
+  func isDone(_ task: TaskKey) -> Bool {
     switch tasks[task] {
     case .done, .unnecessary: true
     default: false
@@ -151,7 +151,7 @@ extension RunMachine {
         if let effect = step.effect, effect.kind == .remove, isDone(task), undos[task] != .undone {
           changes.gone.insert(effect.node)
         }
-        if let effect = step.effect, effect.kind == .addLearner || effect.kind == .addVoter, isDone(task) {
+        if let effect = step.effect, effect.kind.addsAMember, isDone(task) {
           changes.joined.insert(effect.node)
         }
         if let effect = step.undo.effect, effect.kind == .remove, undos[task] == .undone {

@@ -20,6 +20,10 @@ extension RunMachine {
   }
 
   mutating func settle(_ task: TaskKey, _ settlement: Settlement) throws(IllegalEvent) {
+    if case .without = settlement, failedIrreversibly.contains(task) {
+      ineffective.insert(task)
+      return
+    }
     guard case .unknown? = tasks[task] else {
       throw IllegalEvent(reason: "the outcome of \(task) is known already")
     }

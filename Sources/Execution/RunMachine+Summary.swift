@@ -34,6 +34,7 @@ extension RunMachine {
     case .interrupted where !hasActed:
       return RunSummary(
         happened: "stopped before the first act, nothing was changed: \(reason)", next: "belay resume \(run)")
+    case .interrupted where linePause != nil: return summaryAtTheLine(reason, undone: backwards, run: run)
     case .interrupted where rollingPause != nil: return summaryOfPause(reason, undone: backwards, run: run)
     case .done:
       var happened =
@@ -60,8 +61,10 @@ extension RunMachine {
       return RunSummary(
         happened: "\(start): \(reason)" + (compared ?? ""), undone: backwards,
         stillToUndo: pendingWork.map(\.text),
-        next: "belay rollback \(run)"
-          + (stillToUndo.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
+        next: hasUndoneAll
+          ? "belay show \(run); all that can be undone is undone"
+          : "belay rollback \(run)"
+            + (stillToUndo.isEmpty && undecided.isEmpty ? " (this only compares the cluster again)" : ""))
     }
   }
 
@@ -82,16 +85,17 @@ extension RunMachine {
     return "\(acts) \(acts == 1 ? "act" : "acts")"
   }
 
-  /// Corrections for the inventory. belay reports a missing member only if the inventory says that it is a member.
+  /// What the steps leave to the operator, and corrections for the inventory. belay reports a missing member only if the inventory says that it is a member.
   private var inventoryTodo: [String] {
-    guard let now = lastMembership else { return [] }
+    let own = plan.steps.flatMap { outputs[$0.id].map(toDos) ?? [] }.withoutRepetitions
+    guard let now = lastMembership else { return own }
     let gone = (now.absent ?? []).filter(\.isPlanned).map {
       "write `state: spare` for \($0.node) in the inventory"
     }
     let new = plan.nodes.filter { $0.state == .spare && now.member(of: $0.name) != nil }.map {
       "write `state: member` for \($0.name) in the inventory"
     }
-    return now.absenceTexts + gone + new
+    return now.absenceTexts + gone + new + own
   }
 }
 

@@ -18,14 +18,21 @@ extension RunMachine {
   }
 
   /// If an act was undone, its turn is not finished, even if all its checks have passed.
-  package var openTurns: [PlannedTurn] {
+  var unfinishedTurns: [PlannedTurn] {
     turns { step in !isPassed(step) || step.taskKeys.contains { tasks[$0] == .done && undos[$0] != nil } }
   }
+
+  /// The nodes that a paused run has still to work on. The operator may leave out each of them.
+  package var openTurns: [PlannedTurn] {
+    plan.steps.compactMap { linePause?.turns[$0.id] }.withoutRepetitions + unfinishedTurns
+  }
+
+  private func turn(of step: PlannedStep) -> PlannedTurn? { step.turn ?? linePause?.turns[step.id] }
 
   /// The finished turns. They stay done after a failure or Ctrl-C. Only `belay rollback` undoes them.
   package var keptTurns: [PlannedTurn] {
     guard reopening == nil else { return [] }
-    let open = Set(openTurns)
+    let open = Set(unfinishedTurns)
     return turns(withStep: isDoneAct).filter { !open.contains($0) }
   }
 
@@ -48,10 +55,17 @@ extension RunMachine {
 
   /// Nodes whose turn is still to come, but that were replaced or removed while the run was paused.
   package func replacedNodes(in now: Membership) -> [NodeName] {
-    openTurns.filter { skippedTurns[$0.id] == nil }.map(\.node).filter { node in
+    let turns = unfinishedTurns.filter { skippedTurns[$0.id] == nil }.map(\.node).filter { node in
       guard let then = lastMembership?.member(of: node) else { return false }
       return now.member(of: node).map { $0.id != then.id } ?? (now.listsDead == true)
     }
+    // After a line, the remaining acts are for nodes that have left or are still to join. A list without dead members
+    // may also show one that has come back by itself.
+    guard let then = lastMembership, now.listsDead == true else { return turns }
+    return turns
+      + actsAfterTheLine.compactMap(\.node).filter { node in
+        now.member(of: node).map { $0.id != then.member(of: node)?.id } ?? false
+      }
   }
 
   /// The operator has resumed a paused run, so belay retries failed undos and checks unknown outcomes again.
@@ -68,9 +82,10 @@ extension RunMachine {
     try require(
       rollingPause != nil && openTurns.contains(where: { $0.id == turn }), "\(turn) cannot be left out now")
     skippedTurns[turn] = why
-    for step in plan.steps where step.turn?.id == turn {
+    for step in plan.steps where self.turn(of: step)?.id == turn {
       for task in step.taskKeys {
         if undos[task] != .undone { undos[task] = nil }
+        deferred.tasks.remove(task)
         if case .undecidable? = tasks[task] { tasks[task] = .failed(reason: why, mayHaveActed: true) }
       }
     }
@@ -82,20 +97,28 @@ extension RunMachine {
     for (task, state) in undos where state == .pending && !mayBeUndone(task) { undos[task] = nil }
     guard unknown.isEmpty, undecided.isEmpty, undos.values.allSatisfy({ $0 == .undone }) else { return }
     let open = Set(openTurns)
-    for step in plan.steps where !step.isSkipped && step.turn.map(open.contains) == true {
-      if step.turn.map({ skippedTurns[$0.id] != nil }) == true {
+    for step in plan.steps where !step.isSkipped {
+      let turn = turn(of: step).flatMap { open.contains($0) ? $0 : nil }
+      if let turn, skippedTurns[turn.id] != nil {
         decisions[step.id] = false
-      } else {
+      } else if linePause?.again.contains(step.id) ?? (turn != nil) {
         decisions[step.id] = nil
         for task in step.taskKeys { startOver(task) }
+      } else if linePause != nil, decisions[step.id] != false {
+        let failed = step.taskKeys.filter { failure(of: $0) != nil && !isPassed($0) }
+        if failed.count == step.tasks.count { decisions[step.id] = nil }
+        for task in failed { startOver(task) }
       }
     }
-    rollingPause = nil
+    (rollingPause, linePause) = (nil, nil)
     phase = .forward
   }
 
   /// The task gets new receipts. belay must not confuse its next undo with the earlier one.
   private mutating func startOver(_ task: TaskKey) {
+    // What a failed irreversible act may have done stays done, whatever its next attempt does.
+    if failedIrreversibly.contains(task) { deferred.doubtful.insert(task) }
+    ineffective.remove(task)
     tasks[task] = .pending
     undos[task] = nil
     if attempts[task] != nil { restarts[task, default: 0] += 1 + (retries[task] ?? 0) }

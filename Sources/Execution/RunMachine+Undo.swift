@@ -4,7 +4,7 @@ import Planning
 extension RunMachine {
   /// Whether the act has changed something, or may have.
   package func mayBeUndone(_ key: TaskKey) -> Bool {
-    if undos[key] == .undone { return false }
+    if undos[key] == .undone || ineffective.contains(key) { return false }
     return switch tasks[key] {
     case .done, .failed(_, mayHaveActed: true), .unknown, .running, .retryable, .undecidable: true
     case .pending, .failed(_, mayHaveActed: false), .unnecessary, .postponed, nil: actedBefore(key)
@@ -21,10 +21,11 @@ extension RunMachine {
     try require(
       phase == .forward && running.isEmpty && unknown.isEmpty && retryable.isEmpty && runningUndos.isEmpty,
       "a rollback cannot start while a step is running, while its outcome is unknown, or during a rollback")
-    let kept = keptTurns
-    rollingPause = kept.isEmpty ? nil : .stopping
     phase = .rollingBack(reason: reason)
     refusedUndos = []
+    if pauseAtTheLine() { return }
+    let kept = keptTurns
+    rollingPause = kept.isEmpty ? nil : .stopping
     for step in plan.steps where step.role == .act && step.undo.acts && wouldUndo(step, keeping: kept) {
       for key in step.taskKeys where mayBeUndone(key) { undos[key] = .pending }
     }
@@ -73,7 +74,7 @@ extension RunMachine {
   var hasChangedMembersForGood: Bool {
     let stillToUndo = Set(stillToUndo.map(\.task.step))
     return plan.steps.contains { step in
-      guard [.addLearner, .addVoter, .promote, .remove].contains(step.effect?.kind) else { return false }
+      guard step.effect?.kind.changesMembers == true else { return false }
       guard case .none = step.undo else { return stillToUndo.contains(step.id) }
       return step.taskKeys.contains(where: isDoneOrFailed)
     }

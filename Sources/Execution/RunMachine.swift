@@ -75,6 +75,10 @@ package struct RunMachine: Sendable {
   package internal(set) var deferred = DeferredActs()
   /// Set while a rolling change undoes its unfinished turns, or is paused. A turn is all steps for one node.
   package internal(set) var rollingPause: RollingPause?
+  /// Set together with `rollingPause` if the run has crossed a line.
+  package internal(set) var linePause: LinePause?
+  /// Irreversible acts that failed, and whose effect the cluster does not show.
+  var ineffective: Set<TaskKey> = []
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
   /// The number of undo attempts from before the task's turn began again.
@@ -168,7 +172,8 @@ package struct RunMachine: Sendable {
       signatures.append(signature)
     case .confirmed(let phrase, _):
       try require(
-        plan.dangerPhrases.contains(phrase), "the plan does not ask for this confirmation phrase: \(phrase)")
+        plan.dangerPhrases.contains(phrase) || phrase == firstFinalAct?.phraseToCross,
+        "the plan does not ask for this confirmation phrase: \(phrase)")
       confirmed.insert(phrase)
     case .intended(let task, let node, _, _):
       try require(actions.contains(.start(task)), "\(task) cannot start now")
@@ -213,7 +218,9 @@ package struct RunMachine: Sendable {
       try require(dueActions.contains(.compare), "there is nothing to compare yet")
       self.restoration = restoration
     case .ended(let exit, _):
-      try require(actions.contains(.end(exit: exit)), "the run cannot end with \(exit) here")
+      // Earlier versions of belay ended with 5 after an irreversible act too, and their journals must stay readable.
+      let isOld = exit == 5 && hasUndoneAll && actions.contains(.end(exit: 6))
+      try require(isOld || actions.contains(.end(exit: exit)), "the run cannot end with \(exit) here")
       phase = .ended(exit: exit)
       if exit == 0 { hasEndedWell = true }
     }
@@ -234,7 +241,7 @@ package struct RunMachine: Sendable {
     } else if isOnlyWaiting || isBetweenTurns {
       membershipAtStop = membershipAtStop ?? lastMembership
     }
-    rollingPause = nil
+    (rollingPause, linePause) = (nil, nil)
     deferred.isCatchingUp = false
     reopening = why
     phase = .forward

@@ -74,6 +74,11 @@ extension Runner {
       if let reason = rehearsed(step, .at), judged.outcome == .done {
         judged.outcome = .failed(reason: reason)
       }
+      if exit != 0, let effect = step.effect, [.start, .restart, .join, .addVoter].contains(effect.kind),
+        effect.node == node, let log = await observer?.liveness.lastLog(on: node)
+      {
+        judged.outcome = .failed(reason: "\(judged.reason)\n\(log)")
+      }
       finish(key, judged.outcome, judged.output)
       if let reason = rehearsed(step, .after), judged.outcome == .done {
         record(.interrupted(reason: reason))
@@ -101,12 +106,18 @@ extension Runner {
     guard let membership = context.membership else { return .refused(reason: context.reasonForNoMembership) }
     guard let effect = step.effect else { return nil }
     let landed = context.scope.hasLanded(step, step.tasks[key.index])
-    if landed == true, let why = membership.hasAlready(effect) { return .unnecessary(why: why) }
+    // After a pause, an act that seemed to fail may have brought its node in after all.
+    let hasJoined =
+      effect.kind.addsAMember && machine.restarts[key] != nil
+      && membership.member(of: effect.node)?.health == .healthy
+    if landed ?? hasJoined, let why = membership.hasAlready(effect) { return .unnecessary(why: why) }
     guard let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) else {
       return nil
     }
-    // The node is reachable, and its member does not answer.
-    if landed == true, effect.kind == .stop, case .noView? = context.observation?.answer(of: effect.node) {
+    // The node is reachable, and its member is known to be down.
+    if landed == true, effect.kind == .stop, let report = context.observation?.report(of: effect.node),
+      case .noView = report.answer, report.state == .down
+    {
       return .unnecessary(why: "\(effect.node) is stopped already")
     }
     return .refused(reason: reason)

@@ -7,6 +7,22 @@ import Transport
 /// The rollback. Each undo is guarded and journaled like an act. At the end, belay compares the cluster with the one
 /// before the run.
 extension Runner {
+  /// Finds out first how far the run has come, because that decides what the rollback may undo.
+  func beginRollback(_ reason: String) async {
+    for key in machine.failedIrreversibly {
+      guard let step = plan.step(key.step), step.landed != nil,
+        await hasLanded(key, step, purpose: "after \(key) failed", checkingTwice: true) == false
+      else { continue }
+      record(.settled(task: key, as: .without(effect: "the cluster does not show its effect")))
+    }
+    if machine.lastFinalAct != nil, machine.reopening == nil {
+      _ = await observe(purpose: "before the pause")
+    }
+    // Meanwhile, the operator may have stopped the run.
+    guard canAct, machine.takenOver == nil, machine.stopReason == nil else { return }
+    record(.rollingBack(reason: reason))
+  }
+
   func undo(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
@@ -204,7 +220,7 @@ extension Runner {
         continue
       }
       remember(observation, from: start)
-      let now = observer.comparison.judge(observation, against: before)
+      let now = observer.comparison.judge(observation, against: before, touched: touchedNodes)
       inARow = now == restoration ? inARow + 1 : 1
       restoration = now
       // If the run has changed the members for good, waiting does not help.

@@ -109,6 +109,8 @@ package actor Runner {
         for action in machine.actions where !inFlight.contains(action) {
           // Only one membership change at a time: two changes may together cost the quorum, even if each alone is safe.
           if isGuarded(action), inFlight.contains(where: isGuarded) { continue }
+          // Its reason changes if the operator interrupts the run meanwhile, and it must not begin twice.
+          if action.isRollback, inFlight.contains(where: \.isRollback) { continue }
           if action.isStart, running >= max(1, world.atOnce) { continue }
           if case .end(let exit) = action {
             guard inFlight.isEmpty else { continue }
@@ -251,7 +253,7 @@ package actor Runner {
     case .ask(let step): await ask(step)
     case .settle(let key): await settle(key)
     case .retry(let key): await retry(key)
-    case .rollBack(let reason): record(.rollingBack(reason: reason))
+    case .rollBack(let reason): await beginRollback(reason)
     case .undo(let key): await undo(key)
     case .compare: await compare()
     case .end: break
@@ -271,4 +273,5 @@ package actor Runner {
 
 extension RunAction {
   fileprivate var isStart: Bool { if case .start = self { true } else { false } }
+  fileprivate var isRollback: Bool { if case .rollBack = self { true } else { false } }
 }

@@ -19,6 +19,8 @@ package struct StepChecker: Sendable {
     package var output = TaskOutput()
     /// False if the step failed without an answer: a node was unreachable, or its output unreadable.
     package var isAnswered = true
+    /// Whether the step's check ran, and its answer was no. A command that fails before its output is read gives none.
+    var isDenied = false
     /// How much is left to do, from the step's `progress:`.
     package var left: Double?
     /// The values that `expect:` compared, if it is not true.
@@ -117,12 +119,13 @@ package struct StepChecker: Sendable {
     if case .leader = task.place { return true }
     if case .command(let command) = task.kind, command.dependsOnTheCluster { return true }
     let settled: Set<String> = ["before", "inputs", "steps", "run"]
-    return ([step.expect, step.poll?.progress?.left].compactMap(\.self) + step.out.values).contains { text in
-      guard let query = try? Query.compile(text) else { return false }
-      return query.variables.contains {
-        !settled.contains($0.name) || scope.needsObservation([$0.name] + $0.path)
+    return ([step.expect, step.otherwise, step.poll?.progress?.left].compactMap(\.self) + step.out.values)
+      .contains { text in
+        guard let query = try? Query.compile(text) else { return false }
+        return query.variables.contains {
+          !settled.contains($0.name) || scope.needsObservation([$0.name] + $0.path)
+        }
       }
-    }
   }
 
   /// Reads a command's output with `parse:`, and evaluates `expect:`, `out:` and `progress:`.
@@ -135,6 +138,8 @@ package struct StepChecker: Sendable {
         attempt.outcome = .unknown(reason: reason)
       } else if !result.exit.isSuccess {
         attempt.outcome = .failed(reason: result.failureText)
+        // From 124 on, the status comes from the shell or from a timeout.
+        if case .status(1..<124) = result.exit { attempt.isDenied = !step.readsOutput }
       }
       guard attempt.outcome == .done else { return attempt }
       // The missing part could hold what the check looks for.
@@ -153,6 +158,11 @@ package struct StepChecker: Sendable {
         attempt.output.out[name] = try Query.compile(query).firstValue(parsed, bindings)
       }
       if let expect = try step.expect.map(Query.compile), !(try expect.isTrue(parsed, bindings)) {
+        attempt.isDenied = true
+        if let sentence = try? step.otherwise.map(Query.compile)?.firstValue(parsed, bindings).stringValue {
+          attempt.outcome = .failed(reason: sentence)
+          return attempt
+        }
         let findings = expect.findings(parsed, bindings)
         if !findings.isEmpty { attempt.found = findings }
         attempt.outcome = .failed(

@@ -67,7 +67,7 @@ package struct Survey: Sendable {
       else { continue }
       if isReady(step) { due.append(step) }
     }
-    return due
+    return due + draft.checksOfSparesAfterTheLine.filter { facts.results[$0.id] == nil }
   }
 
   /// The probes without a result, each with the `become:` of a task that has one.
@@ -105,6 +105,29 @@ package struct Survey: Sendable {
         on: scope.node(at: step.tasks[index].place))
     }
     return .passed(out: outputs[step.id] ?? [:])
+  }
+}
+
+extension Plan {
+  /// Checks that come after a final act, but ask only a spare that no earlier act changes. belay runs them while
+  /// planning too, so that it removes no member for a spare that cannot join.
+  fileprivate var checksOfSparesAfterTheLine: [PlannedStep] {
+    guard let line, let membership = before?.membership else { return [] }
+    var changed = Set(membership.members.compactMap(\.node) + [.controller])
+    var isAfterTheLine = false
+    return steps.filter { step in
+      let places = step.tasks.map(\.place.name)
+      if step.role == .act {
+        changed.formUnion(places.compactMap(\.self) + [step.effect?.node].compactMap(\.self))
+      }
+      if step.id == line.id { isAfterTheLine = true }
+      // A step with `out:` or `expect:` may need the steps before it, or be needed with a later value.
+      return isAfterTheLine && step.role == .diagnose && step.condition == .always && step.poll == nil
+        && step.out.isEmpty && step.expect?.contains("$steps") != true
+        && step.expect?.contains("$cluster") != true
+        && step.tasks.allSatisfy(\.lateValues.isEmpty)
+        && places.allSatisfy { $0.map { !changed.contains($0) } ?? false }
+    }
   }
 }
 

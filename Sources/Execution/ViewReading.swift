@@ -42,7 +42,7 @@ struct ViewReading {
     let own = take("own", "a mapping", \.objectValue)
     let members = take("members", "a list, or null", \.arrayValue)
     // Systems without elections have no terms.
-    guard let cluster = clusterName, let selfID = ownID, let term = ownTerm ?? (voting.hasVotes ? nil : 0),
+    guard let cluster = clusterName, let selfID = ownID, let term = ownTerm ?? (voting.hasTerms ? nil : 0),
       let listed = value["members"]
     else { return nil }
     let reported = members?.compactMap { member -> MemberView.ReportedMember? in
@@ -62,7 +62,7 @@ struct ViewReading {
       leader: voting.hasLeader ? leader.map { MemberID($0) } : nil, term: term, index: index,
       isHealthy: isHealthy ?? false, members: reported, own: own)
     // A list of groups that is only partly readable counts as unknown.
-    let wanted = "a list of {name, members, down, needs} with the ids of members, or null"
+    let wanted = "a list of {name, members, down, needs, grows} with the ids of members, or null"
     if value["groups"] != nil {
       result.groups = take("groups", wanted, MemberGroups.init(listed:)) ?? .unknown
     }

@@ -10,6 +10,7 @@ package struct ClusterSystem: Sendable {
   package var wipeable: [String]
   package var voting: Voting
   package var guards: [SystemGuard]
+  package var unsupported: [UnsupportedFeature] = []
   /// More programs that never run their arguments as code, in addition to belay's own list.
   package var dataPrograms: [String] = []
   /// Shell code at the beginning of every command on a node, such as exported variables and functions.
@@ -36,20 +37,41 @@ package struct ClusterSystem: Sendable {
   }
 }
 
-/// How a cluster decides, and which members must confirm its member list.
+/// How a cluster decides, how it leads, and which members must confirm its member list.
 package struct Voting: Hashable, Sendable {
-  /// Whether members decide by majority, so that belay must protect a quorum.
-  package var hasVotes: Bool
+  package enum Quorum: String, CaseIterable, Sendable {
+    /// More than half of the voters.
+    case majority
+    /// More than half of the weights. A member that stops cleanly takes its weight with it.
+    case weighted
+    /// Another system decides, or each group does.
+    case external
+  }
+
+  package enum Leadership: String, CaseIterable, Codable, Sendable {
+    /// A command moves leadership, so belay never stops the leader.
+    case movable
+    /// The others elect a leader when this one stops.
+    case elected
+    case leaderless = "none"
+  }
+
+  package var quorum: Quorum
+  package var leadership: Leadership
   /// Whether the leader's member list is enough. It holds a lock elsewhere, or leads only with a majority behind it.
   /// Otherwise a majority of the members must agree.
   package var trustsLeader: Bool
 
-  package init(hasVotes: Bool = true, trustsLeader: Bool = false) {
-    self.hasVotes = hasVotes
+  package init(quorum: Quorum = .majority, leadership: Leadership? = nil, trustsLeader: Bool = false) {
+    self.quorum = quorum
+    self.leadership = leadership ?? (quorum == .majority || trustsLeader ? .movable : .leaderless)
     self.trustsLeader = trustsLeader
   }
 
-  package var hasLeader: Bool { hasVotes || trustsLeader }
+  /// Whether the members decide, so that belay must protect their quorum.
+  package var hasVotes: Bool { quorum != .external }
+  package var hasLeader: Bool { leadership != .leaderless }
+  package var hasTerms: Bool { quorum == .majority && leadership == .movable }
 }
 
 package struct NodeDefault: Sendable {
@@ -83,6 +105,10 @@ package struct ObserveRules: Sendable {
   package var agreement = Agreement.majority
   /// A jq expression over one member. Its value must be the same before a run and after its rollback.
   package var compare: ScalarText?
+  /// The database's unit, and a TCP port on which every running member listens. Both are texts over a node's values.
+  /// With them belay tells a member that is down from one that it cannot ask.
+  package var service: ScalarText?
+  package var port: ScalarText?
 
   /// The members that must confirm the member list.
   package enum Agreement: String, CaseIterable, Sendable { case majority, leader }
@@ -108,12 +134,12 @@ package struct ObserveRules: Sendable {
 
   /// All keys that a view may have.
   package static let viewKeys = [
-    "cluster", "self", "leader", "term", "index", "healthy", "members", "groups", "own",
+    "cluster", "self", "leader", "term", "index", "healthy", "members", "groups", "own", "down",
   ]
 
   /// The keys that a view must have; their value may be null.
   package static func neededViewKeys(_ voting: Voting) -> [String] {
     ["cluster", "self", "healthy", "members"] + (voting.hasLeader ? ["leader"] : [])
-      + (voting.hasVotes ? ["term"] : [])
+      + (voting.hasTerms ? ["term"] : [])
   }
 }

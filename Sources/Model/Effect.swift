@@ -3,6 +3,8 @@ package struct Effect: Hashable, Sendable {
   package enum Kind: String, CaseIterable, Codable, Sendable {
     case addLearner = "add-learner"
     case addVoter = "add-voter"
+    /// A running node becomes a healthy voter in this act.
+    case join
     case promote
     case remove
     case stop
@@ -12,6 +14,13 @@ package struct Effect: Hashable, Sendable {
     case wipe
     case transferLeadership = "transfer-leadership"
 
+    package var addsAMember: Bool { [.addLearner, .addVoter, .join].contains(self) }
+    package var changesMembers: Bool { addsAMember || self == .promote || self == .remove }
+    package var givesUpAMember: Bool { self == .remove || self == .wipe }
+
+    /// The key that names a second node: the new leader, or the member whose groups a new one joins.
+    package var keyOfOtherNode: String? { self == .transferLeadership ? "to" : self == .join ? "like" : nil }
+
     /// Leadership moves by itself anyway, so a rollback need not restore it.
     package var needsNoUndo: Bool { self == .transferLeadership }
   }
@@ -19,9 +28,12 @@ package struct Effect: Hashable, Sendable {
   package var kind: Kind
   /// The affected node. For a leadership transfer, the node that gives up leadership.
   package var target: Located<Selector>
+  /// A text that gives the name of a second node: see `keyOfOtherNode`.
+  package var other: ScalarText?
 
-  package init(kind: Kind, target: Located<Selector>) {
+  package init(kind: Kind, target: Located<Selector>, other: ScalarText? = nil) {
     self.kind = kind
+    self.other = other
     self.target = target
   }
 }

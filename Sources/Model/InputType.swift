@@ -62,6 +62,8 @@ package struct InputDeclaration: Sendable {
   package var type: InputType
   package var limits = InputLimits()
   package var help = ""
+  /// `leads: true`: the operator must name a leader, and gets the cluster's leader by naming none.
+  package var mustLead = false
   /// As an operator would type it on the command line.
   package var defaultText: String?
   package var location: SourceLocation

@@ -16,9 +16,13 @@ package struct Step: Sendable {
   package var kind = StepKind.query
   package var parse = OutputFormat.text
   package var expect: ScalarText?
+  /// A query for the sentence that belay shows if `expect` is not true.
+  package var otherwise: ScalarText?
   package var out: [OutValue] = []
   package var effect: Effect?
   package var rollback: Rollback?
+  /// `final:`, if the author decides whether an automatic rollback stops at this act.
+  package var isFinal: Bool?
   package var landed: ScalarText?
   package var idempotent = false
   package var retries: Retries?

@@ -10,6 +10,7 @@ package struct NodeScript: Sendable {
   package static let receipt = Self(PackageResources.receipt_sh)
   package static let service = Self(PackageResources.service_sh)
   package static let path = Self(PackageResources.path_sh)
+  package static let port = Self(PackageResources.port_sh)
   package static let user = Self(PackageResources.user_sh)
   package static let wipe = Self(PackageResources.wipe_sh)
 

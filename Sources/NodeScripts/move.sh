@@ -14,7 +14,7 @@ mounted() { [ -d "$p" ] && mountpoint -q "$p" 2>/dev/null; }
 if [ "$1" = act ]; then
   [ ! -L "$p" ] || refuse "$p is a symbolic link, and is not moved"
   ! there "$aside" || refuse "$aside is there already"
-  [ -e "$p" ] || { [ "$5" = ok ] && exit 0; refuse "$p is not there"; }
+  [ -e "$p" ] || { [ "$5" = ok ] || refuse "$p is not there"; echo "not needed: $p is not there"; exit 0; }
   if mounted; then
     rm -rf -- "$aside.part"
     # The copy may be on a smaller disk, such as the system's.

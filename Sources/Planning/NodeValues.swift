@@ -3,21 +3,28 @@ package import Model
 internal import Expressions
 
 /// A node's values. The inventory's values win over the system's defaults.
-/// A default may refer to other values of the same node.
+/// Both may refer to other values of the same node.
 package func nodeValues(_ node: Node, system: ClusterSystem?) -> Value.Object {
   var values: Value.Object = [
     "name": .string(node.name.rawValue), "address": .string(node.address),
     "state": .string(node.state.rawValue),
   ]
-  for (key, value) in node.variables.entries { values[key] = value }
   var open: [(name: String, template: TextTemplate)] = []
-  for entry in (system?.nodeDefaults ?? []).filter({ values[$0.name] == nil }) {
+  for (key, value) in node.variables.entries {
+    if case .string(let text) = value, text.contains("${") {
+      open.append((key, TextTemplate.parse(text).template))
+    } else {
+      values[key] = value
+    }
+  }
+  for entry in system?.nodeDefaults ?? [] where values[entry.name] == nil && node.variables[entry.name] == nil
+  {
     switch entry.value {
     case .constant(let value): values[entry.name] = value
     case .text(let text): open.append((entry.name, TextTemplate.parse(text.text).template))
     }
   }
-  // Defaults may refer to each other in any order. Each round resolves at least one, or the loop ends.
+  // Values may refer to each other in any order. Each round resolves at least one, or the loop ends.
   var waiting = Int.max
   while open.count < waiting {
     waiting = open.count
@@ -28,6 +35,13 @@ package func nodeValues(_ node: Node, system: ClusterSystem?) -> Value.Object {
     }
   }
   return values
+}
+
+extension ScalarText {
+  /// The text with the values of one node; nil if one is missing, or if the text is empty.
+  package func rendered(for node: Value.Object) -> String? {
+    TextTemplate.parse(text).template.rendered(from: node).flatMap { $0.isEmpty ? nil : $0 }
+  }
 }
 
 extension TextTemplate {

@@ -5,9 +5,17 @@ extension Plan {
   var activeActs: [PlannedStep] { steps.filter(\.isActiveAct) }
 
   /// The acts that are undone when `step` fails, in order: every act that may have run before it,
-  /// and the step itself if it is an act. Finished turns, and what came before them, stay done.
-  package func rollback(whenFailing step: StepID) -> [StepID] {
+  /// and the step itself if it is an act. Finished turns, and what came before them, stay done. After a final
+  /// act, only half-finished work is undone; `membership` is what the failed step leaves.
+  package func rollback(whenFailing step: StepID, on membership: Membership? = nil) -> [StepID] {
     guard let position = steps.firstIndex(where: { $0.id == step }) else { return [] }
+    if let line = steps[...position].last(where: { $0.isFinal == true }) {
+      let failing = steps[position]
+      var open = halfFinished(after: line, openTurns: failing.turn.map { [$0] } ?? [], on: membership)
+      if undoesFailure(of: failing, after: line.id) { open.insert(step) }
+      return steps[...position].filter { $0.isActiveAct && $0.undo.acts && open.contains($0.id) }.map(\.id)
+        .reversed()
+    }
     let finished = finishedTurns(before: step)
     let done = steps[...position].filter { $0.isActiveAct && !$0.isKept(after: finished) }
     return rollbackOrder(of: Set(done.filter(\.undo.acts).map(\.id)), in: steps.map(\.id))

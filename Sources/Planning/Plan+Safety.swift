@@ -2,14 +2,20 @@ import Model
 
 extension Plan {
   /// Checks the run and every rollback against the guards. Refuses acts that have no undo.
-  mutating func proveSafety() {
+  mutating func proveSafety(_ nodes: [NodeName: Value.Object]) {
     refusals += undoRefusals
-    var found = PlanSafety(coverage: undoCoverage, concerns: [], states: 0, isComplete: true)
+    let acts = membershipActs
+    var found = PlanSafety(coverage: undoCoverage, concerns: [], states: 0, isComplete: acts.isEmpty)
     // If a guard already refuses the run itself, findings about its rollback are noise.
-    if let membership = before?.membership, membership.hasVotes,
-      !refusals.contains(where: { $0.verdict != nil })
+    if let membership = before?.membership,
+      !refusals.contains(where: { $0.verdict != nil || $0.declared != nil })
     {
-      var proof = MembershipProof(membershipActs, before: membership)
+      var proof = MembershipProof(acts, before: membership)
+      if guards != nil || membership.groups != nil {
+        proof.declaredRefusal = { [self] effect, membership in
+          declaredVerdicts(of: effect, on: membership, nodes).first { $0.decision == .refuse }?.text
+        }
+      }
       proof.prove()
       refusals += proof.refusals
       found.concerns = proof.concerns

@@ -12,8 +12,18 @@ extension Plan {
       return
     }
     timeline = [TimelineEntry(membership, after: nil)]
-    for step in steps {
+    let observed = membership
+    for (index, step) in steps.enumerated() {
       guard let effect = step.effect, !step.isSkipped else { continue }
+      // A planned stop does not settle whether a member serves now.
+      var seen = membership
+      if observed.member(of: effect.node)?.health == .unknown,
+        let position = seen.members.firstIndex(where: { $0.node == effect.node && !$0.isJoining })
+      {
+        seen.members[position].health = .unknown
+      }
+      let phrases = seen.phrases(for: effect)
+      if !phrases.isEmpty { steps[index].danger = (step.danger ?? []) + phrases }
       let verdict = membership.judge(effect.kind, on: effect.node, learnerCaughtUp: true)
       if let verdict, verdict.decision != .allow {
         refusals.append(
@@ -26,9 +36,9 @@ extension Plan {
       var entry = TimelineEntry(membership, after: step.id, verdict: verdict)
       entry.declared = declared.isEmpty ? nil : declared
       timeline.append(entry)
-      warnOfUndo(of: step, on: membership, nodes)
     }
-    if membership.hasVotes, let first = timeline.first, let last = timeline.last,
+    if membership.hasVotes, membership.isWeighted != true, let first = timeline.first,
+      let last = timeline.last,
       last.voters.count != first.voters.count,
       last.voters.count > 0, last.voters.count.isMultiple(of: 2)
     {
@@ -44,7 +54,7 @@ extension TimelineEntry {
     let voters = membership.voters
     self.init(
       step: step, voters: voters.map(\.label), learners: membership.learners.map(\.label),
-      quorum: membership.hasVotes ? Planning.quorum(of: voters.count) : 0,
+      quorum: membership.hasVotes ? membership.neededVotes : 0,
       tolerates: membership.hasVotes ? membership.tolerance : 0, verdict: verdict)
   }
 }

@@ -117,11 +117,15 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   package var tasks: [PlannedTask]
   package var parse: OutputFormat
   package var expect: String?
+  /// A query for the sentence that belay shows if `expect` is not true.
+  package var otherwise: String?
   package var out: [String: String]
   package var poll: PlannedPoll?
   package var timeoutSeconds: Double
   package var effect: PlannedEffect?
   package var undo: PlannedUndo
+  /// True if an automatic rollback never goes back across this act; nil means false.
+  package var isFinal: Bool?
   package var undoCheck: UndoCheck?
   /// Nil if the undo has no timeout of its own.
   package var undoTimeoutSeconds: Double?
@@ -143,6 +147,7 @@ package struct PlannedStep: Codable, Hashable, Sendable {
 
   package var isSkipped: Bool { if case .skipped = condition { true } else { false } }
   var isActiveAct: Bool { role == .act && !isSkipped }
+  package var isIrreversible: Bool { if case .none = undo { true } else { false } }
 
   /// A query that must become true after the undo. Until then the act is still to undo.
   package struct UndoCheck: Codable, Hashable, Sendable {
@@ -202,6 +207,11 @@ package struct PlannedTurn: Codable, Hashable, Sendable {
   /// For example `rolling.n2`.
   package var id: StepID
   package var node: NodeName
+
+  package init(id: StepID, node: NodeName) {
+    self.id = id
+    self.node = node
+  }
 }
 
 /// The inputs and step names that steps see in a loop or a called runbook.
@@ -238,6 +248,8 @@ package struct PlannedRetries: Codable, Hashable, Sendable {
 package struct PlannedEffect: Codable, Hashable, Sendable {
   package var kind: Effect.Kind
   package var node: NodeName
+  /// The new leader, or the member whose groups a joining one gets; nil if the plan does not know it.
+  package var other: NodeName?
 }
 
 package enum PlannedUndo: Codable, Hashable, Sendable, SchemaCases {

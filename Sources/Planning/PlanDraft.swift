@@ -9,6 +9,8 @@ struct PlanDraft {
   private(set) var steps: [PlannedStep] = []
   /// Members that the steps add or remove, including steps that are skipped because the change is in place.
   private(set) var changes = MembershipChanges()
+  /// The steps that have `final:`.
+  private(set) var finalActs: [StepID: Bool] = [:]
 
   init(_ planner: Planner, _ facts: PlanningFacts) {
     let (basis, problems) = (PlanBasis(planner, facts), problems)
@@ -21,6 +23,7 @@ struct PlanDraft {
         afterActs: expansion.afterActs, problems: problems)
       let step = planner.planned(as: expanded, &forecast)
       steps.append(step)
+      finalActs[step.id] = expanded.step.isFinal
       if let effect = expanded.step.effect, let node = planner.subject { changes.note(effect.kind, of: node) }
       if !step.isSkipped, let values = planner.fixedValues { scope.steps[step.id] = values }
     }

@@ -6,7 +6,7 @@ package struct Planner: Sendable {
   package let runbook: Runbook
   package let cluster: Cluster?
   package let system: ClusterSystem?
-  package let inputs: [String: InputValue]
+  package var inputs: [String: InputValue]
   package let origin: Plan.Origin
   package let sources: [String: String]
   /// The declared guards that the operator overrides.
@@ -64,18 +64,31 @@ package struct Planner: Sendable {
       warnings: [],
       danger: draft.danger)
     if let depends = cluster?.depends, !depends.isEmpty { plan.depends = depends.map(\.value) }
-    if let guards = system?.guards, !guards.isEmpty { plan.guards = guards.map(PlannedGuard.init) }
+    if let guards = system?.allGuards, !guards.isEmpty { plan.guards = guards.map(PlannedGuard.init) }
     if !overrides.isEmpty { plan.overrides = overrides }
     plan.judgeTimeline(nodeValues)
-    plan.proveSafety()
-    plan.warnings = (plan.before?.membership?.absenceTexts ?? []) + plan.warnings + plan.delays
+    plan.drawLines(chosen: draft.finalActs)
+    plan.proveSafety(nodeValues)
+    plan.warnings =
+      (plan.before?.membership?.absenceTexts ?? []) + plan.warnings + plan.delays
+      + plan.steps.flatMap { step in
+        guard case .passed(let out)? = facts.results[step.id] else { return [String]() }
+        return toDos(in: out)
+      }
     if plan.changesSomething { plan.approval = approval }
     plan.refuseFailedSurvey(facts.results)
     let own = runbook.inputs.compactMap { input in inputs[input.name].map { (input, $0) } }
     plan.refuseWrongNodes(own + draft.expansion.arguments)
+    plan.refuseFollowers(own)
     plan.stateFacts(facts)
     return plan
   }
+}
+
+/// The texts of a step's output `todo`: what the operator must do besides the run.
+package func toDos(in out: Value.Object) -> [String] {
+  let all = (out["nodes"]?.arrayValue ?? []).map { $0["todo"] } + [out["todo"]]
+  return all.compactMap { $0?.stringValue }.filter { !$0.isEmpty }.withoutRepetitions
 }
 
 extension Plan {
@@ -100,6 +113,16 @@ extension Plan {
           "\(step.id) is done later: \(node) cannot be reached. The run goes on without it and ends with 7; "
           + "`belay resume` does it once \(node) answers"
       }
+    }
+  }
+
+  /// Only the operator's own inputs must lead: a runbook that is called learns during the run whether its node leads.
+  fileprivate mutating func refuseFollowers(_ inputs: [(InputDeclaration, InputValue)]) {
+    guard let membership = before?.membership else { return }
+    for case (let input, .node(let name)) in inputs
+    where input.mustLead && membership.member(of: name)?.leads == false {
+      let leaders = membership.members.filter(\.leads).map(\.label).joined(separator: ", ")
+      refuse("\(name) does not lead: " + (leaders.isEmpty ? "the cluster has no leader" : "name \(leaders)"))
     }
   }
 

@@ -177,6 +177,10 @@ package func memberValue(_ member: Member) -> Value {
   value["leader"] = .bool(member.isLeader)
   value["healthy"] = .bool(member.health == .healthy)
   value["health"] = .string(member.health.rawValue)
+  value["why"] = member.why.map { .string($0) } ?? .null
+  value["leads"] = .bool(member.leads)
+  value["answered"] = .bool(member.isSilent != true)
+  value["joining"] = .bool(member.isJoining)
   value["index"] = member.index.map { .integer($0) } ?? .null
   return .object(value)
 }
@@ -184,10 +188,18 @@ package func memberValue(_ member: Member) -> Value {
 /// `$cluster`. It is healthy if the members agree, all are healthy, and there is a leader (if the system has one).
 /// A missing member makes it unhealthy, unless the system has `lists_dead`.
 package func clusterValue(_ observation: Observation) -> Value {
+  let nodes = observation.reports.map { report -> Value in
+    [
+      "name": .string(report.node.rawValue), "state": .string(report.state.rawValue),
+      "why": report.why.map { .string($0) } ?? .null, "listens": report.listens.map { .bool($0) } ?? .null,
+      "spare": .bool(report.isSpare == true),
+    ]
+  }
+  let unknown = observation.unchecked.map { Value.string($0.node.rawValue) }
   guard let membership = observation.membership else {
     return [
       "healthy": false, "agreed": false, "members": [], "voters": [], "learners": [], "missing": [],
-      "leader": .null, "groups": [],
+      "leader": .null, "groups": [], "nodes": .array(nodes), "unknown": .array(unknown),
       "problems": .array(observation.disagreements.map { .string($0) }),
     ]
   }
@@ -202,6 +214,7 @@ package func clusterValue(_ observation: Observation) -> Value {
     "voters": .array(membership.voters.map(memberValue)),
     "learners": .array(membership.learners.map(memberValue)),
     "groups": membership.groups?.value(in: membership) ?? [],
+    "nodes": .array(nodes), "unknown": .array(unknown),
     "missing": .array(membership.missing.map { .string($0.rawValue) }),
     "problems": .array(observation.disagreements.map { .string($0) }),
   ]

@@ -8,7 +8,11 @@ extension Diagnosis.Report {
     var text = paint("Diagnosis: \(runbook)", .strong)
     if let cluster { text += "  on cluster \(cluster)" }
     text += "\n" + observed + steps.map { line(for: $0, paint) }.joined()
-    if findings.isEmpty { return text + "Nothing found.\n" }
+    text += unchecked.map { paint("could not check ", .warning) + visibleLines($0, indent: 4) + "\n" }
+      .joined()
+    if findings.isEmpty {
+      return text + (unchecked.isEmpty ? "Nothing found.\n" : "The diagnosis is not complete.\n")
+    }
     text += paint("Findings", .strong) + "\n"
     for severity in Finding.Severity.allCases.reversed() {
       for finding in findings where finding.severity == severity { text += lines(of: finding, paint) }
@@ -35,7 +39,8 @@ extension Diagnosis.Report {
         return "           \(problem.hasPrefix(node) ? "" : node)\(visibleLines(problem, indent: 13))\n"
       }
     }
-    return "  " + paint("no      ", .warning) + head + problems.joined()
+    return "  " + paint(step.answers.contains(where: \.isUnchecked) ? "unknown " : "no      ", .warning)
+      + head + problems.joined()
   }
 
   private func lines(of finding: FoundProblem, _ paint: Paint) -> String {
@@ -65,7 +70,7 @@ extension Diagnosis.Report {
     }
     return jsonLine([
       "format": 1, "runbook": runbook, "cluster": cluster,
-      "observed": observation.map(clusterValue), "steps": steps, "findings": findings,
+      "observed": observation.map(clusterValue), "steps": steps, "findings": findings, "unchecked": unchecked,
     ])
   }
 }

@@ -65,7 +65,7 @@ package struct LiveProgress: Sendable {
     case .finished(let task, .done, let output):
       guard let step = plan.step(task.step) else { return nil }
       let seconds = machine.isPassed(step) ? stop(step.id, at: now) : nil
-      if log.onlyInforms(step), !output.stdout.isEmpty { break }
+      if log.onlyInforms(step) && !output.stdout.isEmpty || output.reasonForNoWork != nil { break }
       return seconds.map { "  " + paint("ok     ", .good) + named(step.id) + took($0) }
     case .finished(let task, _, _), .postponed(let task, _, _):
       _ = stop(task.step, at: now)
@@ -223,6 +223,13 @@ package struct LiveProgress: Sendable {
     }
     if !machine.hasActed { return "Ctrl-C stops; nothing was changed yet" }
     if interrupt == .keeps || machine.deferred.isCatchingUp { return "Ctrl-C stops, and keeps what is done" }
+    if let open = machine.halfFinished, let line = machine.firstFinalAct {
+      let undone = plan.steps.count {
+        open.contains($0.id) && $0.undo.acts && $0.taskKeys.contains(where: machine.mayBeUndone)
+      }
+      let first = undone > 0 ? "undoes \(counted(undone, "act")) and " : ""
+      return "Ctrl-C \(first)pauses; belay does not roll back across \(line.id)"
+    }
     let finished = machine.keptTurns
     let acted = plan.steps.filter { step in
       step.role == .act && machine.wouldUndo(step, keeping: finished)

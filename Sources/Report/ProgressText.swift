@@ -95,6 +95,8 @@ package struct ProgressText: Sendable {
     let printed =
       (isVerbose || step.map(onlyInforms) == true) && !output.stdout.isEmpty
       ? "\n" + indented(output.stdout) : ""
+    var outcome = outcome
+    if outcome == .done, let why = output.reasonForNoWork { outcome = .unnecessary(why: why) }
     switch outcome {
     case .done: return "  " + paint("ok     ", .good) + "\(task.step)\(loop)  \(paint(role, .dim))" + printed
     case .failed(let reason), .refused(let reason):
@@ -102,7 +104,7 @@ package struct ProgressText: Sendable {
         if loop.isEmpty, case .node(let node)? = step?.tasks[task.index].place { at(node) } else { loop }
       return "  " + paint("FAILED ", .error) + "\(task.step)\(place): \(lines(reason))" + printed
     case .unnecessary(let why):
-      return "  " + paint("needless", .dim) + " \(task.step)\(loop): \(lines(why))"
+      return "  " + paint("not needed", .dim) + " \(task.step)\(loop): \(lines(why))"
     case .unknown(let reason):
       return "  " + paint("unknown", .warning) + " \(task.step)\(loop): \(lines(reason))"
     }
@@ -125,6 +127,9 @@ package struct ProgressText: Sendable {
   private func compared(_ restoration: Restoration) -> String {
     switch restoration {
     case .restored where plan.before == nil: "the rollback has ended; this run has no cluster to compare"
+    // An irreversible act may have changed what the comparison does not see.
+    case .restored where !plan.irreversibleActs.isEmpty:
+      "verified: the members are as they were before the run"
     case .restored: "verified: \(restoration.text)"
     case .differs, .unknown: paint("not verified: ", .error) + lines(restoration.text)
     }
@@ -153,6 +158,15 @@ package struct ProgressText: Sendable {
   }
 
   private static let indent = 11
+}
+
+extension TaskOutput {
+  /// An act that finds nothing to do says so in its last line: `not needed: REASON`.
+  var reasonForNoWork: String? {
+    let mark = "not needed: "
+    guard let last = stdout.split(separator: "\n").last, last.hasPrefix(mark) else { return nil }
+    return String(last.dropFirst(mark.count))
+  }
 }
 
 extension Settlement {

@@ -22,6 +22,10 @@ extension RollbackPlan {
     list("Undone with another", covered, &lines)
     list("Cannot be undone", irreversible, &lines)
     lines.blank()
+    if let line, !undos.isEmpty {
+      let left = membershipAtTheEnd.map { "It leaves " + numbers($0) } ?? "belay cannot tell what it leaves"
+      lines.prose([Span("This rollback goes back across \(line.id), which stays done. \(left).", .error)])
+    }
     lines.prose([Span(closing)])
     return lines.text
   }
@@ -75,7 +79,7 @@ extension RollbackPlan {
     jsonLine([
       "format": 1, "run": run, "state": state, "undos": undos.map(json(_:)),
       "nothing_to_undo": remarks(needless), "covered": remarks(covered),
-      "irreversible": remarks(irreversible), "changed_since": changes,
+      "irreversible": remarks(irreversible), "changed_since": changes, "confirm": phrases,
     ])
   }
 

@@ -16,6 +16,14 @@ package struct StatusText {
   /// As `$cluster.healthy` in a runbook.
   package var isHealthy: Bool { clusterValue(observation)["healthy"] == true }
 
+  /// Whether belay could not check some members, and has no evidence of a problem.
+  package var isUnknown: Bool {
+    guard !isHealthy, !observation.unchecked.isEmpty, observation.membership?.mayHaveLostAny != true else {
+      return false
+    }
+    return !observation.reports.contains { $0.state == .down && $0.isSpare != true }
+  }
+
   /// One JSON object on one line: `$cluster`, and whether its lock is free.
   package func json(lock: String) -> String {
     jsonLine([
@@ -27,7 +35,9 @@ package struct StatusText {
   /// `notes`: lines such as `lock: free`, with their labels.
   package func text(_ notes: [(label: String, text: String)]) -> String {
     let head = "\(paint("\(cluster.name)", .strong)) (\(cluster.system.value)): "
-    var lines = [head + paint(isHealthy ? "healthy" : "not healthy", isHealthy ? .good : .error) + summary]
+    let unchecked = observation.unchecked.map(\.node).commaList
+    let verdict = isHealthy ? "healthy" : isUnknown ? "could not check \(unchecked)" : "not healthy"
+    var lines = [head + paint(verdict, isHealthy ? .good : .error) + summary]
     let rows = rows
     let widths = (0..<3).map { column in rows.map { $0.cells[column].count }.max() ?? 0 }
     for row in rows {
@@ -45,7 +55,8 @@ package struct StatusText {
     guard let membership = observation.membership else { return "" }
     guard membership.hasVotes else { return ", \(membership.members.count) members" }
     let voters = "\(membership.healthyVoters.count) of \(membership.voters.count) voters are healthy"
-    return "; \(voters), a quorum needs \(quorum(of: membership.voters.count))"
+    return
+      "; \(voters), a quorum needs \(membership.isWeighted == true ? "a weight of " : "")\(membership.neededVotes)"
   }
 
   private struct Row {
@@ -59,7 +70,11 @@ package struct StatusText {
   private var rows: [Row] {
     let membership = observation.membership
     let members = (membership?.members ?? []).map { member -> Row in
-      let role = member.isLeader ? "leader" : member.isVoter ? "member" : "learner"
+      let role =
+        member.isLeader
+        ? "leader"
+        : member.isArbitrator
+          ? "arbitrator" : member.isVoter ? "member" : member.isObserver ? "observer" : "learner"
       return Row(
         cells: [member.label, role, member.health.rawValue], remark: remark(on: member),
         isWell: member.health == .healthy)
@@ -73,7 +88,7 @@ package struct StatusText {
     let others = cluster.nodes.filter { !shown.contains($0.name.rawValue) }.map { node in
       let isSpare = node.state == .spare
       return Row(
-        cells: [node.name.rawValue, node.state.rawValue, isSpare ? "" : "unknown"],
+        cells: [node.name.rawValue, node.state.rawValue, isSpare ? "" : health(of: node.name)],
         remark: isSpare ? "" : problem(of: node.name), isWell: isSpare)
     }
     return members + missing + others
@@ -89,11 +104,11 @@ package struct StatusText {
     return "\(version)\(version.isEmpty ? "" : ", ")\(counted(lag, "entry", plural: "entries")) behind"
   }
 
-  private func problem(of node: NodeName) -> String {
-    switch observation.answer(of: node) {
-    case .unreachable(let why, _)?, .noView(let why)?: why
-    case .view?, nil: ""
-    }
+  private func problem(of node: NodeName) -> String { observation.report(of: node)?.why ?? "" }
+
+  /// For a node whose cluster has no agreed members. What it says of itself does not prove that it serves.
+  private func health(of node: NodeName) -> String {
+    (observation.report(of: node)?.state == .down ? Health.unhealthy : .unknown).rawValue
   }
 }
 

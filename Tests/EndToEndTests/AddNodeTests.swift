@@ -109,15 +109,15 @@ extension EndToEndTests.OnOneLab {
       let path = "runbooks/etcd/add-node.yaml"
       let runbook = String(
         decoding: try readFile(belay.scratch.path(of: path), limit: 1 << 20), as: UTF8.self)
-      let strict = runbook.replacing(
-        "| length) / 2\n    within: 1m", with: "| length) / 2 + 9\n    within: 6s")
+      let strict = runbook.replacing("| length) / 2\n", with: "| length) / 2 + 9\n")
+        .replacing("within: 1m", with: "within: 6s")
       try #require(strict != runbook)
       _ = try belay.scratch.write(strict, to: path)
 
       let result = try await belay.run("add-node", "n4", "--yes")
       #expect(result.exit == 5, "\(result)")
       #expect(
-        result.err.contains("ok     promote") && result.err.contains("FAILED healthy: expected"), "\(result)")
+        result.err.contains("ok     promote") && result.err.contains("FAILED healthy: "), "\(result)")
       #expect(result.err.contains("undone         start, then join, then configure"), "\(result)")
       #expect(try await lab.memberList() == members)
       #expect(try await lab.spareState("n4") == node)

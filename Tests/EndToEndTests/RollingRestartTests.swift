@@ -29,7 +29,7 @@ extension EndToEndTests.OnOneLab {
       // Leadership moves away only from a member that leads when its turn comes.
       for name in before.keys {
         let isMoved = result.says("act    rolling.\(name).one.lead.transfer ")
-        let isNeedless = result.says("needless rolling.\(name).one.lead.transfer")
+        let isNeedless = result.says("not needed rolling.\(name).one.lead.transfer")
         #expect(isMoved != isNeedless, "\(name): \(result)")
         #expect(result.says("act    rolling.\(name).one.restart "), "\(name): \(result)")
       }

@@ -15,6 +15,8 @@ import Transport
     var down: Set<String> = []
     /// etcd is stopped there, and the machine answers.
     var stopped: Set<String> = []
+    /// belay's questions fail there, and it has no evidence why.
+    var unknown: Set<String> = []
     var unknownLeader = false
     /// A member that the inventory has and the cluster does not list.
     var missing: String?
@@ -54,20 +56,25 @@ import Transport
           id: MemberID("id-\(name)"), name: name, isLearner: learners.contains(name), node: NodeName(name),
           record: ["name": .string(name)])
       }
+      let hasQuorum = down.count < 2
       var seen = agree(
         (voters + learners).map { name in
           if down.contains(name) {
-            return NodeReport(node: NodeName(name), answer: .unreachable(why: "no route", help: nil))
+            return NodeReport(
+              node: NodeName(name), answer: .unreachable(why: "no route", help: nil),
+              down: hasQuorum ? "its port is closed" : nil)
           }
-          if stopped.contains(name) {
-            return NodeReport(node: NodeName(name), answer: .noView("deadline exceeded"))
+          if stopped.contains(name) || unknown.contains(name) {
+            return NodeReport(
+              node: NodeName(name), answer: .noView("deadline exceeded"),
+              down: stopped.contains(name) ? "etcd is stopped" : nil)
           }
           return NodeReport(
             node: NodeName(name),
             answer: .view(
               MemberView(
                 reporter: NodeName(name), cluster: "c", selfID: MemberID("id-\(name)"),
-                leader: unknownLeader ? nil : MemberID("id-n1"), term: 2, index: 10, isHealthy: true,
+                leader: unknownLeader ? nil : MemberID("id-n1"), term: 2, index: 10, isHealthy: hasQuorum,
                 members: members)))
         })
       seen.noteAbsent(of: (voters + [missing].compactMap(\.self)).map { NodeName($0) }, listsDead: true)
@@ -115,7 +122,7 @@ import Transport
     #expect(found.severity == .critical && found.means == "n2 is a voter and does not serve")
     #expect(
       found.mend == "belay replace-node 'n2' --with 'n4'" || found.mend == "belay replace-node n2 --with n4")
-    #expect(found.evidence == ["n2 is unknown", "n2: no route to host"])
+    #expect(found.evidence == ["n2 is unhealthy", "n2: no route to host"])
     // Its failure is evidence, and the other nodes are still asked.
     let disk = try #require(report.steps.first { $0.step.id == StepID("disk") })
     #expect(disk.answers.map { $0.problem == nil } == [true, false, true])
@@ -126,6 +133,13 @@ import Transport
     #expect(report.findings.map(\.name) == ["member_stopped"])
     let mend = report.findings.first?.mend?.replacing("'", with: "")
     #expect(mend == "belay exec n2 -- systemctl restart etcd", "\(report.findings)")
+  }
+
+  @Test("a failed question is never a finding", arguments: [["n2"], ["n1", "n2", "n3"]])
+  func unknownMembers(_ names: [String]) async throws {
+    let report = try await diagnose(Scenario(unknown: Set(names)))
+    #expect(report.findings == [])
+    #expect(report.unchecked == names.map { "\($0): deadline exceeded" })
   }
 
   @Test func withoutAQuorumTheInventoryIsAsked() async throws {
@@ -157,5 +171,6 @@ import Transport
     let report = try await diagnose(Scenario(clocks: ["n1": "half past nine"]))
     #expect(report.steps.first { $0.step.id == StepID("clock") }?.problem != nil)
     #expect(report.findings == [])
+    #expect(report.unchecked == ["clock on n1: The clocks agree"])
   }
 }

@@ -54,6 +54,20 @@ import Testing
     #expect(bench.acts(on: "n2") == (isOverridden ? ["stop"] : []))
   }
 
+  @Test("the last copy of data is given up only with a phrase that names it")
+  func lastCopy() async throws {
+    let bench = try Bench(Self.stop.replacing("stop: n2", with: "remove: n2"))
+    try show(Self.whole, on: bench)
+    let unaware = try await bench.survey(bench.transport())
+    try show("[{'name':'b','members':['n2'],'needs':0},{'name':'a','members':['n2'],'needs':0}]", on: bench)
+    let plan = try await bench.survey(bench.transport())
+    #expect(plan.isApplicable && plan.dangerPhrases == ["discard a and 1 more on n2"])
+    #expect(plan.warnings.first == "stop: data: n2 has the only available copy of a, b")
+    // The data came after the plan.
+    #expect(try await bench.start(bench.transport(), plan: unaware) == .refused)
+    #expect(bench.acts(on: "n2") == [])
+  }
+
   @Test(arguments: [(whole, true), (short, false), ("null", false)])
   func queriesSeeTheirHealth(groups: String, isHealthy: Bool) async throws {
     let bench = try Bench(

@@ -65,8 +65,8 @@ import Testing
   }
 
   /// One node of three answers, as when the quorum is lost. No membership is agreed on.
-  private static func remains(_ report: NodeReport.Answer) -> Observation {
-    agree([NodeReport(node: NodeName("n1"), answer: report)])
+  private static func remains(_ report: NodeReport.Answer, down: String? = nil) -> Observation {
+    agree([NodeReport(node: NodeName("n1"), answer: report, down: down)])
   }
 
   private static func view(_ isHealthy: Bool, _ members: [String] = ["n1", "n2", "n3"]) -> NodeReport.Answer {
@@ -86,7 +86,11 @@ import Testing
       (remains(view(false)), remains(view(false)), Restoration.restored),
       (remains(view(false)), remains(.noView("refused")), .differs(["n1 answered, and does not answer now"])),
       (remains(view(false)), remains(view(false, ["n1"])), .differs(["n1 lists other members than before"])),
-      (remains(.noView("refused")), remains(.noView("refused")), .restored),
+      (
+        remains(.noView("refused")), remains(.noView("refused")),
+        .unknown(reason: "could not check n1: refused")
+      ),
+      (remains(.noView("refused"), down: "stopped"), remains(.noView("refused"), down: "stopped"), .restored),
       (
         remains(.noView("refused")), remains(view(true)),
         .differs(["n1 gave no answer before the run, and gives one now"])

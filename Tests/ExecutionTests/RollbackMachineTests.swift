@@ -80,11 +80,10 @@ extension RunMachine {
     try run.undo(("third", .undone), ("first", .undone))
     #expect(run.actions == [.compare])
     try run.apply(.compared(restoration: .restored))
-    try run.end(5)
-    #expect(
-      run.summary(exit: .rolledBack, run: RunID("r")).happened
-        == "rolled back: ann asked for it; second is irreversible and stays done")
-    #expect(throws: IllegalEvent.self, "nothing is left to undo") { try run.reopen() }
+    try run.end(6)
+    let summary = run.summary(exit: .needsOperator, run: RunID("r"))
+    #expect(summary.stillToUndo == ["step second cannot be undone: it is a test"])
+    #expect(RollbackPlan.reasonForNoRollback(of: run) != nil, "nothing is left to undo")
   }
 
   @Test("guarantee 6: pending undos are due again, and no act is undone twice")
@@ -96,7 +95,7 @@ extension RunMachine {
     try run.apply(.rollingBack(reason: "ann asked for it"))
     try run.undo(("third", .undone))
     try run.apply(.compared(restoration: .restored))
-    try run.end(5)
+    try run.end(6)
     #expect(run.stillToUndo.isEmpty && !run.hasPendingWork)
   }
 
@@ -128,7 +127,7 @@ extension RunMachine {
     try run.apply(.rollingBack(reason: "ann asked for it"))
     #expect(run.actions == [.compare])
     try run.apply(.compared(restoration: .restored))
-    try run.end(5)
+    try run.end(6)
   }
 
   /// Removing n3 is what makes it safe to stop it. Its file stays until it is stopped.
@@ -257,7 +256,7 @@ extension RunMachine {
       try run.apply(.ruled(task: key("third"), as: ruling, by: "ann", because: "I looked"))
       for step in undos { try run.undo((step, .undone)) }
       try run.apply(.compared(restoration: .restored))
-      try run.end(5)
+      try run.end(6)
     }
   }
 }

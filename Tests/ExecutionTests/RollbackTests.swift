@@ -160,7 +160,7 @@ import Transport
   func nothingToWaitFor() async throws {
     var bench = try Bench(
       """
-      leave: { act: Leave, at: n1, effect: { remove: n3 }, run: "true", rollback: none, because: it has gone }
+      leave: { act: Leave, at: n1, effect: { remove: n3 }, run: "true", rollback: none, because: it has gone, final: false }
       check: { verify: Check, at: n1, run: "false" }
       """)
     bench.comparing = .seconds(60)
@@ -170,7 +170,7 @@ import Transport
     }
     let began = ContinuousClock.now
     #expect(try await bench.start(transport, plan: try await bench.survey(transport)) == .needsOperator)
-    #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
+    #expect(try bench.replay().machine.restoration == .differs(["missing: n3 voter"]))
     #expect(began.duration(to: .now) < .seconds(20), "it was waited for")
   }
 
@@ -180,7 +180,7 @@ import Transport
     bench.offline = .zero
     try bench.show(members: [("n1", "n1"), ("n2", "n2")])
     #expect(try await bench.rollBack(bench.transport()) == .needsOperator)
-    #expect(try bench.replay().machine.restoration == .differs(["missing: n3 n3 voter"]))
+    #expect(try bench.replay().machine.restoration == .differs(["missing: n3 voter"]))
     let minority = bench.transport {
       $0.isObservation && $0.node != NodeName("n1") ? .refuse("no route") : .none
     }

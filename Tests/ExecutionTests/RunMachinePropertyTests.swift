@@ -150,7 +150,7 @@ import Testing
         #expect(!open.contains(where: later.contains), "\(task) before what was built on it: seed \(seed)")
       case .ended(let exit, _):
         #expect(machine.running.isEmpty && machine.runningUndos.isEmpty, "seed \(seed)")
-        let isClean = machine.stillToUndo.isEmpty && machine.undecided.isEmpty
+        let isClean = machine.stillToUndo.isEmpty && machine.undecided.isEmpty && machine.irreversible.isEmpty
         switch exit {
         case 0:
           #expect(machine.plan.steps.allSatisfy { machine.isPassed($0) }, "seed \(seed)")

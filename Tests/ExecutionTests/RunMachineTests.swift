@@ -52,7 +52,10 @@ private func machine(_ steps: String = chain) throws -> RunMachine {
     try run.undoes("first")
     #expect(run.actions == [.compare])
     try run.apply(.compared(restoration: .restored))
-    try run.ends(5)
+    // Earlier versions of belay ended with 5 here, and their journals stay readable.
+    var old = run
+    try old.apply(.ended(exit: 5, summary: RunSummary(happened: "")))
+    try run.ends(6)
   }
 
   @Test func aRefusalBeforeAnyActChangesNothing() throws {

@@ -32,7 +32,7 @@ import Testing
   @Test func aClusterThatMayHaveLostAMemberIsNotHealthy() throws {
     for (votes, listsDead) in [(true, true), (true, false), (false, false)] {
       var paper = PaperCluster(missing: ["n4"])
-      paper.voting.hasVotes = votes
+      paper.voting = Voting(quorum: votes ? .majority : .external)
       paper.listsDead = listsDead
       let value = clusterValue(paper.observation)
       #expect(value["healthy"] == .bool(listsDead) && value["missing"] == ["n4"], "\(value)")

@@ -49,7 +49,8 @@ import Testing
     guard 2 * witnesses.count > members.count else { return nil }
     let led = witnesses.filter { $0.value.leader != nil }
     let leader = led.first?.value.leader.flatMap { members.contains($0) ? $0 : nil }
-    return (members, 2 * led.count > members.count ? leader : nil)
+    let hasResigned = leader.flatMap { given[$0] }?.isHealthy == false
+    return (members, 2 * led.count > members.count && !hasResigned ? leader : nil)
   }
 
   @Test("guarantee 8: belay believes only a majority of one cluster, in the newest term")
@@ -76,7 +77,8 @@ import Testing
       guard let membership = seen.membership else { continue }
       believed += 1
       for member in membership.members {
-        let own = given[member.label].flatMap { $0.term == membership.term ? $0 : nil }
+        // A member of an older term is believed only if it says that it does not serve.
+        let own = given[member.label].flatMap { $0.term == membership.term || !$0.isHealthy ? $0 : nil }
         let health: Health = own.map { $0.isHealthy ? .healthy : .unhealthy } ?? .unknown
         if member.health != health { differences.append("\(given): \(member.label) is \(member.health)") }
       }

@@ -35,6 +35,11 @@ extension Observation {
 }
 
 @Suite struct AgreementTests {
+  @Test func aLeaderThatDoesNotServeIsNoLeader() {
+    let seen = agree([view("a", isHealthy: false), view("b"), view("c")])
+    #expect(seen.membership != nil && seen.membership?.leader == nil)
+  }
+
   @Test func membersThatAgreeMakeAMembership() {
     let seen = agree([view("a"), view("b"), view("c")])
     #expect(seen.membership?.voters.map(\.label) == ["a", "b", "c"])
@@ -119,10 +124,13 @@ extension Observation {
     #expect(seen.health("c") == .unhealthy)
   }
 
-  @Test("guarantee 8: an unreachable member is unknown, and one whose server fails is unhealthy")
+  @Test("guarantee 8: a member that belay cannot ask is unknown, and only evidence makes it unhealthy")
   func silence() {
     #expect(agree([view("a"), view("b"), unreachable("c")]).health("c") == .unknown)
-    #expect(agree([view("a"), view("b"), silent("c")]).health("c") == .unhealthy)
+    #expect(agree([view("a"), view("b"), silent("c")]).health("c") == .unknown)
+    var stopped = silent("c")
+    stopped.down = "etcd is stopped"
+    #expect(agree([view("a"), view("b"), stopped]).health("c") == .unhealthy)
     #expect(agree([view("a"), view("b")]).health("c") == .unknown)
   }
 

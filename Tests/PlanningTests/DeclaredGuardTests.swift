@@ -36,7 +36,7 @@ import Testing
 
   private var gossip: PaperCluster {
     var cluster = PaperCluster()
-    cluster.voting.hasVotes = false
+    cluster.voting = Voting(quorum: .external)
     return cluster
   }
 
@@ -112,10 +112,13 @@ import Testing
 
   @Test func anUndoThatItWouldRefuseIsSaid() throws {
     let plan = try gossip.plan(
-      "join: { act: x, at: n1, run: x, effect: { add-voter: n4 }, rollback: { run: x, effect: { remove: n4 } } }",
+      "join: { act: x, at: n1, run: x, effect: { add-voter: n4 }, landed: 'true', rollback: { run: x, effect: { remove: n4 } } }",
       system: system("stay: { on: remove, require: 'false', because: no member may leave }"))
     #expect(plan.isApplicable)
-    #expect(plan.warnings == ["right after join, a guard would refuse its undo: stay: no member may leave"])
+    #expect(
+      plan.safety?.concerns.map(\.text).first
+        == "after join: the undo of join is refused and stays pending (stay: no member may leave)")
+    #expect(plan.safety?.states != 0)
   }
 
   @Test func whatAMemberKnowsOfItselfIsInItsRecord() {
@@ -132,7 +135,7 @@ import Testing
             reporter: NodeName(name), cluster: "k", selfID: MemberID(name), leader: nil, term: 0, index: nil,
             isHealthy: true, members: members, own: ["copies": .number(copies)])))
     }
-    let seen = agree([report("a", 1), report("b", 2)], voting: Voting(hasVotes: false)).membership
+    let seen = agree([report("a", 1), report("b", 2)], voting: Voting(quorum: .external)).membership
     #expect(seen?.members.map { $0.record["copies"] } == [1, 2])
     #expect(seen?.members.map { $0.record["zone"] } == ["z", "z"])
     #expect(seen?.hasVotes == false)

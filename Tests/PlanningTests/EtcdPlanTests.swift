@@ -86,9 +86,12 @@ import Testing
   @Test func leadershipIsMovedAwayBeforeTheLeaderLeaves() throws {
     let leaving = try EtcdScenario.removeNode.changed { $0.leader = "n3" }.plan()
     #expect(leaving.isApplicable)
-    #expect(leaving.runningSteps == ["heir", "transfer", "remove", "quiet", "aside", "gone"])
+    #expect(
+      leaving.runningSteps == [
+        "paths.data_dir", "data", "heir", "transfer", "remove", "quiet", "aside", "gone",
+      ])
     let follower = try EtcdScenario.removeNode.plan()
-    #expect(follower.runningSteps == ["heir", "remove", "quiet", "aside", "gone"])
+    #expect(follower.runningSteps == ["paths.data_dir", "data", "heir", "remove", "quiet", "aside", "gone"])
   }
 
   @Test func aLivingMemberLeavesLast() throws {
@@ -96,9 +99,11 @@ import Testing
     #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
-        "join.reach", "join.vacant", "join.seeds", "join.configure", "join.join", "join.start",
+        "join.reach", "join.vacant", "join.paths.data_dir", "join.seeds", "join.configure", "join.join",
+        "join.start",
         "join.caught_up",
-        "join.promote", "join.healthy", "living.heir", "living.remove", "living.quiet", "living.aside",
+        "join.promote", "join.healthy", "living.paths.data_dir", "living.data", "living.heir",
+        "living.remove", "living.quiet", "living.aside",
         "living.gone",
       ])
     #expect(plan.timeline.map(\.voters.count) == [3, 3, 3, 4, 3])
@@ -109,7 +114,8 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "dead.heir", "dead.remove", "dead.quiet", "dead.aside", "dead.gone", "join.reach", "join.vacant",
+        "trial.empty", "trial.start", "dead.paths.data_dir", "dead.heir", "dead.remove", "dead.quiet",
+        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",
       ])

@@ -75,9 +75,13 @@ struct EtcdScenario {
       (voters + learners).map { name in
         let node = NodeName(name)
         if unreachable.contains(name) {
-          return NodeReport(node: node, answer: .unreachable(why: "no route", help: nil))
+          return NodeReport(
+            node: node, answer: .unreachable(why: "no route", help: nil),
+            down: "the others cannot connect to its port 2380")
         }
-        if stopped.contains(name) { return NodeReport(node: node, answer: .noView("connection refused")) }
+        if stopped.contains(name) {
+          return NodeReport(node: node, answer: .noView("connection refused"), down: "etcd is stopped")
+        }
         return NodeReport(
           node: node,
           answer: .view(

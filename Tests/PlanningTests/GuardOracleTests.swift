@@ -31,6 +31,9 @@ private struct Oracle {
       isAllowed =
         !isKnown && learner == 0
         && (isBootstrap || isMajority(up, of: voters) && isMajority(up, of: voters | target))
+    case .join:
+      isAllowed =
+        !isKnown && learner == 0 && isMajority(up, of: voters) && isMajority(up | target, of: voters | target)
     case .addLearner:
       isAllowed = !isKnown && learner == 0 && isMajority(up, of: voters)
     case .promote:
@@ -92,8 +95,8 @@ private struct Oracle {
     print("\(voterCount) voters: \(judged) cases for \(stoodFor * casesOfOneCluster(voterCount))")
   }
 
-  /// Every leader or none, four states of the learner, targets inside and outside, and seven operations.
-  private func casesOfOneCluster(_ voters: Int) -> Int { (voters + 1) * 4 * (voters + 2) * 7 }
+  /// Every leader or none, four states of the learner, targets inside and outside, and eight operations.
+  private func casesOfOneCluster(_ voters: Int) -> Int { (voters + 1) * 4 * (voters + 2) * 8 }
 
   private func compare(_ health: [Health], _ judged: inout Int, _ differences: inout [String]) {
     let names = health.indices.map { "n\($0 + 1)" }

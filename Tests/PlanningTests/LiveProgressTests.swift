@@ -47,7 +47,7 @@ import Testing
     #expect(area[0] == "  doing   join: Announce it to the cluster as a learner  @n1  2 s")
     #expect(area[1].hasPrefix("  then    start: Start and enable etcd on it") && area[1].hasSuffix("  @n4"))
     #expect(area[2].hasPrefix("  then    caught_up: ") && area.count == 5, "\(area)")
-    #expect(area[4] == "  4 of 9 steps · 3 voters, quorum 2, tolerates 1 more failure · 4 s", "\(area)")
+    #expect(area[4] == "  5 of 10 steps · 3 voters, quorum 2, tolerates 1 more failure · 4 s", "\(area)")
   }
 
   /// The promise must be readable at 80 columns.

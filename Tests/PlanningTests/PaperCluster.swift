@@ -17,6 +17,8 @@ struct PaperCluster {
   var listsDead = false
   /// More spares, with their own names.
   var more: [String] = []
+  /// Further fields of the members, such as their weights.
+  var records: [String: Value.Object] = [:]
 
   var cluster: Cluster {
     let place = SourceLocation(file: "inventory.yaml", line: 1, column: 1)
@@ -34,7 +36,8 @@ struct PaperCluster {
   var observation: Observation {
     let members = (voters + learners).map { name in
       MemberView.ReportedMember(
-        id: MemberID(name), name: name, isLearner: learners.contains(name), node: NodeName(name), record: [:])
+        id: MemberID(name), name: name, isLearner: learners.contains(name), node: NodeName(name),
+        record: records[name] ?? [:])
     }
     var seen = agree(
       (voters + learners).map { name in

@@ -97,7 +97,7 @@ import Testing
       let node = NodeName("n\(Int.random(in: 2...6, using: &random))")
       return MembershipAct(
         id: StepID("s\(index)"), effect: PlannedEffect(kind: pair.0, node: node),
-        undo: pair.1.map { PlannedEffect(kind: $0, node: node) }, isFinal: pair.1 == nil,
+        undo: pair.1.map { PlannedEffect(kind: $0, node: node) }, isIrreversible: pair.1 == nil,
         hasLandedCheck: true,
         needs: Set((0..<index).filter { _ in Int.random(in: 0..<3, using: &random) == 0 }))
     }

@@ -103,7 +103,7 @@ import Testing
 
   @Test func theLimitsOfARollbackAreReported() throws {
     let plan = try PaperCluster(voters: ["n1", "n2", "n3", "n4"]).plan(
-      Self.act("gone", "remove", "n4", Self.final))
+      Self.act("gone", "remove", "n4", Self.final + ", final: false"))
     #expect(plan.concerns == ["not-restored gone"])
     #expect(
       plan.safety?.concerns.first?.text
@@ -124,7 +124,7 @@ import Testing
       func act(_ kind: Effect.Kind, _ undo: Effect.Kind, needs: Set<Int>) -> MembershipAct {
         MembershipAct(
           id: StepID("\(kind.rawValue)_\(name)"), effect: PlannedEffect(kind: kind, node: NodeName(name)),
-          undo: PlannedEffect(kind: undo, node: NodeName(name)), isFinal: false, hasLandedCheck: true,
+          undo: PlannedEffect(kind: undo, node: NodeName(name)), isIrreversible: false, hasLandedCheck: true,
           needs: needs)
       }
       return [act(.stop, .start, needs: []), act(.start, .stop, needs: [index * 2])]
@@ -147,7 +147,7 @@ import Testing
     let acts = (2...300).map { number in
       MembershipAct(
         id: StepID("restart_\(number)"),
-        effect: PlannedEffect(kind: .restart, node: NodeName("m\(number)")), undo: nil, isFinal: true,
+        effect: PlannedEffect(kind: .restart, node: NodeName("m\(number)")), undo: nil, isIrreversible: true,
         hasLandedCheck: true, needs: number > 2 ? [number - 3] : [])
     }
     var proof = MembershipProof(acts, before: before)

@@ -41,7 +41,7 @@ import Testing
         $0.reason.contains("a guard would refuse the undo of") || $0.reason.hasPrefix("no step would undo it")
       }
       #expect(own == [], "\(scenario.runbook) \(scenario.inputs) \(scenario.leader) \(scenario.unreachable)")
-      #expect(plan.safety?.isComplete == true)
+      #expect(plan.safety?.isComplete == true || !plan.isApplicable)
       #expect((plan.safety?.concerns.count ?? 0) < 8, "more than a tired person reads")
     }
   }

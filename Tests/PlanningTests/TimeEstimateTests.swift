@@ -28,7 +28,8 @@ import Testing
     #expect(even.runs == 3 && even.seconds == 9)
     #expect(
       even.unknown
-        == ["reach", "vacant", "seeds", "configure", "caught_up", "promote", "healthy"].map { StepID($0) })
+        == ["reach", "vacant", "paths.data_dir", "seeds", "configure", "caught_up", "promote", "healthy"].map
+      { StepID($0) })
     #expect(even.text.hasPrefix("about 9 s, judging by 3 earlier runs; never measured: reach, "))
   }
 

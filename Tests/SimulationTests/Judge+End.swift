@@ -9,18 +9,55 @@ extension Judge {
     case .done: checkDone()
     case .refused: if everStarted { object("exit 4, and an act was started") }
     case .rolledBack:
-      for key in inPlace.sorted() where runbook.step(ofKey: key)?.undo != JudgedRunbook.Step.Undo.none {
+      for key in inPlace.sorted() where runbook.step(ofKey: key)?.movesLeadership != true {
         object("guarantee 6: exit 5, and \(key) is still there")
       }
       let identity = { (members: [SimulatedCluster.Member]) in members.sorted { $0.id < $1.id } }
       if identity(before) != identity(world.cluster.members) {
         object("guarantee 6: exit 5, and the members are \(world.cluster.members)")
       }
-    case .needsOperator: checkDebts()
+    case .needsOperator:
+      if line != nil, !isAskedFor { object("guarantee 6: exit 6, and not a pause, after a final act") }
+      checkDebts()
+    case .interrupted where mayHaveCrossedALine && hasBegunToUndo: checkLine()
     // All other acts must be done.
     case .interrupted where isOnlyWaiting: checkDone(besides: waiting)
     case .interrupted where runbook.steps.contains { $0.turn != nil }: checkPause()
     default: object("the run ended with \(exit)")
+    }
+  }
+
+  /// The first final act that has had its effect.
+  private var line: JudgedRunbook.Step? {
+    runbook.steps.first { step in step.isFinal && inPlace.contains { $0.hasPrefix("\(step.id)@") } }
+  }
+
+  /// belay cannot always tell that a final act which failed had no effect.
+  private var mayHaveCrossedALine: Bool { begun.contains(where: \.isFinal) }
+
+  var hasBegunIrreversibleAct: Bool {
+    begun.contains { $0.isAct && $0.undo == .none && !$0.movesLeadership }
+  }
+
+  private var begun: [JudgedRunbook.Step] {
+    events.compactMap {
+      if case .intended(let task, _, _, _) = $0 { runbook.step("\(task.step)") } else { nil }
+    }
+  }
+
+  /// The operator has asked for the rollback, so it may cross the line.
+  private var isAskedFor: Bool { events.contains { if case .reopened = $0 { true } else { false } } }
+
+  private var hasBegunToUndo: Bool { events.contains { if case .rollingBack = $0 { true } else { false } } }
+
+  /// After a final act, no act that it was built on is undone.
+  private func checkLine() {
+    guard let line, !isAskedFor else { return }
+    for case .undoIntended(let task, _, _, _) in events {
+      guard let undone = runbook.step("\(task.step)"), undone.tolerates == 0,
+        runbook.depends(line, on: undone)
+      else { continue }
+      object("guarantee 6: \(undone.id) was undone across \(line.id)")
     }
   }
 

@@ -21,6 +21,8 @@ struct JudgedRunbook {
     var turn: String?
     /// Leadership may move by itself first. Then the act has nothing to do.
     var movesLeadership = false
+    /// An automatic rollback must not go back across it.
+    var isFinal = false
   }
 
   var members: [NodeName] = []
@@ -31,6 +33,13 @@ struct JudgedRunbook {
   var yaml = ""
 
   mutating func add(_ step: Step) {
+    var step = step
+    // An irreversible act that comes after a final one is final too.
+    if step.isAct, step.undo == .none, !step.movesLeadership,
+      steps.contains(where: { $0.isFinal && depends(step, on: $0) })
+    {
+      step.isFinal = true
+    }
     places[step.id] = steps.count
     steps.append(step)
   }

@@ -89,7 +89,8 @@ extension RunbookGenerator {
     guard book.members.count > 2, let node = book.members.last, touched.insert(node).inserted else {
       return plainAct()
     }
-    let step = begin(isAct: true)
+    var step = begin(isAct: true)
+    step.isFinal = true
     add(
       step,
       [

@@ -131,7 +131,8 @@ final class SabotagedRuns {
 
   /// Checks that the run ended clean or lists what is pending.
   private func judged(_ end: Simulation.End, goesWell: Bool) throws -> String {
-    let hasPointOfNoReturn = simulation.world.judge.hasLostForGood
+    let hasPointOfNoReturn =
+      simulation.world.judge.hasLostForGood || simulation.world.judge.hasBegunIrreversibleAct
     do { try simulation.mustHold(after: end) } catch {
       throw Campaign.Failure("\(sabotage.map { "\($0)" } ?? "nothing fails"): \(error)")
     }
@@ -140,7 +141,7 @@ final class SabotagedRuns {
       sabotage?.undoFails == true || sabotage?.moment == .during || sabotage?.moment == .lost
       || hasPointOfNoReturn || simulation.world.judge.isBlockedByAGuard
       || simulation.hasOtherMembers
-    let pauses = scenario.book.steps.contains { $0.turn != nil }
+    let pauses = scenario.book.steps.contains { $0.turn != nil || $0.isFinal }
     let clean =
       sabotage == nil && goesWell ? ["exit 0"] : ["exit 0", "exit 5"] + (pauses ? ["exit 7"] : [])
     guard clean.contains(end.text) || mayOwe && end.text == "exit 6" && (sabotage != nil || !goesWell) else {

@@ -81,7 +81,10 @@ struct ShippedCast {
     "etcd/recover": [
       Part(
         with: ["keep": "orders-1", "lost": "orders-2,orders-3"],
-        granted: ["etcd/recover:lost_quorum", "etcd/recover:most", "etcd/recover:serves"])
+        granted: [
+          "common/check-lost:gone", "etcd/recover:majority", "etcd/recover:lost_quorum", "etcd/recover:most",
+          "etcd/recover:serves",
+        ])
     ],
     "etcd/remove-node": ["orders-1", "orders-3"].map { Part(with: ["node": $0]) },
     "etcd/replace-node": ["orders-1", "orders-3"].map { Part(with: ["old": $0]) },

@@ -66,7 +66,8 @@ extension JudgedRunbook.Step {
     tolerates = step.tolerates
     mayWait = step.unreachable == .later
     turn = step.turn.map { "\($0.id)" }
-    movesLeadership = step.effect?.kind == .transferLeadership
+    isFinal = step.isFinal == true
+    movesLeadership = (step.effect ?? step.undo.effect)?.kind == .transferLeadership
   }
 }
 

@@ -77,6 +77,8 @@ observe:
       }
   identify: $member.peer_url == $node.peer_url
   lists_dead: true
+  service: ${unit}
+  port: ${raft_port}
 
 dialects:
   documented: {}

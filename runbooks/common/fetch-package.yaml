@@ -14,6 +14,7 @@ steps:
     run: apt-cache madison ${package}
     parse: { lines: '^[^|]*\| *(?<version>\S+) ' }
     expect: any(.version == $inputs.version)
+    otherwise: '"apt does not offer \($inputs.package) \($inputs.version): run `apt-get update` on the members"'
 
   series:
     diagnose: The installed version is of the same series, or is older and you gave `--set irreversible=true`
@@ -22,6 +23,7 @@ steps:
     expect: |
       [., $inputs.version] | map(split(":")[-1] | gsub("[^0-9]+"; " ") | split(" ")[:$inputs.series] | map(tonumber))
       | .[0] == .[1] or (.[0] < .[1] and $inputs.irreversible)
+    otherwise: '"\($inputs.version) is of another series than the installed \(.). belay allows only a newer one, with `--set irreversible=true`"'
 
   directory:
     act: Make a directory for the packages

@@ -36,3 +36,4 @@ steps:
     danger: upgrade without a rollback
     rollback: none
     because: the old version may not read the data of the new one
+    final: false                            # it gives up no member and no data, and a rollback must start the service again

@@ -17,28 +17,31 @@ steps:
     needs: []
     at: ${node}
     run: |
-      type etcd etcdctl >/dev/null 2>&1 || { echo "etcd is not installed" >&2; exit 1; }
-      ! systemctl is-active --quiet etcd || { echo "etcd is already running" >&2; exit 1; }
-      [ ! -e ${node.data_dir}/member ] || { echo "there is data of another membership in" ${node.data_dir} >&2; exit 1; }
+      type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
+      ! systemctl is-active --quiet etcd || fail "etcd is already running"
+      [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
+      systemctl show -p EnvironmentFiles etcd | grep -qF -- =${node.env_file}" " ||
+        fail "the unit etcd does not read" ${node.env_file}": correct env_file in the inventory"
+
+  paths: { use: etcd/check-data-dir, needs: [] }
 
   seeds:
     diagnose: Build the initial member list for the new node
     needs: []
     out:
       initial_cluster: >-
-        [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.name + "=" + $inputs.node.peer_url] | join(",")
+        [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, vacant, seeds]
+    needs: [reach, vacant, paths, seeds]
     at: ${node}
     file:                                   # other settings, such as those for TLS, stay as they are
       path: ${node.env_file}
       format: env
       create: true
-      mode: "0644"
       set:
-        ETCD_NAME: ${node.name}
+        ETCD_NAME: ${node.member_name}
         ETCD_DATA_DIR: ${node.data_dir}
         ETCD_LISTEN_PEER_URLS: ${node.peer_url}
         ETCD_LISTEN_CLIENT_URLS: ${node.client_url},${node.scheme}://127.0.0.1:${node.client_port}
@@ -52,7 +55,7 @@ steps:
     act: Announce it to the cluster as a learner
     at: leader
     effect: { add-learner: "${node}" }
-    run: etcdctl --endpoints=${leader.client_url} member add ${node.name} --learner --peer-urls=${node.peer_url}
+    run: etcdctl --endpoints=${leader.client_url} member add ${node.member_name} --learner --peer-urls=${node.peer_url}
     landed: $cluster.members | any(.name == $node.name)
     retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
@@ -78,6 +81,7 @@ steps:
     run: etcdctl --endpoints=${node.client_url},${leader.client_url} endpoint status -w json
     parse: json
     expect: .[0].Status.raftIndex >= .[1].Status.raftIndex * 0.95
+    otherwise: '"it has \(.[0].Status.raftIndex) of \(.[1].Status.raftIndex) log entries"'
     within: ${patience}
     every: 500ms
     progress: .[1].Status.raftIndex - .[0].Status.raftIndex
@@ -98,6 +102,7 @@ steps:
     expect: >-
       $cluster.leader != null and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    otherwise: '"\($inputs.node.name) is \($inputs.node.member.health // "not a member"), or the cluster has no quorum"'
     within: 1m
     every: 1s
     steady: 6                               # etcd refuses the next membership change until the members have been connected for 5 s

@@ -10,7 +10,6 @@ steps:
     diagnose: The kubelet runs there, and etcd has certificates for this address, no manifest and no data
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       type etcdctl nc openssl >/dev/null || fail "etcdctl, nc or openssl is missing"
       systemctl is-active --quiet kubelet || fail "the kubelet does not run"
       [ ! -e ${directory}/manifests/etcd.yaml ] || fail "etcd has a manifest already"
@@ -31,6 +30,7 @@ steps:
     at: any(members)
     run: cat ${directory}/manifests/etcd.yaml
     expect: contains("- --data-dir=\($inputs.node.data_dir)\n") and contains("- --initial-cluster=")
+    otherwise: '"the manifest has no --initial-cluster, or another --data-dir than \($inputs.node.data_dir)"'
     out:
       manifest: |
         $inputs.node as $new | capture("--initial-advertise-peer-urls=\\w+(?<host>://.+:)").host as $host
@@ -89,6 +89,7 @@ steps:
     run: etcdctl --endpoints=${node.client_url},${leader.client_url} endpoint status -w json
     parse: json
     expect: .[0].Status.raftIndex >= .[1].Status.raftIndex * 0.95
+    otherwise: '"it has \(.[0].Status.raftIndex) of \(.[1].Status.raftIndex) log entries"'
     within: ${patience}
     every: 500ms
     progress: .[1].Status.raftIndex - .[0].Status.raftIndex
@@ -109,6 +110,7 @@ steps:
     expect: >-
       $cluster.leader != null and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    otherwise: '"\($inputs.node.name) is \($inputs.node.member.health // "not a member"), or the cluster has no quorum"'
     within: 1m
     every: 1s
     steady: 6                               # etcd refuses the next membership change until the members have been connected for 5 s

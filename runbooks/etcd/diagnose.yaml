@@ -33,7 +33,7 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir} | tail -n 1
+    run: df -P -- ${here.data_dir}
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
       used: .[0].used | tonumber
@@ -55,17 +55,17 @@ findings:
     when: $cluster.agreed | not
     means: no majority of the voters agrees on the members, so writes fail
     evidence: $cluster.problems
-    mend: belay inventory
+    mend: belay status
   no_leader:
     severity: critical
-    when: $cluster.agreed and $cluster.leader == null
+    when: $cluster.agreed and $cluster.leader == null and ($cluster.members | all((.alarms // "") == ""))
     means: the cluster has no leader, so writes fail
     evidence: '[$cluster.members[] | "\(.name) is \(.health)"]'
   member_stopped:                           # its machine answers, so a restart comes before a replacement
     severity: critical
     when: |
-      [$steps.disk.nodes[] | select(.ok) | .node] as $up
-      | [$cluster.voters[] | select(.health != "healthy" and (.name as $name | $up | any(. == $name)))]
+      [$steps.clock.nodes[] | select(.ok) | .node] as $up
+      | [$cluster.voters[] | select(.health != "healthy" and (.alarms // "") == "" and (.name as $name | $up | any(. == $name)))]
     means: ${it.name} is a voter and does not serve, but its machine answers; if a restart does not help, replace it
     evidence:
       - '"\($it.name) is \($it.health)"'
@@ -75,7 +75,7 @@ findings:
     severity: critical
     when: |
       ([$nodes[] | select(.member == null) | .name][0] // "SPARE") as $spare
-      | [$steps.disk.nodes[] | select(.ok) | .node] as $up
+      | [$steps.clock.nodes[] | select(.ok) | .node] as $up
       | [$cluster.voters[] | select(.health != "healthy" and (.name as $name | $up | any(. == $name) | not))
          | {name, health, spare: $spare}]
     means: ${it.name} is a voter and does not serve

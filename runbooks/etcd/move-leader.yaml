@@ -1,28 +1,35 @@
 runbook: etcd/move-leader
-summary: Move leadership away from a member of an etcd cluster, for example before you stop or remove it.
+summary: Move leadership to another member of an etcd cluster, for example before you stop or remove the leader.
 verb: move-leader
 inputs:
-  node: { type: node, state: member, help: the current leader; another member takes over }
+  node: { type: node, state: member, leads: true, help: the current leader }
+  to: { type: node, state: member, default: none, help: the new leader; otherwise the first healthy voter }
 
 steps:
-  heir:
+  heir:                                     # a member is healthy only if it has just read the newest data
     diagnose: Choose a healthy voter as the next leader
     out:
-      id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .id'
-    expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
+      id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name and .name == ($inputs.to.name // .name))][0].id'
+      name: '[$before.voters[] | select(.healthy and .name != $inputs.node.name and .name == ($inputs.to.name // .name))][0].name'
+    expect: $before.voters | any(.healthy and .name != $inputs.node.name and .name == ($inputs.to.name // .name))
+    otherwise: |
+      if $inputs.to == null then "no healthy voter can take over from \($inputs.node.name)"
+      elif $inputs.to.name == $inputs.node.name then "\($inputs.to.name) is the leader already"
+      else "\($inputs.to.name) is not a healthy voter" end
 
   transfer:                                 # no `when`: in a rolling restart, another member may lead by then
     act: Move leadership away from ${node}, if it is the leader
     at: leader
-    effect: { transfer-leadership: "${node}" }
+    effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
     run: |
-      [ ${leader.name} != ${node.name} ] ||
-        etcdctl --endpoints=${leader.client_url} move-leader ${steps.heir.id}
-    landed: $cluster.leader != $inputs.node.name
+      [ ${leader.name} = ${node.name} ] || { echo "not needed:" ${leader.name} "is the leader"; exit; }
+      etcdctl --endpoints=${leader.client_url} move-leader ${steps.heir.id}
+    landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
     idempotent: true
 
   moved:
     verify: Another member is the leader
-    expect: $cluster.leader != null and $cluster.leader != $inputs.node.name
+    expect: $cluster.leader != null and $cluster.leader != $inputs.node.name and $cluster.leader == ($inputs.to.name // $cluster.leader)
+    otherwise: '"the leader is \($cluster.leader // "not known")"'
     within: 30s
     every: 1s

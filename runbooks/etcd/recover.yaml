@@ -8,50 +8,54 @@ inputs:
   lost: { type: nodes, help: "all other members, dead or alive: n2,n3" }
 
 steps:
-  lost_quorum:                              # a repaired member brings the quorum back, and nothing is lost
-    diagnose: ${keep} cannot write
-    at: ${keep}
-    run: '! etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=5s endpoint health'
+  gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
-  others:                                   # they may have a quorum that ${keep} cannot reach
-    diagnose: Check whether the other reachable members can write
+  lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
+    diagnose: ${keep} cannot write, and has its data
+    needs: []
+    at: ${keep}
+    run: |
+      [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      systemctl is-active etcd || true
+    expect: . == "activating" or ($cluster.nodes | any(.name == $inputs.keep.name and .state == "down"))
+    otherwise: |
+      $cluster.nodes[] | select(.name == $inputs.keep.name)
+      | if .state == "serves" then "\(.name) serves" else "could not check \(.name): \(.why)" end
+
+  others:
+    diagnose: Check whether the other members have their data
     needs: []
     at: ${lost}
     max_failures: 100%
-    run: |
-      etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=5s endpoint health >/dev/null 2>&1 &&
-        echo writes: yes || echo writes: no
-      [ -d ${here.data_dir}/member/wal ] && echo data: yes || echo data: no
-    parse: keys
-    out: { writes: .writes, data: .data }
+    run: '[ -d ${here.data_dir}/member/wal ] && echo yes || echo no'
+    out: { data: . }
 
-  nobody:
-    diagnose: No other member can write either
-    needs: [others]
-    expect: '[$steps.others.nodes[]? | select(.writes == "yes")] == []'
+  majority:
+    diagnose: The members that still have data are not a majority
+    expect: ([$steps.others.nodes[]? | select(.data == "yes")] | length + 1) * 2 <= ($inputs.lost | length) + 1
+    otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
 
-  # After a restart without a quorum, etcd does not answer. Then belay cannot compare logs, so the others must be gone.
   most:
-    diagnose: No other member has a newer log than ${keep}; if ${keep} does not answer, it must have the only data
-    needs: [others]
+    diagnose: No other member has a newer log than ${keep}
     at: ${keep}
     each: { peer: "${lost}" }
     run: |
       index() { etcdctl --endpoints="$1" --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'; }
       echo own = $(index ${keep.client_url})
       echo other = $(index ${peer.client_url} 2>/dev/null)
-      [ -d ${keep.data_dir}/member/wal ] && type nc >/dev/null && ! nc -z -w 3 ${peer.address} ${peer.peer_port} &&
-        echo alone = yes || echo alone = no
     parse: keys
     expect: |
-      if .own == "" then .other == "" and .alone == "yes" and [$steps.others.nodes[]? | select(.data == "yes")] == []
-      else .other == "" or (.own | tonumber) >= (.other | tonumber) end
+      if .own != "" and .other != "" then (.own | tonumber) >= (.other | tonumber)
+      else .other == "" and ($each.name as $name | [$steps.others.nodes[]? | select(.node == $name and .data == "yes")] == []) end
+    otherwise: |
+      if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
+      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer" end
 
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [lost_quorum, nobody, most]
+    needs: [gone, lost_quorum, most]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }
@@ -89,18 +93,20 @@ steps:
     at: ${keep}
     service: { name: etcd, state: started }
     timeout: 5m
-
-  serves:
-    verify: It leads a cluster of one
-    expect: $cluster.leader == $inputs.keep.name and ($cluster.voters | length) == 1
-    within: 2m
-    every: 1s
-    steady: 2
+    final: true                             # clients write to it from then on, and a rollback would put the old data back
 
   normal:
     act: Configure later starts to keep this cluster
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, remove: [ETCD_FORCE_NEW_CLUSTER] }
+
+  serves:
+    verify: It leads a cluster of one
+    expect: $cluster.leader == $inputs.keep.name and ($cluster.voters | length) == 1
+    otherwise: '"\($inputs.keep.name) does not lead a cluster of one: \($cluster.problems + [$cluster.nodes[].why // empty] | join("; "))"'
+    within: 2m
+    every: 1s
+    steady: 2
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`

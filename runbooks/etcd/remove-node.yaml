@@ -5,21 +5,33 @@ inputs:
   node: { type: node, state: member, help: the member that leaves }
 
 steps:
+  paths: { use: etcd/check-data-dir }
+
+  data:
+    diagnose: The data of ${node} is there too
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    run: |
+      [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
+
   heir:
     diagnose: Choose a healthy voter as the next leader
     needs: []
     out:
       id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .id'
+      name: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .name'
       cluster: $before.id // ""
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
+    otherwise: '"no other voter than \($inputs.node.name) is healthy"'
 
   transfer:
     act: Move leadership away from it
+    needs: [data, heir]
     when: $before.leader == $inputs.node.name
     at: leader
-    effect: { transfer-leadership: "${node}" }
+    effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
     run: etcdctl --endpoints=${leader.client_url} move-leader ${steps.heir.id}
-    landed: $cluster.leader != $inputs.node.name
+    landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 
   remove:
     act: Remove it from the membership
@@ -39,7 +51,7 @@ steps:
     run: |                                  # by then the machine may serve another cluster
       id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
         grep '^"ClusterID"')
-      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.heir.cluster} ] || { echo "etcd there serves another cluster" >&2; exit 1; }
+      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.heir.cluster} ] || fail "etcd there serves another cluster"
       systemctl disable --now etcd
     rollback: none
     because: a removed member does not start again
@@ -49,8 +61,9 @@ steps:
     at: ${node}
     unreachable: later
     run: |
-      ! systemctl is-active --quiet etcd || { echo "etcd still runs there" >&2; exit 1; }
-      [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
+      ! systemctl is-active --quiet etcd || fail "etcd still runs there"
+      [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
+      mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
     rollback: none
     because: its old data would keep it from joining again; it stays in member.removed-RUN
 
@@ -59,6 +72,7 @@ steps:
     expect: >-
       $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    otherwise: '"\($inputs.node.name) is still a member, or the others have no quorum"'
     within: 1m
     every: 1s
     steady: 2

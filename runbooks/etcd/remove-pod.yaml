@@ -10,6 +10,7 @@ steps:
     at: any(members - ${node})
     run: cat ${directory}/manifests/etcd.yaml
     expect: contains("- --data-dir=\($inputs.node.data_dir)\n")
+    otherwise: '"the manifest has another --data-dir than \($inputs.node.data_dir): correct data_dir in the inventory"'
     out: { cluster: $before.id // "" }
 
   lead:
@@ -34,8 +35,9 @@ steps:
     run: |                                  # by then the machine may serve another cluster
       id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
         grep '^"ClusterID"')
-      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.pods.cluster} ] || { echo "etcd there serves another cluster" >&2; exit 1; }
-      [ ! -e ${directory}/manifests/etcd.yaml ] || mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
+      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.pods.cluster} ] || fail "etcd there serves another cluster"
+      [ -e ${directory}/manifests/etcd.yaml ] || { echo "not needed: there is no manifest"; exit; }
+      mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
     idempotent: true
     rollback: none
     because: a removed member does not start again
@@ -50,7 +52,8 @@ steps:
       for try in $(seq 300); do             # the kubelet may notice the change only after 20 s
         if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
         if [ "$${#closed}" -gt 20 ]; then
-          [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
+          [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
+          mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
           exit
         fi
         sleep 1
@@ -67,6 +70,7 @@ steps:
     expect: >-
       $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    otherwise: '"\($inputs.node.name) is still a member, or the others have no quorum"'
     within: 1m
     every: 1s
     steady: 2

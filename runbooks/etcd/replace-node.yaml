@@ -7,8 +7,12 @@ inputs:
   patience: { type: duration, default: 2m, help: how long the learner may take to catch up }
 
 # A living member leaves last, so that the cluster is never smaller than it was. A dead one leaves first: etcd
-# accepts no new member while a member is unreachable.
+# accepts no new member while a member is unreachable. So belay first proves that the spare can start.
 steps:
+  trial:
+    use: etcd/try-spare
+    when: $before.members | any(.name == $inputs.old.name and (.healthy | not))
+    with: { node: "${new}" }
   dead:
     use: etcd/remove-node
     when: $before.members | any(.name == $inputs.old.name and (.healthy | not))

@@ -20,6 +20,7 @@ steps:
   serves:
     verify: It serves again, and so do all others
     expect: $cluster.healthy
+    otherwise: '[$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}
     every: 1s
     steady: 2

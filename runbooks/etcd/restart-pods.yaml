@@ -24,7 +24,7 @@ rolling:
         within: ${patience}
     stopped:
       verify: The pod has stopped
-      run: '! nc -z -w 3 ${member.address} ${member.peer_port}'
+      run: type nc >/dev/null && ! nc -z -w 3 ${member.address} ${member.peer_port}
       within: ${patience}
     start:
       act: Give the manifest back to the kubelet

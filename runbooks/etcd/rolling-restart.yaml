@@ -9,6 +9,7 @@ steps:
   whole:
     diagnose: Every member serves, so belay can stop one at a time
     expect: $before.healthy
+    otherwise: '[$before.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $before.problems | join("; ")'
 
   rolling:
     for: { member: "members - ${skip}" }

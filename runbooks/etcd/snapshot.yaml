@@ -33,4 +33,5 @@ steps:
   serves:
     verify: The cluster still has a leader
     expect: $cluster.leader != null
+    otherwise: '"the cluster has no leader"'
     within: 30s

@@ -2,6 +2,7 @@ system: etcd
 summary: etcd 3.4 and later, with etcdctl on every node and systemd to start it.
 
 node:                       # defaults for every node; the inventory can override them
+  member_name: ${name}      # the name that a new member gets in etcd
   scheme: http
   client_port: 2379
   peer_port: 2380
@@ -14,6 +15,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
+data_programs: [fail]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   metrics() {
@@ -22,6 +24,7 @@ before_run: |
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
+  fail() { echo "$*" >&2; exit 1; }
 
 wipe:
   allow: [/var/lib/etcd]    # acts may wipe only these directories
@@ -53,16 +56,21 @@ observe:
       | join("") | sub("^0+"; "");
     .facts as $facts | ($facts.Leader | hex) as $leader
     | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, learner: (.learner == "true")}] else null end) as $members
+    | ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", ")) as $alarms
+    | (if $facts.Leader == "0" then "it has no leader" elif $alarms != "" then "an alarm blocks writes: \($alarms)" else null end) as $down
     | {
         cluster: $facts.ClusterID,
         self: ($facts.MemberID | hex),
         term: ($facts.RaftTerm | tonumber),
         index: ($facts.RaftIndex | tonumber),
-        healthy: (if $facts.IsLearner == "true" then $facts.Leader != "0" else .health != null end),
+        healthy: ($down == null and ($facts.IsLearner == "true" or .health != null)),
+        down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", "))}
+        own: {version: $facts.Version, alarms: $alarms}
       }
   lists_dead: true          # only `member remove` takes a member from the list
+  service: etcd
+  port: ${peer_port}
   compare: '{status, version, alarms}'
   identify: $member.peer_url | split(",") | any(. == $node.peer_url)

@@ -40,7 +40,7 @@ before_run: |
 wipe:
   allow: [/var/lib/flaredb]
 
-votes: false                  # PD decides the membership; stores do not vote
+quorum: external              # PD decides the membership; stores do not vote
 
 data_programs: [flaredb-client, request]
 observe:
@@ -84,6 +84,8 @@ observe:
     if $member.address then $member.address == "\($node.address):\($node.store_port)"
     else $member.id == "\($node.store_id)" end
   lists_dead: true          # PD keeps a store that is down
+  service: flaredb
+  port: ${store_port}
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:

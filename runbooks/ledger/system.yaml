@@ -86,6 +86,8 @@ observe:
       end
   identify: $member.address == $node.rpc
   lists_dead: true
+  service: ledger
+  port: ${rpc_port}
 
 guards:
   election:                 # a transfer may stop the leader, so the others must be able to elect a new one

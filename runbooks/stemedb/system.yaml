@@ -1,6 +1,6 @@
 system: stemedb
 summary: StemeDB, whose members find one another by gossip and keep copies of shards; there is no leader.
-votes: false                # belay counts no quorum: the guards below protect the cluster
+quorum: external            # belay counts no quorum: the guards below protect the cluster
 
 node:                       # defaults for every node; the inventory can override them
   node_id: ${name}          # cluster.node_id; a replacement needs one that was never used before
@@ -112,12 +112,14 @@ observe:
         }
       end
   identify: $member.id == $node.node_id
+  service: ${service}
+  port: ${api_port}
 
 guards:
   sole_copy:
     on: [stop, remove, wipe]
     require: |                # a node that joins only in the plan has no observation yet
-      $target.member == null or ($target.member.id | startswith("(new) ")) or $target.member.alone == true
+      $target.member == null or $target.member.joining or $target.member.alone == true
       or $target.member.sole_copies == 0
     because: ${target} may hold the only copy of some shards that is still available
     evidence: '"\($target.member.sole_copies // "an unknown number of") shards have no other copy that is UP"'

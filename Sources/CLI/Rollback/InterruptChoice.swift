@@ -1,5 +1,6 @@
 import Execution
 import Model
+import Planning
 
 extension Flag {
   static let onInterrupt = Flag(
@@ -16,8 +17,10 @@ enum InterruptChoice: String, CaseIterable, Sendable {
   }
 
   /// The message after the first signal.
-  var promise: String {
+  func promise(for plan: Plan) -> String {
     switch self {
+    case .rollback where plan.line != nil:
+      "finishing the running steps, then undoing, but not across a final act; press Ctrl-C again to stop at once"
     case .rollback: "finishing the running steps, then undoing; press Ctrl-C again to stop at once"
     case .keep: "finishing the running steps; completed acts are kept; press Ctrl-C again to stop at once"
     }

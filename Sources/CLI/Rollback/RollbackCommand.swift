@@ -15,7 +15,8 @@ extension Command {
     name: "rollback", usage: "RUN",
     summary: "undo a run that ended, failed or stopped halfway, or finish an earlier rollback",
     flags: [
-      .showOnly, .yes, .settle, .because, .onInterrupt, .set, .forks, .timeout, .verbose, .plain, .json,
+      .showOnly, .yes, .confirm, .settle, .because, .onInterrupt, .set, .forks, .timeout, .verbose, .plain,
+      .json,
     ]
   ) { arguments, session in
     let name = try arguments.onlyWord(or: "belay rollback needs one run; `belay runs` lists them")
@@ -91,10 +92,14 @@ extension Workspace {
       session.say(plan.text(state: replay.machine.stateText, paint: session.paint))
     }
     try plan.refuseWhileLeading(session)
+    let phrases = plan.phrases.filter { !replay.machine.confirmed.contains($0) }
+    if reviewed == nil { try session.confirmCrossing(plan, of: replay.machine, arguments) }
     let original = replay.machine.plan
     let approvals = try Approvals(arguments, original, session)
     try await hold.prepare(for: original, cluster)
-    return try await carryOut(original, continuing: replay, as: hold, journal, approvals, rulings: rulings) {
+    return try await carryOut(
+      original, continuing: replay, as: hold, journal, approvals, confirmed: phrases, rulings: rulings
+    ) {
       await $0.reopen(by: Host.userName, why: arguments.value(.because) ?? "\(Host.userName) asked for it")
     }
   }
@@ -115,6 +120,7 @@ extension Workspace {
     guard session.askLine("Undo this? Type yes:") == "yes" else {
       throw Stop(.refused, "not undone, nothing was changed")
     }
+    try session.confirmCrossing(plan, of: replay.machine, arguments)
     return plan
   }
 
@@ -152,6 +158,18 @@ extension Workspace {
     guard !others.isEmpty else { return }
     let changed = "changed since the run was planned: \(others.commaList)"
     session.warn("\(changed); belay uses the steps of the original plan", as: "note")
+  }
+}
+
+extension Session {
+  /// Asks for the phrase of a rollback across a final act, unless an earlier rollback of this run has got it.
+  fileprivate func confirmCrossing(_ plan: RollbackPlan, of machine: RunMachine, _ arguments: Arguments)
+    throws
+  {
+    guard let line = plan.line, !plan.phrases.allSatisfy(machine.confirmed.contains) else { return }
+    _ = try confirmDanger(
+      plan.phrases, arguments,
+      danger: "\(line.id) stays done, so this rollback may leave the cluster worse off")
   }
 }
 

@@ -33,7 +33,8 @@ extension Workspace {
     let left = Set(skipped.map(\.node))
     guard let node = machine.replacedNodes(in: now).first(where: { !left.contains($0) }) else { return }
     throw Stop(
-      .changed, "\(node) has been removed or replaced since the run was planned; nothing was changed",
+      .changed,
+      "\(node) has been \(machine.linePause == nil ? "removed" : "added") or replaced since the run was planned; nothing was changed",
       help: "leave it out: --skip \(node) --because \"it was replaced\"")
   }
 }

@@ -17,8 +17,11 @@ extension Plan {
       if machine.isBetweenTurns, let next = machine.openTurns.first {
         paused.append("run \(run) has paused before \(next.node); it goes on with: \(resume)")
       }
-      for pending in machine.isOnlyWaiting ? machine.deferredWork : [] {
-        deferred.append("run \(run) has not done \(pending.text); continue it with: \(resume)")
+      for pending in machine.isOnlyWaiting || machine.linePause != nil ? machine.pendingWork : []
+      where pending.node != machine.linePause?.joining || machine.linePause == nil {
+        if machine.isOnlyWaiting {
+          deferred.append("run \(run) has not done \(pending.text); continue it with: \(resume)")
+        }
         guard let node = pending.node, joining.contains(node) else { continue }
         refuse(
           "\(node) has something left from run \(run), which would disturb it as a member: first \(resume)")

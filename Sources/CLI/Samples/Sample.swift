@@ -110,7 +110,11 @@ extension Sample {
     let view = system.observe.view.location
     let source = "with the answers in \(directory)"
     let failures = seen.reports.compactMap { report in
-      if case .noView(let why) = report.answer { (node: report.node, why: why) } else { nil }
+      if case .noView(let why) = report.answer, report.down == nil {
+        (node: report.node, why: why)
+      } else {
+        nil
+      }
     }
     guard let membership = seen.membership else {
       return [
@@ -131,7 +135,7 @@ extension Sample {
           .error, "no-leader", "\(source), no member leads", at: view,
           help: "\"leader\" must be the \"id\" of a member, and most voters must name the same one"))
     }
-    for member in membership.members where member.node == nil {
+    for member in membership.members where member.node == nil && !member.isArbitrator {
       found.append(
         Diagnostic(
           .error, "unknown-member", "\(source), the member \(member.label) is not a node of its inventory",

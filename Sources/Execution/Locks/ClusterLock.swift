@@ -90,7 +90,8 @@ package struct ClusterLock: Sendable {
 
   @discardableResult
   package func release(_ fence: Fence, run: RunID, on touched: Set<NodeName> = []) async -> LockObservation {
-    await send(LockScript.release(fence, run: run), to: members + touched.subtracting(members).sorted())
+    await send(
+      LockScript.release(fence, run: run), to: members + touched.union(lost).subtracting(members).sorted())
   }
 
   private func send(_ command: String, to nodes: [NodeName]) async -> LockObservation {
@@ -122,6 +123,6 @@ extension Membership {
   /// The members whose majority grants the lock. They are the voters, so a cluster with quorum can always be locked. A
   /// member that the inventory does not know counts too, although belay cannot reach it.
   package var lockMembers: [NodeName] {
-    (hasVotes ? voters : members).map { $0.node ?? NodeName($0.label) }.sorted()
+    (hasVotes ? voters : members).filter { !$0.isArbitrator }.map { $0.node ?? NodeName($0.label) }.sorted()
   }
 }

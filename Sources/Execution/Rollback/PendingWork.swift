@@ -9,7 +9,7 @@ package struct PendingWork: Hashable, Sendable {
     case undo
     /// An act with an unknown outcome.
     case unknown
-    /// An irreversible act that was done.
+    /// An irreversible act that may have run.
     case irreversible
     /// The cluster differs from before the run, or could not be compared.
     case cluster
@@ -50,6 +50,7 @@ extension RunMachine {
       if case .undecidable(let reason)? = tasks[task] { why += ": \(reason)" }
       return PendingWork(kind: .unknown, task: task, node: sentTo[task], why: why)
     }
+    if linePause != nil { return pendingWork + actsAfterTheLine }
     if rollingPause != nil { return pendingWork + openTurns.map(pending) }
     pendingWork += irreversible.map {
       PendingWork(kind: .irreversible, task: $0.task, node: sentTo[$0.task], why: $0.because)
@@ -82,16 +83,9 @@ extension RunMachine {
     }
   }
 
-  /// The irreversible acts that the run has done.
-  package var irreversible: [(task: TaskKey, because: String)] {
-    plan.irreversibleActs.compactMap { step, because in
-      step.taskKeys.first { tasks[$0] == .done }.map { ($0, because) }
-    }
-  }
-
   /// Whether the run has left anything to do.
   package var hasPendingWork: Bool {
-    phase == .ended(exit: 6) || !stillToUndo.isEmpty || !undecided.isEmpty || isOnlyWaiting
+    phase == .ended(exit: 6) && !hasUndoneAll || !stillToUndo.isEmpty || !undecided.isEmpty || isOnlyWaiting
       || rollingPause != nil
   }
 

@@ -11,8 +11,22 @@ package struct RestorationJudge: Sendable {
 
   package init(_ compare: ScalarText?) throws { query = try Query.compile(compare?.text ?? ".state") }
 
-  package func judge(_ now: Observation, against before: Observation) -> Restoration {
-    guard let old = before.membership else { return judgeNodes(now, against: before) }
+  /// `touched`: the nodes that the run has acted on. belay must have seen each of them both times.
+  package func judge(_ now: Observation, against before: Observation, touched: Set<NodeName> = [])
+    -> Restoration
+  {
+    let found = before.membership.map { judge(now, against: before, $0) } ?? judgeNodes(now, against: before)
+    guard found == .restored else { return found }
+    // Without agreed members, only the nodes themselves are evidence.
+    let unseen = (before.unchecked + now.unchecked).first { report in
+      touched.contains(report.node) || before.membership == nil && report.state == .unknown
+    }
+    if let unseen { return .unknown(reason: "could not check \(unseen.node): \(unseen.why ?? "no answer")") }
+    return before.membership != nil || before.reports.contains(where: \.state.isKnown)
+      ? .restored : .unknown(reason: "no node answered before the run")
+  }
+
+  private func judge(_ now: Observation, against before: Observation, _ old: Membership) -> Restoration {
     guard let new = now.membership else {
       return .unknown(reason: now.disagreements.joined(separator: "; "))
     }
@@ -36,7 +50,10 @@ package struct RestorationJudge: Sendable {
       let (node, view) = (report.node, now.reports.first { $0.node == report.node }?.view)
       switch report.answer {
       case .unreachable: return nil
-      case .noView: return view == nil ? nil : "\(node) gave no answer before the run, and gives one now"
+      case .noView where view != nil: return "\(node) gave no answer before the run, and gives one now"
+      case .noView:
+        let isSame = report.down == nil || now.report(of: node)?.down == report.down
+        return isSame ? nil : "\(node) is not as before, when \(report.down ?? "")"
       case .view(let old):
         guard let view else { return "\(node) answered, and does not answer now" }
         if old.identities != view.identities { return "\(node) lists other members than before" }

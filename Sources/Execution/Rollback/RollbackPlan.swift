@@ -47,10 +47,24 @@ package struct RollbackPlan: Sendable {
   /// How the cluster differs now from how the run left it.
   package var changes: [String] = []
 
+  /// The first final act that may have run. The operator must confirm a rollback across it.
+  package var line: PlannedStep?
+
+  /// The phrase for a rollback that undoes anything after a final act.
+  package var phrases: [String] { undos.isEmpty ? [] : line.map { [$0.phraseToCross] } ?? [] }
+
+  /// The members after all undos that are possible now.
+  package var membershipAtTheEnd: Membership? {
+    undos.compactMap(\.membership).last ?? observation?.membership
+  }
+
   /// Why the run needs no rollback; nil if it may need one.
   package static func reasonForNoRollback(of machine: RunMachine) -> String? {
     if case .ended(exit: 5) = machine.phase {
       return "is rolled back already"
+    }
+    if case .ended = machine.phase, machine.hasUndoneAll {
+      return "is rolled back already, as far as it can be"
     }
     return machine.hasActed ? nil : "changed nothing"
   }
@@ -160,13 +174,14 @@ package struct RollbackPlan: Sendable {
       undo.block("\(effect.kind.rawValue) \(effect.node): \(refusal.text)")
     }
     guard undo.obstacle == nil else { return }
-    let next = membership.applying(effect.kind, to: effect.node)
+    let next = membership.applying(effect)
     undo.membership = next
     preparation.scope.now?.membership = next
   }
 
   private mutating func noteWhatStays(_ machine: RunMachine) {
     undone = machine.undone
+    line = machine.firstFinalAct
     irreversible = machine.irreversible.map { Remark(task: $0.task, why: $0.because) }
     for step in plan.steps {
       guard case .covered(let by) = step.undo else { continue }
@@ -203,7 +218,14 @@ extension RunMachine {
 extension Membership {
   /// The members that are missing now and those that are new, each with its id and vote.
   package func differences(from now: Membership) -> [String] {
-    identity.subtracting(now.identity).sorted().map { "missing: \($0)" }
-      + now.identity.subtracting(identity).sorted().map { "left over: \($0)" }
+    func only(in one: Membership, _ other: Membership) -> [String] {
+      one.members.filter { member in
+        !other.members.contains { ($0.id, $0.label, $0.isVoter) == (member.id, member.label, member.isVoter) }
+      }.map { member in
+        let id = member.id.rawValue == member.label ? "" : "\(member.id) "
+        return id + member.label + (hasVotes ? member.isVoter ? " voter" : " learner" : "")
+      }.sorted()
+    }
+    return only(in: self, now).map { "missing: \($0)" } + only(in: now, self).map { "left over: \($0)" }
   }
 }

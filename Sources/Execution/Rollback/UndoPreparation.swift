@@ -112,7 +112,7 @@ extension RunMachine {
         return false
       }
       switch undo.kind {
-      case .addLearner, .addVoter, .remove, .promote, .transferLeadership: return true
+      case .addLearner, .addVoter, .join, .remove, .promote, .transferLeadership: return true
       // Starting or stopping a member changes the list only if the list omits dead members.
       case .stop, .start, .restart, .wipe: return !listsDead
       }

@@ -43,7 +43,8 @@ package struct ShellTemplate: Hashable, Sendable {
   }
 
   /// Why a value cannot replace its reference.
-  package struct RenderError: Error, Hashable, Sendable {
+  package struct RenderError: Error, Hashable, Sendable, CustomStringConvertible {
+    package var description: String { "\(message); \(help)" }
     package var message: String
     package var help: String
     package var reference: Reference

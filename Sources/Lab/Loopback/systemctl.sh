@@ -73,6 +73,7 @@ case $verb in
   is-active | status) if running; then echo active; else echo inactive; exit 3; fi ;;
   show)
     echo LoadState=loaded
+    echo "EnvironmentFiles=$node/etcd.env (ignore_errors=yes)"
     if running; then echo ActiveState=active; else echo ActiveState=inactive; fi
     if [ -e "$node/enabled" ]; then echo UnitFileState=enabled; else echo UnitFileState=disabled; fi
     ;;

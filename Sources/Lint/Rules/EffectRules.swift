@@ -138,7 +138,8 @@ private func findRemoveWithoutEffect(_ command: LintCommand, _ script: LintScrip
 
 private func findAddWithoutEffect(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
   guard script.changes, let change = MembershipCommand(command), change.kind != .remove else { return [] }
-  let expected: [Effect.Kind] = change.kind == .add ? [.addLearner, .addVoter] : [.promote, .addVoter]
+  let expected: [Effect.Kind] =
+    change.kind == .add ? [.addLearner, .addVoter, .join] : [.promote, .addVoter]
   guard script.effect.map({ !expected.contains($0.kind) }) ?? true else { return [] }
   let what = change.kind == .add ? "adds a member" : "adds a voter"
   let effects = expected.map { "`effect: { \($0.rawValue): \"${node}\" }`" }.joined(separator: ", or ")

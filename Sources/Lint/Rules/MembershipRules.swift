@@ -49,7 +49,7 @@ private func findEvenVoters(_ runbook: LintRunbook) -> [LintFinding] {
     guard script.step?.each == nil else { return [] }
     for (kind, word) in changes(of: script) {
       switch kind {
-      case .addVoter, .promote: balance += 1
+      case .addVoter, .join, .promote: balance += 1
       case .remove: balance -= 1
       default: continue
       }

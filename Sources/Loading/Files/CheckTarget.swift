@@ -32,7 +32,7 @@ extension RunbookLibrary {
       + clusters.flatMap { cluster -> [Diagnostic] in
         let name = cluster.system.value
         let loaded = systems.system([name.rawValue]) { _ in loadSystem(name) }
-        if let system = loaded.value { return dialectRule(system, [cluster]) }
+        if let system = loaded.value { return dialectRule(system, [cluster]) + valueRule(system, [cluster]) }
         // Other errors of a system are reported when the system itself is checked.
         return loaded.diagnostics.filter { $0.code == "no-such-system" }.map {
           $0.at(cluster.system.location)

@@ -103,7 +103,7 @@ package struct RunbookLibrary: Sendable {
     return LoadResult(
       runbook.value.map { LoadedRunbook(runbook: $0, system: known?.speaking(dialect) ?? known) },
       diagnostics: runbook.diagnostics + (system?.diagnostics ?? [])
-        + (known.map { dialectRule($0, clusters ?? []) } ?? []),
+        + (known.map { dialectRule($0, clusters ?? []) + valueRule($0, clusters ?? []) } ?? []),
       sources: runbook.sources
         + (system?.sources ?? []).filter { source in
           !runbook.sources.contains { $0.path == source.path }

@@ -15,7 +15,7 @@ extension InputDeclaration {
   /// Keys that only some types support.
   private static let keysOfTypes: [(key: String, types: [InputType])] = [
     ("state", [.node(state: nil), .nodes(state: nil)]), ("choices", [.choice([])]),
-    ("pattern", [.string, .secret]),
+    ("pattern", [.string, .secret]), ("leads", [.node(state: nil)]),
     ("min", [.int, .duration, .size, .percent]), ("max", [.int, .duration, .size, .percent]),
   ]
 
@@ -42,6 +42,7 @@ extension InputDeclaration {
   {
     let type = keys.required("type", bareType)
     let state = keys.optional("state", Shape<NodeState>.choice)
+    let mustLead = keys.optional("leads", .flag) ?? false
     let choices = keys.optional("choices", .list(of: .string))
     let pattern = keys.optional("pattern", .text)
     let bounds = (min: keys.optional("min", .text), max: keys.optional("max", .text))
@@ -62,6 +63,7 @@ extension InputDeclaration {
     if input.isNodes { input.type = .nodes(state: state) }
     if type.isChoice { input.type = .choice(choices ?? []) }
     input.help = help ?? ""
+    input.mustLead = mustLead
     input.defaultText = standard?.text
     input.limits.pattern = checkedPattern(pattern, problems)
     input.limits.min = input.bound("min", bounds.min, problems)

@@ -161,7 +161,9 @@ struct RollingReader {
     else { return nil }
     var undo = UndoCommand(run: command, effect: transfer.effect, at: nil)
     undo.verify = ScalarText(
-      "$cluster.leader != null and $cluster.leader != $inputs.node.name and \(Self.serves("node"))", at: place
+      "($cluster.leader != null or ($cluster.members | any(.leads))) and $cluster.leader != $inputs.node.name"
+        + " and ($cluster.members | any(.name == $inputs.node.name and .healthy and (.leads | not)))",
+      at: place
     )
     undo.within = .literal(.seconds(120))
     var act = Step(

@@ -28,9 +28,12 @@ struct StepReader {
     step.maxFailures = keys.optional("max_failures", .batchSize)
     step.parse = keys.optional("parse", .outputFormat) ?? .text
     step.expect = keys.optional("expect", .text)
+    step.otherwise = keys.optional("otherwise", .text)
+    if !keys.has("expect") { keys.forbid("otherwise", "belongs to \"expect\"") }
     step.out = keys.entries(of: "out").compactMap(readOutput)
     step.effect = keys.optional("effect", .effect)
     step.rollback = readRollback(&keys) ?? impliedRollback(of: step.kind)
+    step.isFinal = keys.optional("final", .flag)
     step.landed = keys.optional("landed", .text)
     step.idempotent = keys.optional("idempotent", .flag) ?? false
     (step.poll, step.retries) = readRepetition(&keys)

@@ -57,12 +57,22 @@ extension Shape where Result == Effect {
     let expected = "one effect and its node, such as { stop: \"${node}\" }"
     let schema = { (problems: Problems) -> Value.Object in
       let target = Value.object(Shape<Located<Selector>>.selector.describedSchema(problems))
+      let others = Effect.Kind.allCases.compactMap(\.keyOfOtherNode).map { ($0, ["type": "string"] as Value) }
       return [
-        "type": "object", "properties": .object(Value.Object(kinds.map { ($0, target) })),
-        "minProperties": 1, "maxProperties": 1, "additionalProperties": false,
+        "type": "object", "properties": .object(Value.Object(kinds.map { ($0, target) } + others)),
+        "oneOf": .array(kinds.map { ["required": [.string($0)]] }), "maxProperties": 2,
+        "additionalProperties": false,
       ]
     }
     return Shape(expected, schema: schema) { node, name, problems in
+      var node = node
+      var other: ScalarText?
+      if case .mapping(let entries) = node.content, entries.count == 2,
+        entries[1].key.value == Effect.Kind(rawValue: entries[0].key.value)?.keyOfOtherNode
+      {
+        other = entries[1].read(.text, problems)
+        node.content = .mapping([entries[0]])
+      }
       guard let entry = singleEntry(node, name, expected, problems) else { return nil }
       let target = entry.read(.selector, problems)
       guard let kind = Effect.Kind(rawValue: entry.key.value) else {
@@ -72,7 +82,7 @@ extension Shape where Result == Effect {
           notes: [.init("effects are: \(kinds.joined(separator: ", "))")])
         return nil
       }
-      return target.map { Effect(kind: kind, target: $0) }
+      return target.map { Effect(kind: kind, target: $0, other: other) }
     }
   }
 }

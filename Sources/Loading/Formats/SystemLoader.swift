@@ -24,19 +24,27 @@ struct SystemReader {
     let observe = keys.required(
       "observe", .mapping("a mapping with \"ask\", \"view\" and \"identify\"", readObserve))
     let wipeable = keys.optional("wipe", .mapping("a mapping with \"allow\"", readWipe)) ?? []
+    // `votes: false` is the old name of `quorum: external`.
     let hasVotes = keys.optional("votes", .flag) ?? true
+    let quorum = keys.optional("quorum", Shape<Voting.Quorum>.choice) ?? (hasVotes ? .majority : .external)
+    let leadership = keys.optional("leader", Shape<Voting.Leadership>.choice)
     let dataPrograms = keys.optional("data_programs", .list(of: .dataProgram)) ?? []
     let beforeRun = keys.optional("before_run", .text)
-    let guards = keys.entries(of: "guards").compactMap(readGuard)
+    let standard = keys.optional("standard_guards", .list(of: Shape<StandardGuard>.choice.located())) ?? []
+    let guards =
+      standard.map { $0.value.declared(at: $0.location) } + keys.entries(of: "guards").compactMap(readGuard)
+    let unsupported = keys.entries(of: "unsupported").compactMap(readFeature)
     let dialects = keys.node("dialects").flatMap { node in observe.map { readDialects(node, defaults, $0) } }
     keys.finish()
     checkName(name, of: "system", is: expectedName?.rawValue, problems)
     guard let name, let summary, let observe else { return nil }
     var written = ClusterSystem(
       name: SystemName(name.value), summary: summary, nodeDefaults: defaults, observe: observe,
-      wipeable: wipeable, voting: Voting(hasVotes: hasVotes, trustsLeader: observe.agreement == .leader),
+      wipeable: wipeable,
+      voting: Voting(quorum: quorum, leadership: leadership, trustsLeader: observe.agreement == .leader),
       guards: guards, dialects: dialects ?? [], location: keys.location)
     written.dataPrograms = dataPrograms
+    written.unsupported = unsupported
     written.beforeRun = beforeRun
     let system = written.speaking(dialects?.first?.name) ?? written
     check(system)
@@ -79,12 +87,15 @@ struct SystemReader {
     let agreement = keys.optional("agreement", Shape<ObserveRules.Agreement>.choice)
     let listsDead = keys.optional("lists_dead", .flag)
     let compare = keys.optional("compare", .text)
+    let service = keys.optional("service", .text)
+    let port = keys.optional("port", .text)
     guard let questions, let view, let identify else { return nil }
     var rules = ObserveRules(
       questions: questions, view: view, identify: identify, timeout: timeout ?? .seconds(10))
     rules.agreement = agreement ?? .majority
     rules.listsDead = listsDead ?? false
     rules.compare = compare
+    (rules.service, rules.port) = (service, port)
     return rules
   }
 
@@ -95,6 +106,20 @@ struct SystemReader {
         let parse = keys.optional("parse", .outputFormat)
         return run.map { .init(name: entry.key.value, run: $0, parse: parse ?? .text) }
       }
+    }
+  }
+
+  /// `tls: { found: .tls, means: …, on: [join] }`
+  private func readFeature(_ entry: YAMLEntry) -> UnsupportedFeature? {
+    readDefinition(entry, "the feature", problems) { keys in
+      let found = keys.required("found", .text)
+      let means = keys.required("means", .text)
+      let effects = keys.optional("on", .oneOrMore(of: Shape<Effect.Kind>.choice))
+      guard let found, let means else { return nil }
+      // A start only brings a member back, and undos need it.
+      return UnsupportedFeature(
+        name: entry.key.value, found: found, means: means,
+        effects: effects ?? Effect.Kind.allCases.filter { $0 != .start })
     }
   }
 

@@ -1,3 +1,4 @@
+import Expressions
 import Model
 import YAML
 
@@ -43,5 +44,26 @@ func checkAddresses(of cluster: Cluster, _ problems: Problems) {
         "the nodes \"\(other.name)\" and \"\(node.name)\" have the same address \(node.address)",
         at: node.location, help: "check which machine each of them is",
         notes: [.init("\"\(other.name)\" is here", at: other.location)]))
+  }
+}
+
+/// Reports values of the inventory that refer to a value which their node does not have.
+func valueRule(_ system: ClusterSystem, _ clusters: [Cluster]) -> [Diagnostic] {
+  clusters.filter { $0.system.value == system.name }.flatMap { cluster in
+    // All nodes of a cluster usually share the mistake, so the first one is enough.
+    cluster.nodes.lazy.map { node in
+      let known = ["name", "address", "state"] + system.nodeDefaults.map(\.name) + node.variables.keys
+      return node.variables.entries.flatMap { key, value in
+        TextTemplate.parse(value.stringValue ?? "").template.references.compactMap {
+          reference -> Diagnostic? in
+          guard let root = reference.path.first, root == key || !known.contains(root) else { return nil }
+          return Diagnostic(
+            .error, "unknown-value",
+            "\(quoted(key)) of \(node.name) uses ${\(reference.text)}, which is not another value of this node",
+            at: node.location,
+            help: didYouMean(root, among: known.filter { $0 != key }) ?? "for a plain text, write $${")
+        }
+      }
+    }.first { !$0.isEmpty } ?? []
   }
 }

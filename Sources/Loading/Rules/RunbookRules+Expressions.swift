@@ -8,6 +8,7 @@ extension RunbookRules {
     let whole = expressions(VisibleNames(rules: self, moment: .step, step: step))
     whole.checkText(step.title)
     whole.checkQuery(step.when)
+    whole.checkText(step.effect?.other)
     for argument in step.call?.arguments ?? [] { whole.checkText(argument.value) }
 
     let task = expressions(VisibleNames(rules: self, moment: .task, step: step))
@@ -15,7 +16,7 @@ extension RunbookRules {
     task.checkCommand(step.command)
     act?.texts.forEach(task.checkText)
     task.checkText(step.danger)
-    [step.poll?.progress?.left, step.expect, step.landed].forEach(task.checkQuery)
+    [step.poll?.progress?.left, step.expect, step.otherwise, step.landed].forEach(task.checkQuery)
     let output = step.call.map(outputExpressions) ?? task
     for value in step.out { output.checkQuery(value.query) }
 

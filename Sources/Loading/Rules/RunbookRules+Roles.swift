@@ -37,7 +37,7 @@ extension RunbookRules {
     let acting = [
       ("effect", step.effect != nil), ("rollback", hasRollback), ("landed", step.landed != nil),
       ("idempotent", step.idempotent), (builtIn ?? "", builtIn != nil), ("retries", step.retries != nil),
-      ("unreachable", step.unreachable != nil),
+      ("unreachable", step.unreachable != nil), ("final", step.isFinal != nil),
     ]
     switch step.role {
     case .act:

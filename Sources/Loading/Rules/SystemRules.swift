@@ -39,6 +39,7 @@ struct SystemRules {
       unknownField(path.first, of: system.name, among: fields, isSure: false)
     }
     for case .text(let text) in system.nodeDefaults.map(\.value) { defaults.checkText(text) }
+    [system.observe.service, system.observe.port].forEach(defaults.checkText)
 
     let commands = expressions(["here", "node"], nodes: ["here", "node"])
     commands.checkCommand(system.beforeRun)
@@ -49,6 +50,10 @@ struct SystemRules {
 
     let guards = expressions(
       ["cluster", "after", "target", "effect"], nodes: ["target"], suggestsNode: false)
+    for feature in system.unsupported {
+      expressions(["cluster"], nodes: []).checkQuery(feature.found)
+      guards.checkText(feature.means)
+    }
     for declared in system.guards {
       ([declared.require] + declared.evidence).forEach(guards.checkQuery)
       guards.checkText(declared.because)
@@ -60,6 +65,7 @@ struct SystemRules {
     let view = system.observe.view
     for keys in (try? Query.compile(view.text))?.writtenResults ?? [] {
       let names = keys.map(\.name)
+      if names == ["down"] { continue }
       let open = ObserveRules.viewKeys.filter { !names.contains($0) }
       let unknown = keys.filter { !ObserveRules.viewKeys.contains($0.name) }
       for key in unknown {

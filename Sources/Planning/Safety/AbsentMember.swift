@@ -22,7 +22,7 @@ package struct MembershipChanges: Hashable, Sendable {
 
   package mutating func note(_ kind: Effect.Kind, of node: NodeName) {
     switch kind {
-    case .addLearner, .addVoter: added.insert(node)
+    case .addLearner, .addVoter, .join: added.insert(node)
     case .remove: removed.insert(node)
     case .promote, .stop, .start, .restart, .wipe, .transferLeadership: break
     }
@@ -50,7 +50,7 @@ extension Observation {
     let renamed = Set(reports.filter { $0.view.map { ids.contains($0.selfID) } ?? false }.map(\.node))
     let absent = expected.filter { membership.member(of: $0) == nil && !renamed.contains($0) }
     membership.listsDead = listsDead ? true : nil
-    let mayVote = membership.hasVotes && !listsDead
+    let mayVote = membership.hasVotes && membership.isWeighted != true && !listsDead
     membership.absent = absent.isEmpty ? nil : absent.map { AbsentMember(node: $0, mayVote: mayVote) }
     membership.excuse(changes)
     self.membership = membership
@@ -71,7 +71,7 @@ extension Membership {
       Member(
         id: MemberID("(missing) \(absent.node)"), node: absent.node, name: absent.node.rawValue,
         isVoter: true,
-        health: .unknown, isLeader: false, index: nil, record: [:])
+        health: .unknown, isLeader: false, index: nil, record: [:], isSilent: true)
     }
   }
 

@@ -18,6 +18,8 @@ package struct MemberView: Hashable, Codable, Sendable {
   package var groups: MemberGroups?
   /// Parts of the view that belay could not use, such as misspelt keys; nil if there are none.
   package var problems: [String]?
+  /// Why `isHealthy` being false proves nothing: a question failed, or the view left it open.
+  package var doubt: String?
 
   package struct ReportedMember: Hashable, Codable, Sendable {
     package var id: MemberID
@@ -52,54 +54,6 @@ package struct MemberView: Hashable, Codable, Sendable {
   }
 }
 
-/// One node's view, or why there is none.
-package struct NodeReport: Hashable, Codable, Sendable {
-  package enum Answer: Hashable, Codable, Sendable, SchemaCases {
-    case view(MemberView)
-    /// The node could not be reached, so its health is unknown.
-    case unreachable(why: String, help: String?)
-    /// The node was reached but gave no view, so it is unhealthy.
-    case noView(String)
-
-    private enum CodingKeys: String, CodingKey {
-      case view, unreachable
-      case noView = "silent"
-    }
-
-    package static let caseNames = ["view", "unreachable", "silent"]
-  }
-
-  package var node: NodeName
-  package var answer: Answer
-
-  package init(node: NodeName, answer: Answer) {
-    self.node = node
-    self.answer = answer
-  }
-
-  package var view: MemberView? { if case .view(let view) = answer { view } else { nil } }
-}
-
-/// All reports of one moment, and the membership if enough of them agree on it.
-package struct Observation: Codable, Hashable, Sendable {
-  package var reports: [NodeReport]
-  package var membership: Membership?
-  /// Why there is no agreed membership, and other contradictions.
-  package var disagreements: [String]
-
-  package var unreachableNodes: Set<NodeName> {
-    Set(reports.filter { if case .unreachable = $0.answer { true } else { false } }.map(\.node))
-  }
-
-  package var reasonForNoMembership: String { Self.reasonForNoMembership(self) }
-
-  package static func reasonForNoMembership(_ observation: Observation?) -> String {
-    let reasons = observation?.disagreements ?? ["the cluster was not observed"]
-    return "the members do not agree on the membership: "
-      + (reasons.isEmpty ? "no member answered" : reasons.joined(separator: "; "))
-  }
-}
-
 /// Merges the nodes' views. Views of an older term do not count. Of the rest, a majority of the voters must report the
 /// same cluster, members and leader. In a system without votes it is a majority of all members. With
 /// `agreement: leader`, the leader's view is enough.
@@ -131,7 +85,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   guard let reported = current.lazy.compactMap(\.members).first else {
     return refused("no member in the current term \(term) lists the members")
   }
-  let voterIDs = Set(reported.filter { !$0.isLearner }.map(\.id))
+  let voterIDs = Set(reported.filter { !$0.isLearner && $0.record["arbitrator"] != true }.map(\.id))
   let witnesses = current.filter { $0.members != nil && voterIDs.contains($0.selfID) }
   let isLeaderHeard = voting.trustsLeader && witnesses.contains { $0.selfID == $0.leader }
   guard isLeaderHeard || witnesses.count >= quorum(of: voterIDs.count) else {
@@ -143,8 +97,15 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   var notes = stale.map { "\($0.reporter) is behind: it reports term \($0.term), the others \(term)" }
   // A leader with too few followers is not the leader yet, or no longer.
   let followers = witnesses.count { $0.leader != nil }
-  let isLed = voting.trustsLeader ? isLeaderHeard : followers >= quorum(of: voterIDs.count)
-  if !isLed, let leader = leaders.first {
+  var isLed = voting.trustsLeader ? isLeaderHeard : followers >= quorum(of: voterIDs.count)
+  // The others may still name a leader that has stepped down or takes no writes.
+  let hasResigned = reports.contains { report in
+    report.state == .down && report.view.map { $0.selfID == leaders.first } ?? false
+  }
+  if isLed, hasResigned, let leader = leaders.first {
+    isLed = false
+    notes.append("the members report \(leader) as their leader, but it does not serve")
+  } else if !isLed, let leader = leaders.first {
     notes.append(
       voting.trustsLeader
         ? "the members report \(leader) as their leader, but it does not answer"
@@ -157,7 +118,8 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
     }.sorted { ($0.label, $0.id) < ($1.label, $1.id) })
   membership.groups = MemberGroups(merging: current.compactMap(\.groups))
   if !voting.hasVotes { membership.votes = false }
-  if !voting.hasVotes, voting.hasLeader { membership.isLedFromElsewhere = true }
+  if voting.quorum == .weighted { membership.isWeighted = true }
+  if membership.leadership != voting.leadership { membership.ledBy = voting.leadership }
   return Observation(reports: reports, membership: membership, disagreements: notes + problems)
 }
 
@@ -222,17 +184,21 @@ private func merged(
   _ reported: MemberView.ReportedMember, leader: MemberID?, reports: [NodeReport], current: [MemberView]
 ) -> Member {
   let own = current.first { $0.selfID == reported.id }
-  let health: Health
-  if let own {
-    health = own.isHealthy ? .healthy : .unhealthy
-  } else if let report = reports.first(where: { $0.node == reported.node }), case .noView = report.answer {
-    health = .unhealthy
-  } else {
-    health = .unknown
+  let report = reports.first { report in
+    own.map { $0.reporter == report.node } ?? (report.node == reported.node)
   }
   var record = reported.record
   for (key, value) in own?.own?.entries ?? [] { record[key] = value }
-  return Member(
+  var member = Member(
     id: reported.id, node: reported.node, name: reported.name, isVoter: !reported.isLearner,
-    health: health, isLeader: reported.id == leader, index: own?.index, record: record)
+    health: .unknown, isLeader: reported.id == leader, index: own?.index, record: record,
+    isSilent: own == nil ? true : nil)
+  // An arbitrator has no view, and is listed only while it runs.
+  if own?.isHealthy ?? member.isArbitrator {
+    member.health = .healthy
+  } else {
+    if report?.state == .down { member.health = .unhealthy }
+    member.why = report?.why
+  }
+  return member
 }

@@ -97,11 +97,27 @@ extension Plan {
   package func declaredVerdicts(
     of effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object]
   ) -> [DeclaredVerdict] {
+    // A guard must hold whether an unknown member serves or not. For a removal, the operator has named it as lost.
+    let hopeful = effect.kind.givesUpAMember ? membership : membership.ifUnknownMembersServe
     let declared = (guards ?? []).filter { $0.effects.contains(effect.kind) }.map { declared in
-      let verdict = declared.judge(effect, on: membership, nodes)
+      var verdict = declared.judge(effect, on: membership, nodes)
+      if verdict.decision == .allow, hopeful != membership {
+        verdict = declared.judge(effect, on: hopeful, nodes)
+        if verdict.decision != .allow { verdict.evidence = membership.uncheckedTexts }
+      }
       return declared.isOverridable ? overriding(verdict) : verdict
     }
-    return declared + (membership.groups?.judge(effect, on: membership).map { [overriding($0)] } ?? [])
+    let groups = membership.groups?.judge(effect, on: membership).map(overriding)
+    return declared + [groups, verdictOnData(effect, on: membership)].compactMap(\.self)
+  }
+
+  /// Nil if the effect gives up no data.
+  private func verdictOnData(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
+    guard let loss = membership.groups?.loss(by: effect, on: membership) else { return nil }
+    let isConfirmed = dangerPhrases.contains(loss.phrase)
+    return DeclaredVerdict(
+      guardName: MemberGroups.dataGuardName, decision: isConfirmed ? .warn : .refuse,
+      reason: "\(effect.node) has the only available copy of \(loss.names)", evidence: [])
   }
 
   private func overriding(_ verdict: DeclaredVerdict) -> DeclaredVerdict {
@@ -138,14 +154,22 @@ extension Plan {
     }
     return verdicts
   }
+}
 
-  /// Warns if a declared guard would refuse the undo right after its act.
-  mutating func warnOfUndo(
-    of step: PlannedStep, on membership: Membership, _ nodes: [NodeName: Value.Object]
-  ) {
-    guard let undo = step.undo.effect else { return }
-    for verdict in declaredVerdicts(of: undo, on: membership, nodes) where verdict.decision == .refuse {
-      warnings.append("right after \(step.id), a guard would refuse its undo: \(verdict.text)")
+extension Membership {
+  /// One sentence for each member whose health is unknown.
+  var uncheckedTexts: [String] {
+    members.filter { $0.health == .unknown && !$0.isJoining }.map { member in
+      "could not check \(member.label)" + (member.why.map { ": \($0)" } ?? "")
     }
+  }
+
+  /// The confirmation phrases for what an effect gives up: a member that may still serve, and last copies of data.
+  func phrases(for effect: PlannedEffect) -> [String] {
+    guard effect.kind.givesUpAMember, let target = member(of: effect.node), !target.isJoining else {
+      return []
+    }
+    let lost = target.health == .unknown ? "\(effect.node) is lost" : nil
+    return [lost, groups?.loss(by: effect, on: self)?.phrase].compactMap(\.self)
   }
 }

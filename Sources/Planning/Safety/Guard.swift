@@ -1,9 +1,13 @@
+package import Model
+
 /// The operations that the quorum guard distinguishes.
 package enum GuardedOperation: String, Codable, CaseIterable, Sendable {
-  case remove, stop, promote
+  case remove, stop, promote, join
   case addVoter = "add-voter"
   case addLearner = "add-learner"
   case removeLearner = "remove-learner"
+
+  var addsAMember: Bool { [.addVoter, .addLearner, .join].contains(self) }
 }
 
 /// A guard's verdict, with the numbers behind it.
@@ -30,8 +34,11 @@ package struct GuardedMember: Hashable, Sendable {
   package var isVoter: Bool
   package var health: Health
   package var isLeader: Bool
+  /// It has no vote, and is not waiting for one.
+  package var isObserver: Bool
 
-  package init(name: String, isVoter: Bool, health: Health, isLeader: Bool) {
+  package init(name: String, isVoter: Bool, health: Health, isLeader: Bool, isObserver: Bool = false) {
+    self.isObserver = isObserver
     self.name = name
     self.isVoter = isVoter
     self.health = health
@@ -43,7 +50,7 @@ package struct GuardedMember: Hashable, Sendable {
 /// change, and after it, to keep working.
 package func judge(
   _ operation: GuardedOperation, target: String, among members: [GuardedMember],
-  learnerCaughtUp: Bool? = nil
+  learnerCaughtUp: Bool? = nil, leadership: Voting.Leadership = .movable
 ) -> GuardVerdict {
   let voters = members.filter(\.isVoter)
   let healthy = voters.filter { $0.health == .healthy }
@@ -55,7 +62,7 @@ package func judge(
   case .remove: (votersAfter, healthyAfter) = (voters.count - 1, healthy.count - (isLost ? 1 : 0))
   case .stop: (votersAfter, healthyAfter) = (voters.count, healthy.count - (isLost ? 1 : 0))
   case .addVoter: (votersAfter, healthyAfter) = (voters.count + 1, healthy.count)
-  case .promote: (votersAfter, healthyAfter) = (voters.count + 1, healthy.count + 1)
+  case .promote, .join: (votersAfter, healthyAfter) = (voters.count + 1, healthy.count + 1)
   case .addLearner, .removeLearner: (votersAfter, healthyAfter) = (voters.count, healthy.count)
   }
   let before = quorum(of: voters.count)
@@ -66,7 +73,7 @@ package func judge(
       decision: decision, reason: reason, voters: voters.count, healthy: healthy.count,
       quorumBefore: before, quorumAfter: after, margin: healthyAfter - after)
   }
-  if let reason = refusalOfView(members, voters: voters) { return verdict(.refuse, reason) }
+  if let reason = refusalOfView(members, voters: voters, leadership) { return verdict(.refuse, reason) }
   if let reason = refusalOfTarget(operation, target: target, subject: subject, voters: voters) {
     return verdict(.refuse, reason)
   }
@@ -89,16 +96,19 @@ package func judge(
       .refuse,
       "it would leave \(healthyAfter) healthy of \(votersAfter) voters, and a quorum needs \(after)")
   }
-  if subject?.isLeader == true, operation == .remove || operation == .stop {
+  if leadership == .movable, subject?.isLeader == true, operation == .remove || operation == .stop {
     return verdict(.transferFirst, "\(target) is the leader: first make another member the leader")
   }
   return verdict(
     .allow, "\(healthyAfter) healthy of \(votersAfter) voters after it, and a quorum needs \(after)")
 }
 
-private func refusalOfView(_ members: [GuardedMember], voters: [GuardedMember]) -> String? {
+private func refusalOfView(
+  _ members: [GuardedMember], voters: [GuardedMember], _ leadership: Voting.Leadership
+) -> String? {
   if Set(members.map(\.name)).count != members.count { return "two members have the same name" }
   if voters.isEmpty { return "the cluster has no voter" }
+  if leadership == .leaderless { return nil }
   let leaders = members.filter(\.isLeader)
   if leaders.isEmpty { return "the cluster has no leader" }
   if leaders.count > 1 { return "the cluster has \(leaders.count) leaders, so it may be split" }
@@ -108,10 +118,10 @@ private func refusalOfView(_ members: [GuardedMember], voters: [GuardedMember]) 
 private func refusalOfTarget(
   _ operation: GuardedOperation, target: String, subject: GuardedMember?, voters: [GuardedMember]
 ) -> String? {
-  let isNew = operation == .addVoter || operation == .addLearner
-  guard let subject else { return isNew ? nil : "\(target) is not a member" }
+  guard let subject else { return operation.addsAMember ? nil : "\(target) is not a member" }
   switch operation {
-  case .addVoter, .addLearner: return "\(target) is a member already"
+  case .join where subject.isObserver: return nil
+  case .addVoter, .addLearner, .join: return "\(target) is a member already"
   case .remove where !subject.isVoter: return "\(target) is a learner, not a voter"
   case .remove: return voters.count > 1 ? nil : "\(target) is the last voter"
   case .stop: return nil
@@ -121,8 +131,8 @@ private func refusalOfTarget(
 
 /// Allows only one membership change at a time. While there is a learner, a change is not finished.
 private func refusalForChangeInFlight(_ operation: GuardedOperation, members: [GuardedMember]) -> String? {
-  guard [.remove, .addVoter, .addLearner].contains(operation),
-    let learner = members.first(where: { !$0.isVoter })
+  guard operation == .remove || operation.addsAMember,
+    let learner = members.first(where: { !$0.isVoter && !$0.isObserver })
   else { return nil }
   return "an earlier change is not finished: \(learner.name) is still a learner; promote or remove it first"
 }

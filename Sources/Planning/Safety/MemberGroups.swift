@@ -3,6 +3,8 @@ package import Model
 /// The quorums inside a cluster, such as its queues or shards.
 package struct MemberGroups: Codable, Hashable, Sendable {
   package static let guardName = "groups"
+  /// The guard of the last copies. A confirmation phrase passes it, and no override does.
+  static let dataGuardName = "data"
   package static let unknown = MemberGroups(list: nil)
 
   /// Nil if the system has groups, but they could not be listed.
@@ -14,6 +16,8 @@ package struct MemberGroups: Codable, Hashable, Sendable {
     var name: String
     var count = 1
     var copies: Copies
+    /// The first few other names, if there is only one copy: belay must name data before it is given up.
+    var others: [String]?
 
     var label: String { count == 1 ? name : "\(name) and \(count - 1) more" }
   }
@@ -22,7 +26,18 @@ package struct MemberGroups: Codable, Hashable, Sendable {
     var members: [MemberID]
     /// Members whose copy does not serve, even if the member is healthy.
     var down: [MemberID]
+    /// 0 if the group has no quorum, and only its data matters.
     var needs: Int
+    /// True if a joining member gets a copy; nil means false.
+    var grows: Bool?
+    /// True if `needs` is a majority, and so changes with the members; nil means false.
+    var isMajority: Bool?
+
+    mutating func change(members new: [MemberID]) {
+      members = new
+      down.removeAll { !new.contains($0) }
+      if isMajority == true { needs = quorum(of: new.count) }
+    }
 
     func serving(in membership: Membership) -> [MemberID] {
       members.filter { id in
@@ -38,7 +53,7 @@ extension MemberGroups {
     guard let elements = value.arrayValue else { return nil }
     let groups = elements.compactMap(Group.init(listed:))
     guard groups.count == elements.count else { return nil }
-    list = Self.combined(groups, counting: +)
+    list = Self.combined(groups.sorted { $0.name < $1.name }, counting: +)
   }
 
   /// If members describe a group differently, all descriptions stay. So the worst one decides.
@@ -54,6 +69,10 @@ extension MemberGroups {
     for group in groups {
       if let place = places[group.copies] {
         combined[place].count = count(combined[place].count, group.count)
+        let known = [combined[place].name] + (combined[place].others ?? [])
+        if group.copies.members.count == 1, known.count < 20, !known.contains(group.name) {
+          combined[place].others = Array(known.dropFirst()) + [group.name]
+        }
       } else {
         places[group.copies] = combined.count
         combined.append(group)
@@ -64,6 +83,45 @@ extension MemberGroups {
 
   mutating func start(_ member: MemberID) {
     for index in (list ?? []).indices { list?[index].copies.down.removeAll { $0 == member } }
+  }
+
+  /// A group without an available copy has nothing to give.
+  mutating func grow(by member: MemberID, like model: MemberID?, in membership: Membership) {
+    for (index, group) in (list ?? []).enumerated()
+    where group.copies.grows == true && !group.copies.serving(in: membership).isEmpty
+      && model.map(group.copies.members.contains) ?? true
+    {
+      list?[index].copies.change(members: group.copies.members + [member])
+    }
+  }
+
+  mutating func remove(_ member: MemberID) {
+    for (index, group) in (list ?? []).enumerated() {
+      list?[index].copies.change(members: group.copies.members.filter { $0 != member })
+    }
+    list?.removeAll(where: \.copies.members.isEmpty)
+  }
+
+  /// The data that an effect gives up, because no other member has a copy that is available.
+  struct Loss {
+    var phrase: String
+    var names: String
+  }
+
+  func loss(by effect: PlannedEffect, on membership: Membership) -> Loss? {
+    guard effect.kind.givesUpAMember, let target = membership.member(of: effect.node)?.id else { return nil }
+    let lost = (list ?? []).filter { group in
+      group.copies.members.contains(target)
+        && group.copies.serving(in: membership).allSatisfy { $0 == target }
+    }
+    let names = lost.flatMap { [$0.name] + ($0.others ?? []) }.withoutRepetitions.sorted()
+    guard let first = names.first else { return nil }
+    // Members that describe a group differently list it twice.
+    let count = Dictionary(lost.map { ($0.name, $0.count) }, uniquingKeysWith: max).values.reduce(0, +)
+    func more(than shown: Int) -> String { count > shown ? " and \(count - shown) more" : "" }
+    return Loss(
+      phrase: "discard \(first)\(more(than: 1)) on \(effect.node)",
+      names: names.joined(separator: ", ") + more(than: names.count))
   }
 
   /// Every group of the member must keep its quorum without it. Nil if the effect takes no copy away.
@@ -78,9 +136,17 @@ extension MemberGroups {
     }
     guard let list else { return verdict(.refuse, "no member could list the groups") }
     let short = list.compactMap { group -> String? in
-      let copies = group.copies
-      let left = copies.serving(in: membership).count { $0 != target }
-      guard copies.members.contains(target), left < copies.needs else { return nil }
+      var copies = group.copies
+      let serving = copies.serving(in: membership)
+      guard copies.members.contains(target) else { return nil }
+      // An only copy that is down has no quorum to lose. The guard of the data asks before one is given up.
+      if copies.members == [target], serving.isEmpty || effect.kind == .remove { return nil }
+      // A group needs its quorum to agree on a removal, and a smaller one afterwards.
+      if effect.kind == .remove, serving.count >= copies.needs {
+        copies.change(members: copies.members.filter { $0 != target })
+      }
+      let left = serving.count { $0 != target }
+      guard left < copies.needs else { return nil }
       return "\(group.label): \(left) healthy of \(copies.members.count), and a quorum needs \(copies.needs)"
     }
     if short.isEmpty { return verdict(.allow, "each group of \(effect.node) has a quorum without it") }
@@ -114,11 +180,19 @@ extension MemberGroups.Group {
       let texts = elements.compactMap(\.stringValue)
       return texts.count == elements.count ? Set(texts).sorted().map { MemberID($0) } : nil
     }
-    guard value.objectValue?.keys.allSatisfy({ ["name", "members", "down", "needs"].contains($0) }) == true,
+    guard
+      value.objectValue?.keys.allSatisfy({
+        ["name", "members", "down", "needs", "grows", "count"].contains($0)
+      }) == true,
       let name = value["name"]?.stringValue, let members = ids(value["members"]),
       let down = ids(value["down"] ?? []), down.allSatisfy({ members.contains($0) }),
-      let needs = (value["needs"] ?? .integer(quorum(of: members.count))).intValue, needs > 0
+      let needs = (value["needs"] ?? .integer(quorum(of: members.count))).intValue, needs >= 0,
+      let grows = (value["grows"] ?? false).boolValue, let count = (value["count"] ?? 1).intValue,
+      (1...1 << 30).contains(count)
     else { return nil }
-    self.init(name: name, copies: MemberGroups.Copies(members: members, down: down, needs: needs))
+    let copies = MemberGroups.Copies(
+      members: members, down: down, needs: needs, grows: grows ? true : nil,
+      isMajority: value["needs"] == nil ? true : nil)
+    self.init(name: name, count: count, copies: copies)
   }
 }

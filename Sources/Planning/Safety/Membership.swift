@@ -1,6 +1,6 @@
 package import Model
 
-/// Whether a member serves. An unreachable member is `unknown` and never counts as healthy.
+/// Whether a member serves. `unhealthy` needs evidence: a member that belay cannot ask is `unknown`.
 package enum Health: String, Codable, CaseIterable, Sendable {
   case healthy, unhealthy, unknown
 }
@@ -18,6 +18,24 @@ package struct Member: Codable, Hashable, Sendable {
   package var index: Int?
   /// Everything else from the system's view, for `${node.member.…}`.
   package var record: Value.Object
+  /// Why it is not healthy, if belay knows.
+  package var why: String?
+  /// True if the member gave no view; nil means false.
+  package var isSilent: Bool?
+  /// True if an act of the plan has stopped it; nil in every observation.
+  var isStopped: Bool?
+
+  /// The id of a member that exists only in a plan.
+  static func plannedID(of node: NodeName) -> MemberID { MemberID("(new) \(node)") }
+  var isJoining: Bool { node.map(Self.plannedID) == id }
+  /// It has no vote, and is not waiting for one.
+  package var isObserver: Bool { !isVoter && record["observer"] == true }
+  /// It votes, but has no data and no node.
+  package var isArbitrator: Bool { record["arbitrator"] == true }
+  /// Whether it leads the cluster or a part of it, such as a shard.
+  package var leads: Bool { isLeader || record["leads"] == true }
+  /// Nil if the member did not say it.
+  var weight: Int? { isJoining ? 1 : record["weight"]?.intValue }
 
   /// The name to show: the node's name if there is one.
   package var label: String {
@@ -33,8 +51,10 @@ package struct Membership: Codable, Hashable, Sendable {
   package var members: [Member]
   /// False in a system without votes; nil means true.
   package var votes: Bool?
-  /// True if another system chooses the leader; nil means false.
-  package var isLedFromElsewhere: Bool?
+  /// True if the votes have weights; nil means false.
+  package var isWeighted: Bool?
+  /// Nil means movable in a system with votes, and otherwise none.
+  package var ledBy: Voting.Leadership?
   /// Members in the inventory that the cluster does not list; nil if there are none.
   package var absent: [AbsentMember]?
   /// Whether the cluster's list keeps dead members; nil means that it may drop them.
@@ -44,7 +64,8 @@ package struct Membership: Codable, Hashable, Sendable {
 
   package var hasVotes: Bool { votes ?? true }
   /// Whether a healthy cluster of this kind has a leader.
-  package var wantsLeader: Bool { hasVotes || isLedFromElsewhere == true }
+  package var wantsLeader: Bool { leadership != .leaderless }
+  var leadership: Voting.Leadership { ledBy ?? (hasVotes ? .movable : .leaderless) }
   /// Includes missing members that may still have a vote.
   package var voters: [Member] { members.filter(\.isVoter) + absentVoters }
   package var learners: [Member] { members.filter { !$0.isVoter } }

@@ -7,7 +7,11 @@ struct MembershipAct {
   /// The undo's effect on the membership; nil if the undo has none.
   var undo: PlannedEffect?
   /// Whether the act is irreversible and changes the members or their health.
-  var isFinal: Bool
+  var isIrreversible: Bool
+  /// Whether an automatic rollback stops at this act.
+  var isFinal = false
+  /// For an act of a join after a final act: the node that joins.
+  var joins: NodeName?
   /// Whether the cluster shows if the act had an effect. If it had none, belay does not need to undo it.
   var hasLandedCheck: Bool
   /// The last membership acts that must be done before it.
@@ -20,18 +24,20 @@ extension Plan {
     var acts: [MembershipAct] = []
     // For each step, the last membership act on each path of `needs` before it.
     var before: [StepID: Set<Int>] = [:]
+    var join: PlannedJoin?
     for step in steps {
       let needs = step.needs.reduce(into: Set<Int>()) { $0.formUnion(before[$1] ?? []) }
-      guard step.isActiveAct, step.effect != nil || step.undo.effect != nil else {
+      guard step.isActiveAct, step.effect != nil || step.undo.effect != nil || step.isFinal == true else {
         before[step.id] = needs
         continue
       }
       before[step.id] = [acts.count]
-      var isFinal = false
-      if case .none = step.undo { isFinal = step.effect.map { $0.kind != .transferLeadership } ?? false }
+      if step.isFinal == true { join = self.join(after: step.id) }
       acts.append(
         MembershipAct(
-          id: step.id, effect: step.effect, undo: step.undo.effect, isFinal: isFinal,
+          id: step.id, effect: step.effect, undo: step.undo.effect,
+          isIrreversible: step.isIrreversible && step.effect.map { $0.kind != .transferLeadership } == true,
+          isFinal: step.isFinal == true, joins: join.flatMap { $0.steps.contains(step.id) ? $0.node : nil },
           hasLandedCheck: step.landed != nil, needs: needs))
     }
     return acts
@@ -57,16 +63,31 @@ extension Observation {
 }
 
 extension Membership {
-  /// How many more healthy voters may fail without the loss of the quorum. Below 0 it is already lost.
-  package var tolerance: Int { healthyVoters.count - quorum(of: voters.count) }
+  /// How many more healthy voters may fail without the loss of the quorum. Below 0 it is already lost. Without votes,
+  /// one healthy member is enough.
+  package var tolerance: Int {
+    guard hasVotes else { return healthyVoters.count - 1 }
+    guard isWeighted == true else { return healthyVoters.count - neededVotes }
+    // The heaviest members fail first.
+    var left = healthyVoters.map { $0.weight ?? 0 }.sorted()
+    var failures = -1
+    while left.reduce(0, +) >= neededVotes {
+      left.removeLast()
+      failures += 1
+    }
+    return failures
+  }
 
-  /// Only the parts that guards use. States that differ only in the rest count as the same.
+  /// How many votes, or how much weight, a quorum needs.
+  package var neededVotes: Int {
+    guard isWeighted == true else { return quorum(of: voters.count) }
+    return quorum(of: voters.filter { $0.isStopped != true }.reduce(0) { $0 + max(0, $1.weight ?? 1) })
+  }
+
+  /// Without what changes all the time. States that differ only in that count as the same.
   var asGuardsSeeIt: Membership {
     var asGuardsSeeIt = self
-    for index in members.indices {
-      asGuardsSeeIt.members[index].index = nil
-      asGuardsSeeIt.members[index].record = [:]
-    }
+    for index in members.indices { asGuardsSeeIt.members[index].index = nil }
     return asGuardsSeeIt
   }
 

@@ -36,6 +36,7 @@ extension MembershipProof {
   }
 
   private func loss(from old: Membership, to new: Membership) -> SafetyConcern.Kind? {
+    guard old.hasVotes else { return nil }
     if old.tolerance >= 0, new.tolerance < 0 { return .noQuorum }
     return old.tolerance >= 1 && new.tolerance == 0 ? .noSpare : nil
   }
@@ -53,21 +54,20 @@ extension MembershipProof {
     return nil
   }
 
-  mutating func noteOrder(_ index: Int, after done: Set<Int>, _ verdict: GuardVerdict) {
+  mutating func noteOrder(_ index: Int, after done: Set<Int>, _ reason: String) {
     let last = done.max().map { acts[$0].id.rawValue }
     report(
       SafetyConcern(
         kind: .unluckyOrder, step: acts[index].id,
         text:
           "`needs` allows \(acts[index].id) to run \(last.map { "right after \($0)" } ?? "first"), but then a guard "
-          + "refuses it: \(verdict.reason)"))
+          + "refuses it: \(reason)"))
   }
 
   mutating func noteRefusedUndo(
-    of index: Int, failed: Failed?, since start: State, _ verdict: GuardVerdict, hadNoEffect: Bool
+    of index: Int, failed: Failed?, since start: State, _ reason: String, hadNoEffect: Bool
   ) {
     let after = start.done.max().map { acts[$0].id }
-    let reason = verdict.reason
     guard !hadNoEffect else {
       let id = acts[index].id
       return report(
@@ -122,8 +122,10 @@ extension MembershipProof {
 
   /// Reports members that are missing or left over after a rollback of the whole run.
   mutating func noteWhatIsLeftAtTheEnd() {
+    // No automatic rollback crosses a final act, and the plan shows that line.
+    guard before.hasVotes, !acts.contains(where: \.isFinal) else { return }
     var membership = acts.reduce(before) { $0.applying($1.effect) }
-    for undo in acts.reversed().compactMap(\.undo) where membership.objection(to: undo) == nil {
+    for undo in acts.reversed().compactMap(\.undo) where objection(to: undo, on: membership)?.verdict == nil {
       membership = membership.applying(undo)
     }
     let missing = before.seatNames.subtracting(membership.seatNames).sorted()
@@ -134,9 +136,9 @@ extension MembershipProof {
       missing.map { "without \($0)" } + extra.map { "with \($0)" } + (renewed ? ["with new member ids"] : [])
     concerns.append(
       SafetyConcern(
-        kind: .notRestored, step: acts.first(where: \.isFinal)?.id ?? acts.last?.id,
+        kind: .notRestored, step: acts.first(where: \.isIrreversible)?.id ?? acts.last?.id,
         text: "a rollback at the end leaves the cluster \(changes.joined(separator: ", ")): "
-          + "\(membership.voters.count) voters, quorum \(quorum(of: membership.voters.count))"))
+          + "\(membership.voters.count) voters, quorum \(membership.neededVotes)"))
   }
 }
 

@@ -16,6 +16,10 @@ struct MembershipProof {
   private(set) var states = 0
   private(set) var isComplete = true
 
+  /// Why a guard of the system refuses an effect; nil if the system has none.
+  var declaredRefusal: ((PlannedEffect, Membership) -> String?)?
+
+  private var declaredAnswers: [Question: String?] = [:]
   private var budget: Int
   private var forward: Set<State> = []
   private var endings: [State: Ending] = [:]
@@ -37,6 +41,17 @@ struct MembershipProof {
     var isBystander: Bool
   }
 
+  private struct Question: Hashable {
+    var effect: PlannedEffect
+    var membership: Membership
+  }
+
+  /// Why a guard does not allow an effect. Only the quorum guard has a verdict.
+  struct Objection {
+    var reason: String
+    var verdict: GuardVerdict?
+  }
+
   /// Where a rollback from a state ends.
   private struct Ending {
     var isRestored: Bool
@@ -54,7 +69,7 @@ struct MembershipProof {
   mutating func prove() {
     // Without a quorum the guards already refuse the plan.
     guard !acts.isEmpty, before.tolerance >= 0 else { return }
-    if before.tolerance == 0 {
+    if before.hasVotes, before.tolerance == 0 {
       concerns.append(
         SafetyConcern(
           kind: .noSpare,
@@ -79,6 +94,23 @@ struct MembershipProof {
     }
   }
 
+  /// A plan assumes that a learner catches up.
+  mutating func objection(to effect: PlannedEffect, on membership: Membership) -> Objection? {
+    if let verdict = membership.judge(effect.kind, on: effect.node, learnerCaughtUp: true),
+      verdict.decision != .allow
+    {
+      return Objection(reason: verdict.reason, verdict: verdict)
+    }
+    guard let declaredRefusal else { return nil }
+    let question = Question(effect: effect, membership: membership)
+    if declaredAnswers[question] == nil {
+      // Queries are much slower than the quorum guard.
+      budget -= 40 * membership.members.count
+      declaredAnswers[question] = .some(declaredRefusal(effect, membership))
+    }
+    return declaredAnswers[question].flatMap(\.self).map { Objection(reason: $0) }
+  }
+
   private func isReady(_ index: Int, after done: Set<Int>) -> Bool {
     !done.contains(index) && acts[index].needs.isSubset(of: done)
   }
@@ -97,13 +129,13 @@ struct MembershipProof {
     let now = state.membership
     let done = state.done.union([index])
     guard let effect = act.effect else { return [State(done: done, membership: now)] }
-    if let verdict = now.objection(to: effect) {
+    if let objection = objection(to: effect, on: now) {
       // The plan's timeline already reports this for the order in which the plan lists the acts.
-      if state.done != Set(0..<index) { noteOrder(index, after: state.done, verdict) }
+      if state.done != Set(0..<index) { noteOrder(index, after: state.done, objection.reason) }
       return []
     }
     if !act.hasLandedCheck {
-      let nothing = State(done: done, membership: now)
+      let nothing = toUndo(State(done: done, membership: now))
       rollback(nothing, since: nothing, without: index)
     }
     if effect.kind == .restart {
@@ -119,18 +151,57 @@ struct MembershipProof {
   // MARK: Rollback
 
   /// Rolls back from this state, without and with one more failed member.
-  private mutating func checkRollbacks(from state: State) {
+  private mutating func checkRollbacks(from reached: State) {
+    let state = toUndo(reached)
+    if let last = reached.done.max() { refuseIfWorse(afterUndoing: state, at: last) }
     rollback(state, since: state, without: nil)
     failOneMore(in: state, since: state)
   }
 
+  /// After a final act, only a join that is not finished is undone.
+  private func toUndo(_ state: State) -> State {
+    guard let line = state.done.filter({ acts[$0].isFinal }).max() else { return state }
+    var state = state
+    state.done = state.done.filter { [membership = state.membership] index in
+      guard index > line, let node = acts[index].joins else { return false }
+      return membership.member(of: node).map { !$0.isVoter || $0.health != .healthy } ?? true
+    }
+    return state
+  }
+
+  /// If all undos succeed, the cluster must tolerate as many failures as before the run or as at the failed step,
+  /// whichever is less.
+  private mutating func refuseIfWorse(afterUndoing state: State, at step: Int) {
+    var end = state.membership
+    for index in state.done.sorted(by: >) {
+      guard let undo = acts[index].undo else { continue }
+      end = end.applying(undo)
+      // An undo that succeeds has brought its member back as it was.
+      if undo.kind.addsAMember, let old = before.member(of: undo.node) {
+        if old.isVoter { end = end.applying(.promote, to: undo.node) }
+        if old.health == .healthy { end = end.applying(.start, to: undo.node) }
+      }
+    }
+    let least = min(before.tolerance, state.membership.tolerance)
+    guard end.tolerance < least, !refusals.contains(where: { $0.step == acts[step].id }) else { return }
+    refusals.append(
+      Plan.Refusal(
+        step: acts[step].id,
+        reason:
+          "if the run fails after \(acts[step].id), its rollback leaves the cluster worse off than a stop: "
+          + "it tolerates \(max(0, end.tolerance)) failures, not \(least). "
+          + "Write `final: true` in the act that a rollback must not cross",
+        verdict: nil))
+  }
+
   private mutating func failOneMore(in state: State, since start: State) {
-    guard state.membership.tolerance >= 1 else { return }
+    // Without votes, belay does not know how many members the cluster needs.
+    guard before.hasVotes, state.membership.tolerance >= 1 else { return }
     let bystanders = bystanders(of: state.membership)
     let ids = Set(bystanders.map(\.id))
     let touched = state.membership.healthyVoters.filter { !ids.contains($0.id) }
     // Prefer the leader: its failure changes the most.
-    let one = bystanders.first(where: \.isLeader) ?? bystanders.first
+    let one = bystanders.first(where: \.isLeader) ?? bystanders.max { $0.weight ?? 0 < $1.weight ?? 0 }
     for member in touched + (one.map { [$0] } ?? []) where isComplete {
       var failed = state
       failed.failed = Failed(id: member.id, label: member.label, isBystander: ids.contains(member.id))
@@ -144,7 +215,7 @@ struct MembershipProof {
   private mutating func rollback(_ from: State, since start: State, without ineffective: Int?) {
     var state = from
     var path: [State] = []
-    var refusals: [(act: Int, verdict: GuardVerdict)] = []
+    var refusals: [(act: Int, objection: Objection)] = []
     var ending: Ending?
     while let index = state.done.max() {
       ending = endings[state]
@@ -154,9 +225,9 @@ struct MembershipProof {
       state.done.remove(index)
       guard let undo = acts[index].undo else { continue }
       let now = state.membership
-      if let verdict = now.objection(to: undo) {
+      if let objection = objection(to: undo, on: now) {
         refusals.removeAll { $0.act == index }
-        refusals.append((index, verdict))
+        refusals.append((index, objection))
         state.refused.insert(index)
         continue
       }
@@ -179,15 +250,16 @@ struct MembershipProof {
     refusals.removeAll { !end.refused.contains($0.act) }
     for refusal in refusals {
       noteRefusedUndo(
-        of: refusal.act, failed: from.failed, since: start, refusal.verdict,
+        of: refusal.act, failed: from.failed, since: start, refusal.objection.reason,
         hadNoEffect: refusal.act == ineffective)
     }
-    // After an irreversible act, the plan does not promise a full rollback.
+    // After an irreversible act, the plan does not promise a full rollback. A declared guard may need facts that only
+    // the run has, so its objection stays a warning.
     guard let refused = refusals.first(where: { $0.act != ineffective }), from.failed == nil,
-      !end.isRestored || !end.hasQuorum,
-      !from.done.contains(where: { acts[$0].isFinal })
+      let verdict = refused.objection.verdict, !end.isRestored || !end.hasQuorum,
+      !from.done.contains(where: { acts[$0].isIrreversible || acts[$0].joins != nil })
     else { return }
-    refuse(refused.act, since: start, refused.verdict)
+    refuse(refused.act, since: start, verdict)
   }
 
   func bystanders(of membership: Membership) -> [Member] {

@@ -20,7 +20,7 @@ struct StepPlanner {
       id: step.id, role: step.role, title: scope.preview(step.title), needs: expanded.needs,
       condition: expanded.skipped.map { .skipped(because: $0) } ?? condition(isSettled: !followsAnAct),
       tasks: [],
-      parse: step.parse, expect: step.expect?.text,
+      parse: step.parse, expect: step.expect?.text, otherwise: step.otherwise?.text,
       out: Dictionary(step.out.map { ($0.name, $0.query.text) }) { first, _ in first },
       poll: poll, timeoutSeconds: seconds(step.timeout) ?? 60, undo: .nothing,
       landed: step.landed?.text, isIdempotent: step.idempotent,
@@ -87,7 +87,10 @@ struct StepPlanner {
   }
 
   private func effect(_ effect: Effect) -> PlannedEffect? {
-    node(of: effect.target).map { PlannedEffect(kind: effect.kind, node: $0) }
+    let other = effect.other.map { NodeName(scope.preview($0)) }.flatMap {
+      basis.nodes.contains($0) ? $0 : nil
+    }
+    return node(of: effect.target).map { PlannedEffect(kind: effect.kind, node: $0, other: other) }
   }
 
   /// The node of the step's effect, even if the step is skipped.

@@ -36,7 +36,9 @@ package struct PlanHTML {
   // MARK: Steps
 
   private func text(_ step: PlanPage.StepPart) -> String {
-    var text = "<section class=\"step \(step.styles)\" id=\"s\(step.number)\">\n<h3>\(step.number). "
+    var text =
+      step.drawsTheLine ? "<p class=\"note danger\"><strong>\(PlanPage.StepPart.lineText)</strong></p>\n" : ""
+    text += "<section class=\"step \(step.styles)\" id=\"s\(step.number)\">\n<h3>\(step.number). "
     text += "<span class=\"role\">\(step.role.rawValue)</span> \(HTML.code(step.id.rawValue)) "
     text += "\(HTML.text(step.title))</h3>\n"
     if let skipped = step.skipped { text += "<p>skipped, \(HTML.code(skipped))</p>\n" }

@@ -32,9 +32,11 @@ package struct PlanMarkdown {
           "\(step.number). <b>\(step.role.rawValue)</b> \(HTML.code(step.id.rawValue)): "
           + Markdown.htmlWords(step.title) + skipped
         let why = step.skipped.map { "- **skipped:** \(Markdown.code($0))\n" } ?? ""
-        return Markdown.details(
-          summary, isOpen: step.role == .act && step.skipped == nil || step.isRefused,
-          why + step.details.map(text).joined())
+        let line = step.drawsTheLine ? "---\n\n**\(PlanPage.StepPart.lineText)**\n\n" : ""
+        return line
+          + Markdown.details(
+            summary, isOpen: step.role == .act && step.skipped == nil || step.isRefused,
+            why + step.details.map(text).joined())
       }.joined()
   }
 

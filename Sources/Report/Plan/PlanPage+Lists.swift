@@ -41,13 +41,15 @@ extension PlanReview.Rollback {
 
   /// Says which nodes are finished and stay so.
   var pause: String {
+    if let line { return "; the run pauses, and belay does not roll back across \(line)" }
     guard let finished else { return "" }
     return "; the run pauses, and what is finished stays: \(finished.commaList)"
   }
 
   var nothing: String? {
     guard undos.isEmpty else { return nil }
-    return stays.isEmpty && finished == nil ? ": nothing was changed yet" : ": nothing is undone"
+    return stays.isEmpty && finished == nil && line == nil
+      ? ": nothing was changed yet" : ": nothing is undone"
   }
 
   var moreText: String { "and \(more) more, each the undo of an earlier act" }

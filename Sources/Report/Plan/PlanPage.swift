@@ -51,6 +51,10 @@ package struct PlanPage: Hashable, Sendable {
     var places: [String]
     /// The node for which a loop at the top of the runbook repeats this step.
     var loopNode: String?
+    /// Whether it is the first final act. The plan shows the line above it.
+    var drawsTheLine = false
+
+    static let lineText = "From here on, belay does not roll back. After a failure or Ctrl-C, the run pauses."
   }
 
   enum Detail: Hashable, Sendable {
@@ -89,6 +93,7 @@ extension PlanPage {
       let others = depends.commaList
       facts.append(Fact(label: "locks", text: "\(cluster), and \(others), which it depends on"))
     }
+    if let leader = Fact.newLeader(of: plan) { facts.append(leader) }
     facts.append(.state(of: plan))
     if let approval = plan.approval { facts.append(.approval(approval)) }
     if let estimate = review.estimate { facts.append(Fact(label: "takes", text: estimate.text)) }
@@ -102,6 +107,9 @@ extension PlanPage {
     membership = plan.timeline
     let steps = StepParts(plan, review)
     self.steps = plan.steps.enumerated().map { steps.part($1, number: $0 + 1) }
+    if let line = plan.steps.firstIndex(where: { $0.isFinal == true }) {
+      self.steps[line].drawsTheLine = true
+    }
     let running = plan.steps.filter { !$0.isSkipped }
     let acts = running.count { $0.role == .act }
     counts = "\(counted(acts, "act")), \(counted(running.count - acts, "check"))"
@@ -117,6 +125,16 @@ extension PlanPage.Fact {
     }
     if plan.errored { texts.append("some facts could not be looked up") }
     return Self(label: "plan", text: texts.joined(separator: "; "), tone: plan.errored ? .error : nil)
+  }
+
+  /// Nil if the plan does not move leadership away from a member that leads now, or does not know where to.
+  fileprivate static func newLeader(of plan: Plan) -> Self? {
+    let moves = plan.steps.compactMap(\.effect).filter {
+      $0.kind == .transferLeadership && plan.before?.membership?.member(of: $0.node)?.leads == true
+    }
+    let texts = moves.compactMap { move in move.other.map { "\($0), in place of \(move.node)" } }
+    return texts.isEmpty
+      ? nil : Self(label: "new leader", text: texts.withoutRepetitions.joined(separator: "; "))
   }
 
   fileprivate static func approval(_ approval: PlanApproval) -> Self {
@@ -141,9 +159,12 @@ extension PlanPage.Fact {
   fileprivate static func reported(_ observation: Observation) -> Self? {
     let failures = observation.reports.compactMap { report -> String? in
       switch report.answer {
-      case .view: nil
-      case .unreachable(let why, _): "\(report.node) is unreachable: \(why)"
-      case .noView(let why): "\(report.node) gave no answer: \(why)"
+      case .view, .noView:
+        report.why.map {
+          report.state == .down
+            ? "\(report.node) does not serve: \($0)" : "could not check \(report.node): \($0)"
+        }
+      case .unreachable: "\(report.node) is unreachable: \(report.why ?? "")"
       }
     }
     // Without a membership, `observed` already shows the disagreements.
@@ -158,7 +179,9 @@ extension Membership {
   /// For example `n1 (leader), n2 unhealthy, n3 missing; term 4`.
   var overview: String {
     let texts = members.map { member in
-      let marks = [member.isLeader ? "leader" : nil, member.isVoter ? nil : "learner"].compactMap(\.self)
+      let marks = [
+        member.isLeader ? "leader" : nil, member.isVoter ? nil : member.isObserver ? "observer" : "learner",
+      ].compactMap(\.self)
       let text = member.label + (marks.isEmpty ? "" : " (\(marks.commaList))")
       return member.health == .healthy ? text : "\(text) \(member.health.rawValue)"
     }

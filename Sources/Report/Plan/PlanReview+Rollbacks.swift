@@ -19,7 +19,7 @@ extension Plan {
     for step in steps where !step.isSkipped {
       // An act that failed may still have changed something.
       if step.role == .act { acts.append(step) }
-      if let effect = step.effect { membership = membership?.applying(effect.kind, to: effect.node) }
+      membership = membership?.applying(step.effect)
       guard !isLarge || step.id == last else { continue }
       let rollback = rollback(from: step, membership, after: acts, byID)
       if let last = found.last, last.isSame(as: rollback) {
@@ -35,12 +35,12 @@ extension Plan {
     from failing: PlannedStep, _ start: Membership?, after acts: [PlannedStep], _ byID: [StepID: PlannedStep]
   ) -> PlanReview.Rollback {
     var membership = start
-    let order = rollback(whenFailing: failing.id)
+    let order = rollback(whenFailing: failing.id, on: start)
     var undos: [PlanReview.Undoing] = []
     for id in order.prefix(Self.undoLimit) {
       guard let step = byID[id] else { continue }
       let effect = step.undo.effect
-      if let effect { membership = membership?.applying(effect.kind, to: effect.node) }
+      membership = membership?.applying(effect)
       undos.append(
         PlanReview.Undoing(
           step: id, actions: step.undoActions,
@@ -48,12 +48,13 @@ extension Plan {
     }
     let undone = Set(order)
     let finished = finishedTurns(before: failing.id)
-    let stays = acts.filter { $0.stays(whenUndoing: undone) && !$0.isKept(after: finished) }
+    let line = acts.first { $0.isFinal == true }
+    let stays = acts.filter { line == nil && $0.stays(whenUndoing: undone) && !$0.isKept(after: finished) }
     return PlanReview.Rollback(
       failing: [failing.id], membership: start.map { TimelineEntry($0, after: failing.id) },
       undos: undos,
       more: order.count - undos.count, stays: stays.map(\.id),
-      finished: finished.isEmpty ? nil : finished.map(\.node))
+      finished: finished.isEmpty ? nil : finished.map(\.node), line: line?.id)
   }
 }
 

@@ -31,6 +31,8 @@ package struct PlanReview: Codable, Hashable, Sendable {
     package var stays: [StepID]
     /// Nodes that are finished and stay so: the run pauses instead. Nil if the whole run is rolled back.
     package var finished: [NodeName]?
+    /// The final act that the rollback does not cross: the run pauses instead.
+    package var line: StepID?
   }
 
   package struct Undoing: Codable, Hashable, Sendable {

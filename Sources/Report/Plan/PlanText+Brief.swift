@@ -41,6 +41,10 @@ extension PlanText {
     guard page.isApplicable, page.steps.contains(where: { $0.role == .act && $0.skipped == nil }) else {
       return
     }
+    if let line = page.steps.first(where: \.drawsTheLine) {
+      let text = "belay rolls back before \(line.id); from there on, the run pauses"
+      return lines.item([Span("if a step fails: ", .dim), Span(text, .warning)], indent: 2)
+    }
     let final = page.review.irreversible
     let pauses = page.review.rollbacks.contains { $0.finished != nil }
     let start =

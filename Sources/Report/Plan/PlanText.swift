@@ -48,6 +48,10 @@ package struct PlanText {
   // MARK: Steps
 
   func head(of step: PlanPage.StepPart, _ lines: inout TerminalLines, end: [Span] = []) {
+    if step.drawsTheLine {
+      lines.prose([Span(String(repeating: "─", count: 76), .error)], indent: 2)
+      lines.prose([Span(PlanPage.StepPart.lineText, .error)], indent: 2)
+    }
     let number = "\(step.number)"
     let tone: Paint.Tone = step.role == .act ? .warning : .quiet
     lines.prose(
@@ -113,7 +117,8 @@ package struct PlanText {
   // MARK: Rollback
 
   private func rollback(_ lines: inout TerminalLines) {
-    guard page.review.rollbacks.contains(where: { !$0.undos.isEmpty || !$0.stays.isEmpty }) else { return }
+    guard page.review.rollbacks.contains(where: { !$0.undos.isEmpty || !$0.stays.isEmpty || $0.line != nil })
+    else { return }
     lines.heading("If a step fails, belay undoes these acts in this order")
     let width = labelWidth(page.review.rollbacks.flatMap { $0.undos.map(\.step.rawValue) })
     var shown: Set<StepID> = []
@@ -142,7 +147,7 @@ package struct PlanText {
   private func alike(_ rollbacks: [PlanReview.Rollback]) -> [PlanReview.Rollback] {
     rollbacks.reduce(into: []) { found, rollback in
       if let last = found.last, last.undos == rollback.undos, last.stays == rollback.stays,
-        last.more == rollback.more, last.finished == rollback.finished
+        last.more == rollback.more, last.finished == rollback.finished, last.line == rollback.line
       {
         found[found.count - 1].failing += rollback.failing
       } else {

@@ -18,6 +18,7 @@ extension RunMachine {
         let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted()
         return "waits for \(nodes.commaList)"
       }
+      if linePause != nil, let line = firstFinalAct { return "paused after \(line.id)" }
       if rollingPause != nil {
         return "paused" + (openTurns.first.map { " before \($0.node)" } ?? "")
       }

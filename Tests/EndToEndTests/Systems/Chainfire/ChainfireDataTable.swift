@@ -97,8 +97,9 @@ extension ChainfireTable {
           calls: ["member-remove --node-id {leading}": 1, "member-add": 1, "member-promote": 1]),
         ProcedureFault(
           what: "it does not catch up once it is empty", trouble: [.standIn("learner-stalls {leader}")],
-          exit: 6,
-          says: ["FAILED join.vote.caught_up", "stuck: ", "step leave.remove cannot"], unchanged: false,
+          exit: 7,
+          says: ["FAILED join.vote.caught_up", "stuck: ", "does not roll back across leave.remove"],
+          unchanged: false,
           calls: ["member-promote": 0, "member-remove": 2]),
       ]),
     Procedure(

@@ -22,7 +22,8 @@ extension EndToEndTests.ChainfireTests {
 
       try await lab.standIn("n2", "fault corrupt major")
       let hopeless = try await belay.run("repair", "n2", "--yes")
-      #expect(hopeless.exit == 5 && hopeless.says("belay restore n2"), "\(hopeless)")
+      #expect(hopeless.exit == 6 && hopeless.says("belay restore n2"), "\(hopeless)")
+      #expect(hopeless.says("could not check n2"), "\(hopeless)")
       let restored = try await belay.run("restore", "n2", "--yes")
       #expect(restored.exit == 0, "\(restored)")
       #expect(try await lab.output("n2", "stat -c %U /var/lib/chainfire/raft.json") == "chainfire\n")
@@ -30,7 +31,8 @@ extension EndToEndTests.ChainfireTests {
       try await lab.standIn("n2", "fault corrupt major")
       _ = try await lab.output(
         "n2", "sed -i 's/^bootstrap = false/bootstrap = true/' /etc/centra-cloud/chainfire.toml")
-      let rejoined = try await belay.run("rejoin", "n2", "--set", "settle=0", "--yes")
+      let rejoined = try await belay.run(
+        "rejoin", "n2", "--set", "settle=0", "--yes", "--confirm", "n2 is lost")
       #expect(rejoined.exit == 0, "\(rejoined)")
       let changes = try lab.chainfireChanges().map(\.text)
       try #require(changes.count == 3, "\(changes)")

@@ -48,7 +48,7 @@ extension EndToEndTests.Databases {
       let older = try await belay.run(upgrade(to: "3.1.0") + " --set irreversible=true", exits: 4)
       let command = try await upgrade(to: "3.10.0")
       let newer = try await belay.run(command, exits: 4)
-      #expect(older.says("expected [., ") && newer.says("expected [., "), "\(older) \(newer)")
+      #expect(older.says("another series") && newer.says("another series"), "\(older) \(newer)")
       try await belay.run(command + " --set irreversible=true", exits: 4)
       let confirmed = ["--set", "irreversible=true", "--confirm", "upgrade without a rollback"]
       let result = try await belay.run(command.split(separator: " ").map(String.init) + confirmed)
@@ -95,7 +95,7 @@ extension EndToEndTests.Databases {
       // With a wrong certificate no member answers, although the cluster works.
       let blind = try lab.belay(variables: ["n1": "{ca: /none}", "n2": "{ca: /none}", "n3": "{ca: /none}"])
       let refused = try await blind.run("plan recover n1 n2,n3", exits: 4)
-      #expect(refused.says(".alone"), "\(refused)")
+      #expect(refused.says("could not check n2"), "\(refused)")
       var run = ""
       _ = try await lab.whileWriting {
         try await Task.sleep(for: .seconds(2))

@@ -21,7 +21,7 @@ extension LabDescription {
     _ = try await whileWriting {
       if let unit {
         let missing = try await belay.run(upgrade + "2", exits: 4)
-        #expect(missing.says("any(.version == $inputs.version)"), "\(missing)")
+        #expect(missing.says("apt does not offer"), "\(missing)")
         let leader = try await leader(belay)
         let order = names.filter { $0 != leader }
         let directory = "/etc/systemd/system/\(unit).service.d"

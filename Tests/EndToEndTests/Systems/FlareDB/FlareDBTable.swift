@@ -7,7 +7,7 @@ enum FlareDBTable {
       faults: ["garbage", "half", "html", "500", "nothing"].map { answer in
         ProcedureFault(
           what: "PD answers \(answer)", trouble: [.standIn("pd-answers \(answer)")], exit: 4,
-          says: ["n1 gave no answer: stores: "], calls: ["flaredb-server": 0])
+          says: ["could not check n1: stores: "], calls: ["flaredb-server": 0])
       } + [
         ProcedureFault(
           what: "the new store does not get through to PD", trouble: [.deaf("n1", to: "n4")], exit: 4,

@@ -13,7 +13,7 @@ extension EndToEndTests.OnLedger {
       // An open port does not prove that the member serves.
       try await ledger.fault("hang Check")
       let unserved = try await ledger.belay.run("diagnose", "lab")
-      #expect(unserved.says("no      entry: "), "\(unserved)")
+      #expect(unserved.says("could not check entry") && !unserved.says("removal_blocked"), "\(unserved)")
       try await ledger.heal()
 
       let leader = try ledger.leader()

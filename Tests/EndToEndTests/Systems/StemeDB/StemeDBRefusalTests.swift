@@ -20,7 +20,7 @@ extension EndToEndTests.StemeDBTests {
       #expect(refused.unwrapped.contains(reason), "\(kind): \(refused)")
       if kind == "html" {
         let found = try await belay.run("diagnose", "lab")
-        #expect(found.exit == 4 && found.says("n2 is a member and does not serve"), "\(found)")
+        #expect(found.exit == 4 && found.says("could not check n2"), "\(found)")
       }
       #expect(try lab.stemeDBChanges().count == asked)
       try await lab.heal()

@@ -41,7 +41,7 @@ extension EndToEndTests.StemeDBTests {
       let stopped = try await belay.run("remove-node", "n3", "--yes", "--set", "patience=2s")
       #expect(stopped.exit == 7 && stopped.says("n3 is still draining after the deadline"), "\(stopped)")
       let denied = try await belay.run("resume", "last", "--deny", "ask")
-      #expect(denied.exit == 5 && denied.says("did not approve"), "\(denied)")
+      #expect(denied.exit == 7 && denied.says("did not approve"), "\(denied)")
 
       let careless = try await belay.run("force-remove", "n3", "--yes")
       #expect(careless.exit == 4 && careless.says("lose what only n3 holds"), "\(careless)")

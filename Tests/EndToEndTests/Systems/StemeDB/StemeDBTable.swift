@@ -43,7 +43,8 @@ enum StemeDBTable {
           says: ["there is data in /data/db"], calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
           what: "the new one crashes once it has joined: it is removed again, and the old one stays removed",
-          trouble: [.standIn("crash node4 1")], exit: 6, says: ["leave.remove cannot be undone"],
+          trouble: [.standIn("crash node4 1")], exit: 7,
+          says: ["does not roll back across leave.remove"],
           unchanged: false),
       ]),
     Procedure(
@@ -72,11 +73,11 @@ enum StemeDBTable {
           calls: ["/admin/cluster/remove": 0]),
         ProcedureFault(
           what: "the server reports an error, but removes the member",
-          trouble: [.standIn("answer node1 /admin/cluster/remove 500")], exit: 6,
-          says: ["FAILED remove", "missing: node3 n3"], unchanged: false),
+          trouble: [.standIn("answer node1 /admin/cluster/remove 500")], exit: 7,
+          says: ["FAILED remove", "does not roll back across remove"], unchanged: false),
         ProcedureFault(
           what: "the drain times out, and the operator stops waiting", trouble: [.standIn("drain-stuck")],
-          more: ["--deny", "ask"], exit: 5, says: ["did not approve"], unchanged: false,
+          more: ["--deny", "ask"], exit: 7, says: ["did not approve"], unchanged: false,
           calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
           what: "its machine is off: StemeDB is disabled there when it comes back",

@@ -1,0 +1,76 @@
+import Model
+import NodeScripts
+import Planning
+import Transport
+
+/// Looks for evidence whether a database runs, after belay's questions to it have failed.
+struct LivenessProbe: Sendable {
+  let rules: ObserveRules
+  let nodes: [NodeName: Value.Object]
+  let transport: any CommandTransport
+
+  /// A majority of the largest usual cluster. More witnesses would only cost time.
+  private static let witnessLimit = 5
+
+  func service(on node: NodeName) -> String? { nodes[node].flatMap { rules.service?.rendered(for: $0) } }
+  private func port(of node: NodeName) -> String? { nodes[node].flatMap { rules.port?.rendered(for: $0) } }
+
+  /// The evidence that the node's own service manager gives; nil if the database may run.
+  func reasonToCallStopped(_ node: NodeName) async -> String? {
+    guard let unit = service(on: node) else { return nil }
+    return await ask(node, ["stopped", unit, port(of: node) ?? ""]) == ["stopped"]
+      ? "\(unit) is stopped" : nil
+  }
+
+  /// The reports, after other nodes have tried the port of each node whose state is unknown. A member is down if the
+  /// cluster has agreed members, and none of its healthy ones can connect.
+  func settling(_ observation: Observation) async -> [NodeReport] {
+    let healthy = observation.membership?.members.filter { $0.health == .healthy }.compactMap(\.node) ?? []
+    let unreachable = observation.unreachableNodes
+    let reached = observation.reports.map(\.node).filter { !unreachable.contains($0) }
+    // Without a healthy member, nothing shows that a spare has not joined. `recover` must know whether it is gone.
+    let unchecked = Set(observation.unchecked.map(\.node)).union(healthy.isEmpty ? unreachable : [])
+    return await inParallel(observation.reports) { report in
+      guard unchecked.contains(report.node), let target = endpoint(of: report.node) else { return report }
+      let witnesses = Array(
+        (healthy.isEmpty ? reached : healthy).filter { $0 != report.node }.prefix(Self.witnessLimit))
+      let answers = await inParallel(witnesses) {
+        await ask($0, ["reach"] + target + (endpoint(of: $0) ?? []))
+      }
+      var report = report
+      if answers.contains(where: { $0.first == "open" }) {
+        report.listens = true
+      } else if !answers.isEmpty, answers.allSatisfy({ $0.first == "closed" }) {
+        report.listens = false
+        // A witness that cannot connect to its own port has the wrong port.
+        if !healthy.isEmpty, observation.spareVotes >= 0, answers.allSatisfy({ $0.last == "open" }) {
+          report.down =
+            "\(witnesses.map(\.rawValue).joined(separator: ", ")) cannot connect to its port \(target[1])"
+        }
+      }
+      return report
+    }
+  }
+
+  private func endpoint(of node: NodeName) -> [String]? {
+    guard let address = nodes[node]?["address"]?.stringValue, let port = port(of: node) else { return nil }
+    return [address, port]
+  }
+
+  private func ask(_ node: NodeName, _ arguments: [String]) async -> [Substring] {
+    let request = CommandRequest(
+      node: node, command: NodeScript.port.command(arguments), timeout: .seconds(8))
+    guard let result = try? await transport.run(request), result.problem == nil else { return [] }
+    return result.stdout.text.split(whereSeparator: \.isWhitespace)
+  }
+
+  /// The last lines that the database has logged on a node; nil if belay cannot read them.
+  func lastLog(on node: NodeName) async -> String? {
+    guard let unit = service(on: node) else { return nil }
+    let command =
+      "journalctl --quiet --no-pager --output=cat --since=-5min --lines=10 --unit=\(shellQuoted(unit))"
+    let result = try? await transport.run(CommandRequest(node: node, command: command, timeout: .seconds(8)))
+    guard let result, result.problem == nil, !result.stdout.bytes.isEmpty else { return nil }
+    return "the log of \(unit) on \(node) ends with:\n" + lastLines(of: result.stdout.text, count: 10)
+  }
+}

@@ -1,0 +1,47 @@
+/// Guards that several systems need. A system names them in `standard_guards:`.
+package enum StandardGuard: String, CaseIterable, Sendable {
+  case sameNode = "same_node"
+  case notTheLeader = "not_the_leader"
+  case keepAReplica = "keep_a_replica"
+  case hasSuccessor = "has_successor"
+  case oneAtATime = "one_at_a_time"
+
+  package func declared(at place: SourceLocation) -> SystemGuard {
+    func rule(on effects: [Effect.Kind], _ require: String, because: String, evidence: String) -> SystemGuard
+    {
+      SystemGuard(
+        name: rawValue, effects: effects, require: ScalarText(require, at: place),
+        because: ScalarText(because, at: place), evidence: [ScalarText(evidence, at: place)],
+        severity: .error, isOverridable: self != .sameNode, location: place)
+    }
+    let others = "[$cluster.members[] | select(.name != $target.name)]"
+    let unwell = others + #" | map(select(.healthy | not) | "\(.name) is \(.health)") | join(", ")"#
+    switch self {
+    case .sameNode:
+      return rule(
+        on: [.stop, .remove, .wipe, .transferLeadership, .addVoter],
+        "$cluster.members | all(.mixed_up != true)",
+        because: "a member has another name or number than the inventory gives its node",
+        evidence: #"[$cluster.members[] | select(.mixed_up == true) | "\(.node) is \(.id)"] | join(", ")"#)
+    case .notTheLeader:
+      return rule(
+        on: [.stop, .remove, .wipe], "$target.member.leads != true",
+        because: "${target} leads: move leadership away first (belay move-leader ${target})",
+        evidence: #""\($target.name) is \($target.member.health)""#)
+    case .keepAReplica:
+      return rule(
+        on: [.stop, .remove, .wipe],
+        #"$effect == "restart" or $target.member.healthy != true or (\#(others) | any(.healthy and (.leader | not)))"#,
+        because: "no healthy replica would be left to take over", evidence: unwell)
+    case .hasSuccessor:
+      return rule(
+        on: [.transferLeadership], "\(others) | any(.healthy)", because: "no healthy replica can take over",
+        evidence: unwell)
+    case .oneAtATime:
+      return rule(
+        on: [.stop, .wipe],
+        #"$target.member == null or $target.member.health == "unhealthy" or (\#(others) | all(.healthy or .joining))"#,
+        because: "another member is not healthy", evidence: unwell)
+    }
+  }
+}

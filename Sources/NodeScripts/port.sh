@@ -1,0 +1,30 @@
+#!/bin/sh
+# Looks for evidence whether a database runs that does not answer. Prints nothing if there is none.
+# usage: port.sh stopped UNIT PORT
+#        port.sh reach ADDRESS PORT OWN_ADDRESS OWN_PORT
+# `stopped` prints "stopped". `reach` prints "open" or "closed", and then the same for the node's own port.
+connect() {
+  if command -v bash >/dev/null; then
+    # shellcheck disable=SC2016 # bash expands them
+    said=$(timeout 2 bash -c ': <>"/dev/tcp/$1/$2"' connect "$1" "$2" 2>&1)
+  else
+    said=$(timeout 2 nc -z "$1" "$2" 2>&1)
+  fi
+  case $?,$said in
+    0,*) echo open ;;
+    124,* | 143,* | 1, | 1,*connect:*) echo closed ;;
+    *) echo unknown ;;
+  esac
+}
+
+case $1 in
+stopped)
+  case $(systemctl is-active "$2" 2>/dev/null) in inactive | failed) ;; *) exit 0 ;; esac
+  # systemd also calls a unit inactive that does not exist.
+  systemctl show -p LoadState "$2" 2>/dev/null | grep -q not-found && exit 0
+  # The database may run without this unit, for example in a container.
+  [ -r /proc/net/tcp ] || exit 0
+  [ -n "$3" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$3") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6 ||
+    echo stopped ;;
+reach) echo "$(connect "$2" "$3") $(connect "$4" "$5")" ;;
+esac

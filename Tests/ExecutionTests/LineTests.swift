@@ -1,0 +1,110 @@
+import Execution
+import Model
+import Planning
+import Platform
+import TestSupport
+import Testing
+import Transport
+
+/// An automatic rollback never goes back across a final act.
+@Suite struct LineTests {
+  private static func act(_ name: String, _ more: String = "", undo: String = "") -> String {
+    """
+    \(name): { act: x, at: n1, run: "echo \(name) >> acts && [ ! -e fail-\(name) ]"\(more),
+      rollback: { run: echo undo-\(name) >> acts\(undo) } }
+
+    """
+  }
+
+  private static let remove = """
+    remove: { act: x, at: n1, effect: { remove: n3 }, run: "[ ! -e fail-remove ] && echo remove >> acts",
+      landed: '$cluster.members | all(.name != "n3")', rollback: none, because: it is gone }
+
+    """
+  private static let join =
+    act("prepare") + act("join", ", effect: { join: n4 }", undo: ", effect: { remove: n4 }")
+  private static let check = "check: { verify: x, at: n1, run: '[ ! -e fail-check ]' }"
+
+  private struct Scene {
+    let bench: Bench
+    let transport: FakeTransport
+
+    /// `joins`: whether n4 becomes a member when its act runs.
+    init(_ steps: String, failing: String, joins: Bool = true) throws {
+      let bench = try Bench(steps, spare: NodeName("n4"))
+      self.bench = bench
+      transport = bench.transport { request in
+        let isBlocked = bench.machines[NodeName("n1")]?.text("fail-remove") == "x"
+        if request.isAct, request.command.contains("echo remove"), !isBlocked { try? Self.show(2, on: bench) }
+        if request.isAct, request.command.contains("echo join"), joins { try? Self.show(3, on: bench) }
+        return .none
+      }
+      try replaceFile(marker(failing), with: Array("x".utf8), mode: 0o644)
+    }
+
+    private static func show(_ count: Int, on bench: Bench) throws {
+      try bench.show(members: ["n1", "n2", "n4"].prefix(count).map { ($0, $0) })
+    }
+
+    func marker(_ step: String) -> String { "\(bench.machines[NodeName("n1")]?.home ?? "")/fail-\(step)" }
+  }
+
+  @Test("guarantee 6: after the line only the failed act is undone, and a resume goes on with it")
+  func failedAct() async throws {
+    let scene = try Scene(
+      Self.act("early") + Self.remove + Self.act("tidy") + Self.act("last"), failing: "last")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    #expect(scene.bench.acts() == ["early", "remove", "tidy", "last", "undo-last"])
+    let machine = try scene.bench.replay().machine
+    #expect(!machine.mayBeHalfDone, "the lock is released")
+    #expect(
+      machine.summary(exit: .interrupted, run: scene.bench.run).happened.hasSuffix("roll back across remove"))
+    try removeFile(scene.marker("last"))
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+    #expect(scene.bench.acts().dropFirst(5) == ["last"])
+  }
+
+  @Test("guarantee 6: Ctrl-C after the line undoes nothing that is finished")
+  func interrupted() async throws {
+    let scene = try Scene(
+      Self.act("early") + Self.remove + Self.act("tidy") + Self.act("last"), failing: "none")
+    let rehearsal = Rehearsal(step: StepID("tidy"), moment: .after)
+    #expect(try await scene.bench.start(scene.transport, rehearsal: rehearsal) == .interrupted)
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+    #expect(scene.bench.acts() == ["early", "remove", "tidy", "last"])
+  }
+
+  @Test("guarantee 6: a join that failed is undone as a whole, and begins again")
+  func failedJoin() async throws {
+    let scene = try Scene(Self.remove + Self.join + Self.check, failing: "check", joins: false)
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    #expect(scene.bench.acts() == ["remove", "prepare", "join", "undo-join", "undo-prepare"])
+    #expect(try scene.bench.replay().machine.openTurns.map(\.node) == [NodeName("n4")])
+    try removeFile(scene.marker("check"))
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+    #expect(scene.bench.acts().dropFirst(5) == ["prepare", "join"])
+  }
+
+  @Test("guarantee 6: a node that votes by now stays, whichever step fails", arguments: ["join", "check"])
+  func finishedJoin(_ failing: String) async throws {
+    let scene = try Scene(Self.remove + Self.join + Self.check, failing: failing)
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try removeFile(scene.marker(failing))
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+    #expect(scene.bench.acts() == ["remove", "prepare", "join"])
+  }
+
+  @Test("a final act that the cluster shows to have had no effect draws no line")
+  func noEffect() async throws {
+    let scene = try Scene(Self.act("early") + Self.remove, failing: "remove")
+    #expect(try await scene.bench.start(scene.transport) == .rolledBack)
+    #expect(scene.bench.acts() == ["early", "undo-early"])
+  }
+
+  @Test("guarantee 6: exit code 5 is impossible once an irreversible act may have run")
+  func halfDone() async throws {
+    let bench = try Bench("move: { act: x, at: n1, run: 'false', rollback: none, because: slots have moved }")
+    #expect(try await bench.start(bench.transport()) == .needsOperator)
+    #expect(try bench.replay().machine.pendingWork.map(\.kind) == [.irreversible])
+  }
+}

@@ -1,0 +1,21 @@
+runbook: common/check-lost
+summary: Check that the nodes which a recovery goes on without are really lost. Otherwise there would be two clusters.
+inputs:
+  left: { type: nodes, help: the nodes that go on }
+  lost: { type: nodes, default: none, help: the nodes that are lost }
+
+steps:
+  named:
+    diagnose: You named each member, as left or as lost
+    expect: '[$cluster.nodes[] | select((.spare | not) or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name] == []'
+    otherwise: |
+      [$cluster.nodes[] | select((.spare | not) or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name]
+      | "name \(join(", ")) too, as left or as lost"
+
+  gone:
+    diagnose: Each lost node is stopped, or no other node can reach it
+    expect: '[$cluster.nodes[] | select(.name | IN($inputs.lost[]?.name))] | all(.state == "down" or .state == "unreachable" and .listens == false)'
+    otherwise: |
+      [$cluster.nodes[] | select(.name | IN($inputs.lost[]?.name)) | select(.state == "down" or .state == "unreachable" and .listens == false | not)
+       | if .state == "serves" then "\(.name) still serves" else "could not check \(.name): \(.why)" end]
+      | join("; ") + ". A lost node must be stopped or switched off"

@@ -1,0 +1,57 @@
+runbook: etcd/try-spare
+summary: Prove that etcd starts on a spare node, as an empty cluster of its own that no client can reach.
+inputs:
+  node: { type: node, state: spare, help: the spare node }
+
+steps:
+  reach:
+    diagnose: The spare reaches the peer port of every healthy member
+    at: ${node}
+    each: { peer: healthy }
+    run: nc -z -w 3 ${peer.address} ${peer.peer_port}
+
+  empty:
+    diagnose: etcd is installed there, is not running and has no data
+    at: ${node}
+    run: |
+      type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
+      systemctl show -p EnvironmentFiles etcd | grep -qF -- =${node.env_file}" " ||
+        fail "the unit etcd does not read" ${node.env_file}": correct env_file in the inventory"
+      ! systemctl is-active --quiet etcd || fail "etcd is already running"
+      [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
+
+  start:                                    # in an environment file, the last line for a variable wins
+    act: Start etcd on ${node} for a trial, and stop it again
+    at: ${node}
+    # belay: allow stop-without-effect because the node is not a member
+    run: |
+      file=${node.env_file}
+      [ ! -e "$file" ] || cp -p -- "$file" "$file".before-${run.id} || exit
+      touch -- "$file".trial-${run.id} && cat >> "$file" || exit
+      runs() { systemctl is-active --quiet etcd && [ -d ${node.data_dir}/member/wal ]; }
+      systemctl start etcd && for try in $(seq 20); do runs && break; sleep 0.5; done
+      runs || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start on" ${node.name}; }
+      systemctl stop etcd || exit
+      [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
+      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi
+      rm -f -- "$file".trial-${run.id}
+    stdin: |
+
+      ETCD_NAME=trial
+      ETCD_DATA_DIR=${node.data_dir}
+      ETCD_LISTEN_PEER_URLS=${node.peer_url}
+      ETCD_INITIAL_ADVERTISE_PEER_URLS=${node.peer_url}
+      ETCD_LISTEN_CLIENT_URLS=${node.scheme}://127.0.0.1:${node.client_port}
+      ETCD_ADVERTISE_CLIENT_URLS=${node.scheme}://127.0.0.1:${node.client_port}
+      ETCD_INITIAL_CLUSTER=trial=${node.peer_url}
+      ETCD_INITIAL_CLUSTER_STATE=new
+      ETCD_INITIAL_CLUSTER_TOKEN=belay-trial
+    timeout: 2m
+    # belay: allow stop-without-effect because the node is not a member
+    rollback: |
+      file=${node.env_file}
+      [ -e "$file".trial-${run.id} ] || exit 0
+      systemctl stop etcd || exit
+      [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
+      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi
+      rm -f -- "$file".trial-${run.id}
