@@ -1,26 +1,23 @@
 runbook: rabbitmq/add-node
-summary: Add a node to a RabbitMQ cluster, and give it a copy of every quorum queue.
+summary: Add a node to a RabbitMQ cluster, and give it a copy of every quorum queue and stream.
 verb: add-node
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
+  like: { type: node, state: member, default: none, help: copy only the queues that this member has }
+  patience: { type: duration, default: 30m, help: how long copying the messages may take }
 
 steps:
-  whole:                                    # a dead member is allowed: the new node may be its replacement
-    diagnose: A majority of the nodes is running
-    expect: ([$before.members[] | select(.healthy)] | length) * 2 > ($before.members | length)
-
   vacant:
     diagnose: RabbitMQ is installed there, is not running, and has no data
-    needs: []
     at: ${node}
     run: |
       fail() { echo "$*" >&2; exit 1; }
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
-      ! systemctl is-active --quiet ${node.service} || fail "RabbitMQ is already running"
+      case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
 
   cookie:
-    diagnose: Check the Erlang cookie of the members
+    diagnose: Read the Erlang cookie of the members
     needs: []
     at: any(members)
     run: sha256sum < ${here.data_dir}/.erlang.cookie
@@ -31,52 +28,98 @@ steps:
     at: ${node}
     run: sha256sum < ${node.data_dir}/.erlang.cookie
     expect: . == $steps.cookie.digest
-
-  start:
-    act: Start and enable RabbitMQ on it
-    needs: [whole, vacant, same]
-    at: ${node}
-    run: systemctl enable --now ${node.service}
-    timeout: 5m
-    # belay: allow stop-without-effect because it is not a member then
-    rollback:
-      run: |
-        systemctl disable --now ${node.service}
-        [ ! -e ${node.data_dir}/mnesia ] || mv -- ${node.data_dir}/mnesia ${node.data_dir}/mnesia.set-aside-${run.id}
-
-  named:
-    verify: It has the name that the inventory gives it
-    at: ${node}
-    run: rabbitmqctl -q eval 'node().'
-    expect: gsub("'"; "") == $inputs.node.rabbit_name
+    otherwise: '"\($inputs.node.name) has another .erlang.cookie than the members"'
 
   peer:
     diagnose: Choose the member to join through
-    out: { name: '[$before.members[] | select(.healthy)][0].id' }
+    needs: []
+    expect: $before.members | any(.healthy)
+    otherwise: '"No member is healthy"'
+    out:
+      name: '[$before.members[] | select(.healthy)][0].id'
+      like: '$inputs.like.rabbit_name // "all"'
 
-  join:
-    act: Tell it to join the cluster
+  enable:
+    act: Enable RabbitMQ on it
+    needs: [vacant, same, peer]
     at: ${node}
-    effect: { add-voter: "${node}" }
+    run: systemctl enable ${node.service}
+    idempotent: true
+    # belay: allow stop-without-effect because it is not a member then
+    rollback:
+      run: |
+        systemctl disable --now ${node.service} || exit
+        [ ! -e ${node.data_dir}/mnesia ] || mv -T -- ${node.data_dir}/mnesia ${node.data_dir}/mnesia.set-aside-${run.id}
+      timeout: 5m
+
+  # With peer discovery, the start itself joins. `join_cluster` deletes the data of the node, so the checks come first.
+  join:
+    act: Start it, and let it join the cluster
+    at: ${node}
+    effect: { join: "${node}", like: "${like}" }
     # belay: allow text-may-run because belay refuses a name with special characters
-    run: rabbitmqctl stop_app && rabbitmqctl reset && rabbitmqctl join_cluster ${steps.peer.name} && rabbitmqctl start_app
+    run: |
+      systemctl start ${node.service} && rabbitmqctl -q start_app || exit
+      joined=$(rabbit '
+        Self = atom_to_binary(node(), utf8),
+        Self == _1 orelse throw(["its name is ", Self, ": correct rabbit_name in the inventory"]),
+        string:prefix(Directory(), filename:join(_3, "mnesia")) /= nomatch orelse throw(["its data is in ", Directory(), ": correct data_dir in the inventory"]),
+        case {lists:member(binary_to_atom(_2, utf8), Members()), Members(), Now()} of
+          {true, _, _} -> io:put_chars(["not needed: it has joined", 10]);
+          {_, [_], []} -> ok;
+          _ -> throw("it has queues, or is a member of another cluster")
+        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir}) || exit
+      [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; }
     timeout: 5m
     idempotent: true
+    landed: $cluster.members | any(.name == $inputs.node.name)
     rollback:
       effect: { remove: "${node}" }
-      run: rabbitmqctl stop_app && rabbitmqctl reset
+      at: any(members - ${node})
+      run: leave ${node.rabbit_name}
+      timeout: ${patience}
 
-  grow:                                     # a new node holds no quorum queue by itself
-    act: Give it a copy of every quorum queue
+  grow:                                     # RabbitMQ adds no copy to a stream while another copy is down
+    act: Give it copies of the queues
     at: ${node}
-    run: copies grow ${node.rabbit_name} all
-    timeout: 10m
+    # belay: allow text-may-run because belay refuses a name with special characters
+    run: |
+      rabbit '
+        Wanted = [Found || Found = {_, _, Nodes, _} <- Now(), not lists:member(node(), Nodes),
+          _1 == <<"all">> orelse lists:member(binary_to_atom(_1, utf8), Nodes)],
+        Resize(fun(Nodes) -> lists:member(node(), Nodes) end),
+        [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
+        [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down],
+        Until(60, fun() -> Has = maps:from_list([{Name(Q), true} || {Q, _, Nodes, Down} <- Now(), lists:member(node(), Nodes -- Down)]),
+          [[Name(Q), " has no copy here yet"] || {Q, stream, _, []} <- Wanted, not is_map_key(Name(Q), Has)] end),
+        Sync()' ${steps.peer.like}
+    timeout: ${patience}
     idempotent: true
-    rollback: { run: "copies shrink ${node.rabbit_name}" }
+    retries: 2
+    every: 2s
+    rollback: { covered-by: join }
 
   healthy:
-    verify: It runs
-    expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
-    within: 2m
+    verify: It runs, and so do its copies
+    expect: |
+      ($cluster.voters | length) == ($before.voters | length) + 1
+      and ($cluster.members | any(.name == $inputs.node.name and .healthy)) and ($cluster.groups | all(.down | index($inputs.node.name) == null))
+    otherwise: '"\($inputs.node.name) is not healthy, or some of its copies do not run"'
+    within: ${patience}
     every: 2s
     steady: 2
+
+  copied:
+    verify: It has copied the messages
+    at: ${node}
+    run: |
+      rabbit 'CatchUp(5, none)' &&
+        ask '#{skipped => [Name(Q) || {Q, stream, Nodes, [_ | _]} <- Queues(Raft()), not lists:member(node(), Nodes)]}'
+    parse: json
+    out:
+      todo: |
+        if $inputs.like == null and .skipped != []
+        then "\(.skipped[0]) has a copy that is down, so it got none on \($inputs.node.name). Later use `rabbitmq-streams add_replica`"
+        else "" end
+    within: ${patience}
+    every: 2s

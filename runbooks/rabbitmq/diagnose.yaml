@@ -28,22 +28,31 @@ findings:
     when: '[$cluster.members[] | select(.mixed_up == true)]'
     means: '`rabbit_name` of ${it.node} in the inventory is not the name of its RabbitMQ'
     evidence: '"it is \($it.id)"'
+  wrong_directory:
+    when: '[$cluster.members[] | select(.wrong_directory == true)]'
+    means: '`data_dir` of ${it.name} in the inventory is not where RabbitMQ keeps its data'
+    evidence: $it.directory
+  no_majority:
+    severity: critical
+    when: ([$cluster.nodes[] | select(.state == "down")] | length) * 2 >= ($cluster.nodes | length) and $cluster.nodes != []
+    means: no majority of the nodes serves, so quorum queues and streams take no messages
+    evidence: '[$cluster.nodes[] | select(.state == "down") | "\(.name): \(.why)"]'
   node_down:
     severity: critical
-    when: '[$cluster.members[] | select(.healthy | not)]'
-    means: ${it.name} does not run, or has an alarm
-    evidence: '"\($it.health), alarms: \($it.alarms // [] | join(", "))"'
+    when: '[$cluster.members[] | select(.health == "unhealthy")]'
+    means: ${it.name} does not serve
+    evidence: $it.why
     mend: ssh ${it.name} rabbitmq-diagnostics check_running
-  quorum_critical:
+  quorum_critical:                          # a member that belay could not check may have a copy that runs
     severity: critical
-    when: '[$cluster.members[] | select((.drained | not) and (.needed_by // [] | length > 0))]'
-    means: some queues stop when ${it.name} stops
-    evidence: $it.needed_by
-    mend: rabbitmq-queues grow ${it.id} all
+    when: '[$cluster.groups[] | select($cluster.unknown == [] and (.tolerates < 0 or (.tolerates == 0 and .down == [])))]'
+    means: ${it.name} has too few copies to survive a failure
+    evidence: '"copies: \($it.members | join(", "))"'
+    mend: rabbitmq-queues grow NODE all, or rabbitmq-streams add_replica STREAM NODE
   copy_down:
-    when: '[$cluster.groups[] | select(.healthy | not)]'
-    means: not all copies of ${it.name} run
-    evidence: '"down: \($it.down | join(", "))"'
+    when: '[$cluster.groups[] | select(.down - $cluster.unknown != [])]'
+    means: not all copies of ${it.name} run and are in sync
+    evidence: '"down: \($it.down - $cluster.unknown | join(", "))"'
   left_drained:
     when: '[$cluster.members[] | select(.drained == true)]'
     means: ${it.name} is still drained, and takes no clients

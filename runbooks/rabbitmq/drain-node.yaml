@@ -4,16 +4,20 @@ inputs:
   node: { type: node, state: member, help: the node to drain }
 
 steps:
-  spared:                                   # RabbitMQ's own check, for every queue
-    diagnose: Every quorum queue has a majority without it
-    when: $before.members | any(.name == $inputs.node.name and .drained == true) | not
-    at: ${node}
-    run: rabbitmq-diagnostics -q check_if_node_is_quorum_critical
+  spared:
+    diagnose: The copies on the other nodes have caught up
+    at: any(members)
+    run: rabbit 'CatchUp(5, binary_to_atom(_1, utf8))' ${node.rabbit_name}
+    timeout: 5m
 
-  drain:
+  drain:                                    # this stops its copies of the quorum queues
     act: Move its clients and the leaders of its queues to other nodes
+    when: $before.members | any(.name == $inputs.node.name and .version != null)
     at: ${node}
+    effect: { stop: "${node}" }
     run: rabbitmq-upgrade drain
     timeout: 5m
     idempotent: true
-    rollback: { run: rabbitmq-upgrade revive }
+    rollback:
+      run: rabbitmq-upgrade revive && sync_mirrors
+      effect: { start: "${node}" }

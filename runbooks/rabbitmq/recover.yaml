@@ -10,64 +10,81 @@ inputs:
   patience: { type: duration, default: 30m, help: how long the backup and the restart may each take }
 
 steps:
+  lost_nodes:
+    use: common/check-lost
+    with: { left: "${keep}", lost: "${lost}" }
+
   others:
     diagnose: Check whether the other nodes are running and still have their data
     at: ["${keep}", "${lost}"]
     max_failures: 100%
     run: |
       echo service: $(systemctl is-active ${here.service})
-      echo data: $(ls ${here.data_dir}/mnesia/*/quorum 2>/dev/null | wc -l)
+      if [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo data: yes; else echo data: no; fi
     parse: keys
-    out: { runs: '.service != "inactive" and .service != "failed"', has_data: '(.data | tonumber) > 0' }
+    out: { runs: '.service != "inactive" and .service != "failed"', has_data: '.data == "yes"' }
 
-  stopped:
-    diagnose: RabbitMQ runs on none of ${lost}
-    expect: '[$steps.others.nodes[] | select(.runs == true and .node != $inputs.keep.name) | .node] == []'
+  stopped:                                  # a node with an alarm does not serve, but it still votes
+    diagnose: RabbitMQ is stopped on ${lost}
+    expect: |
+      [$inputs.lost[].name] - [$steps.others.nodes[] | select(.runs == false).node] - [$before.nodes[] | select(.state == "unreachable").name] == []
+    otherwise: |
+      [$inputs.lost[].name] - [$steps.others.nodes[] | select(.runs == false).node] - [$before.nodes[] | select(.state == "unreachable").name]
+      | "RabbitMQ may still run on \(join(", "))"
 
   majority:
-    diagnose: The nodes that still have data are not a majority; if they are, start RabbitMQ on them instead, and nothing is lost
+    diagnose: The nodes that still have data are not a majority
     expect: '[$steps.others.nodes[] | select(.has_data == true)] | length * 2 <= ($inputs.lost | length) + 1'
-
-  hidden:                                   # such a node could belong to a working majority
-    diagnose: ${keep} cannot reach RabbitMQ on them either
-    at: ${keep}
-    each: { peer: "${lost}" }
-    run: type nc >/dev/null && ! nc -z -w 3 ${peer.address} ${peer.port} && ! nc -z -w 3 ${peer.address} 25672
+    otherwise: |
+      "\([$steps.others.nodes[] | select(.has_data == true).node] | join(", ")) still have their data and are a majority. Start RabbitMQ on them, and nothing is lost"
 
   survey:
-    diagnose: RabbitMQ runs on ${keep}; if not, stop it, type `rabbitmqctl force_boot` there, and start it
+    diagnose: List the queues on ${keep}
     at: ${keep}
     run: |
       ask '
         true = rabbit:is_running(),
-        Khepri = true == (catch rabbit_khepri:is_enabled()),
-        Queues = [Q || not Khepri, Q <- ets:tab2list(rabbit_durable_queue)],
-        Name = fun(Q) -> unicode:characters_to_binary(rabbit_misc:rs(amqqueue:get_name(Q))) end,
-        Nodes = fun(Q) -> case amqqueue:get_type_state(Q) of #{nodes := N} -> N; _ -> [node(amqqueue:get_pid(Q))] end end,
-        #{self => node(), members => [N || not Khepri, N <- mnesia:system_info(db_nodes)], khepri => Khepri,
-          can_shrink => application:get_key(ra, vsn) == {ok, "2.2.0"}
-            orelse lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
-          streams => [Name(Q) || Q <- Queues, amqqueue:get_type(Q) == rabbit_stream_queue],
-          gone => lists:sort([Name(Q) || Q <- Queues, not lists:member(node(), Nodes(Q))])}'
+        Found = Queues(Raft()),
+        #{self => node(), members => Members(), directory => Directory(), khepri => true == (catch rabbit_khepri:is_enabled()),
+          can_shrink => lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
+          shared => [Name(Q) || {Q, quorum, Nodes = [_, _ | _], _} <- Found, lists:member(node(), Nodes)],
+          refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other],
+          gone => lists:sort([Name(Q) || {Q, Kind, Nodes, _} <- Found,
+            not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}' ||
+        { echo 'RabbitMQ must run there. If it waits for the others, stop it, type `rabbitmqctl force_boot`, and start it' >&2; exit 1; }
     parse: json
-    out: { self: .self, members: .members, khepri: .khepri, can_shrink: .can_shrink, streams: .streams, gone: .gone }
+    out: { found: . }
     timeout: 2m
 
-  version:
-    diagnose: This RabbitMQ can shrink a queue by force, and does not use Khepri
-    expect: $steps.survey.can_shrink and $steps.survey.khepri == false
+  named:
+    diagnose: The inventory has the right names and directory
+    expect: |
+      $steps.survey.found | .self == $inputs.keep.rabbit_name and .members - [$inputs.keep, $inputs.lost[] | .rabbit_name] == []
+      and (.directory | startswith("\($inputs.keep.data_dir | rtrimstr("/"))/mnesia/"))
+    otherwise: |
+      $steps.survey.found | "\($inputs.keep.name) is \(.self), its data is in \(.directory), and the members are \(.members | join(", ")). Name all of them"
+
+  khepri:
+    diagnose: RabbitMQ does not use Khepri
+    expect: $steps.survey.found.khepri == false
+    otherwise: '"belay cannot recover a cluster that keeps its definitions in Khepri"'
 
   streams:
-    diagnose: There are no streams, which belay cannot recover
-    expect: $steps.survey.streams == []
+    diagnose: There are no streams
+    expect: $steps.survey.found.refused == []
+    otherwise: '"belay cannot recover \($steps.survey.found.refused[:5] | join(", "))"'
 
-  named:
-    diagnose: ${keep} and ${lost} are the only members
-    expect: $steps.survey.self == $inputs.keep.rabbit_name and $steps.survey.members - [$inputs.keep, $inputs.lost[] | .rabbit_name] == []
+  version:
+    diagnose: This RabbitMQ can shrink its quorum queues by force
+    expect: $steps.survey.found | .can_shrink or .shared == []
+    otherwise: |
+      "This version of RabbitMQ cannot recover \($steps.survey.found.shared[:5] | join(", ")): it has no force_shrink_member_to_current_member"
 
   gone:
-    diagnose: ${discard} queues have no copy on ${keep}; to delete such queues, give their number with `--set discard=N`
-    expect: $steps.survey.gone[$inputs.discard:] == [] and ($steps.survey.gone | length) == $inputs.discard
+    diagnose: ${discard} queues have no copy on ${keep}
+    expect: ($steps.survey.found.gone | length) == $inputs.discard
+    otherwise: |
+      $steps.survey.found.gone | "Queues without a copy on \($inputs.keep.name): \(if . == [] then "none" else join(", ") end). To delete them, add --set discard=\(length)"
 
   room:                                     # twice, because RabbitMQ takes no messages on a full disk
     use: common/check-room
@@ -101,34 +118,15 @@ steps:
     timeout: ${patience}
     rollback: { covered-by: stop }
 
-  # 3.10.8 has no function for this. There, the code appends the new list of members to the queue's Raft log, as later versions do.
-  # It depends on the state of the Raft library, so `version` accepts only the tested one.
   shrink:
     act: Make ${keep} the only member of each quorum queue; messages that it has not received are lost
     at: ${keep}
     run: |
-      rabbitmqctl -q eval '
-        Alone = fun
-          (S = #{cluster := Old, log := Log, current_term := Term}, Id) when map_size(Old) > 1 ->
-            {Index, New} = {ra_log:next_index(Log), maps:with([Id], Old)},
-            Entry = {list_to_atom([36 | "ra_cluster_change"]), #{ts => os:system_time(millisecond)}, New, noreply},
-            S#{cluster := New, cluster_index_term := {Index, Term}, log := ra_log:append({Index, Term, Entry}, Log)};
-          (Other, _) -> Other
-        end,
-        All = [Q || Q <- ets:tab2list(rabbit_durable_queue), amqqueue:get_type(Q) == rabbit_quorum_queue],
-        {Here, Gone} = lists:partition(fun(Q) -> lists:member(node(), maps:get(nodes, amqqueue:get_type_state(Q))) end, All),
-        Kept = [{amqqueue:get_name(Q), {element(1, amqqueue:get_pid(Q)), node()}} || Q <- Here],
-        [try rabbit_quorum_queue:force_shrink_member_to_current_member(Host, Queue) catch error:undef ->
-          sys:replace_state(Id, fun({Role, Data}) -> {Role, list_to_tuple([Alone(F, Id) || F <- tuple_to_list(Data)])} end, 600000),
-          catch ra:trigger_election(Id, 100)
-        end || {{resource, Host, queue, Queue}, Id} <- Kept],
-        [{ok, [Id], Id} = ra:members(Id, 60000) || {_, Id} <- Kept],
-        Record = fun Try(Name, Left) ->
-          try rabbit_quorum_queue:repair_amqqueue_nodes(Name) catch error:_ when Left > 0 -> timer:sleep(200), Try(Name, Left - 1) end
-        end,
-        [Record(Name, 150) || {Name, _} <- Kept],
+      rabbit '
+        {Here, Gone} = lists:partition(fun({_, _, Nodes, _}) -> lists:member(node(), Nodes) end, [Found || Found = {_, quorum, _, _} <- Now()]),
+        [Call(rabbit_quorum_queue, force_shrink_member_to_current_member, Q, []) || {Q, _, [_, _ | _], _} <- Here],
         [try rabbit_amqqueue:internal_delete(amqqueue:get_name(Q), <<"belay">>)
-        catch error:function_clause -> rabbit_amqqueue:internal_delete(Q, <<"belay">>) end || Q <- Gone], ok.'
+        catch error:function_clause -> rabbit_amqqueue:internal_delete(Q, <<"belay">>) end || {Q, _, _, _} <- Gone], ok'
     timeout: ${patience}
     idempotent: true
     retries: 3
@@ -140,7 +138,7 @@ steps:
     act: Tell it to forget the others, and their classic queues
     at: ${keep}
     run: |
-      rabbitmqctl -q eval '[ok = rabbit_mnesia:forget_cluster_node(N, false) || N <- mnesia:system_info(db_nodes), N /= node()].'
+      rabbit '[ok = rabbit_mnesia:forget_cluster_node(N, false) || N <- Members(), N /= node()], ok'
     timeout: 10m
     idempotent: true
     rollback: none
@@ -149,6 +147,7 @@ steps:
   serves:
     verify: It is a cluster of one, and every quorum queue runs
     expect: $cluster.healthy and ($cluster.members | length) == 1 and ($cluster.groups | all(.healthy))
+    otherwise: '"\($inputs.keep.name) does not serve alone, or some queues do not run"'
     within: 5m
     every: 2s
     steady: 3

@@ -3,48 +3,27 @@ summary: Take a node out of a RabbitMQ cluster, dead or alive.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the node that leaves }
+  patience: { type: duration, default: 30m, help: how long changing the queues may take }
 
 steps:
-  sole:                                     # `forget_cluster_node` deletes them
-    diagnose: No queue has its only copy there
+  forget:
+    act: Take its copies out of the queues, and remove it from the cluster
     at: any(members - ${node})
-    run: |                                  # this text is code, so it must not contain references
-      rabbitmqctl -q eval '
-        Nodes = fun(Q) -> case {amqqueue:get_type(Q), maps:get(nodes, amqqueue:get_type_state(Q), [])} of
-            {rabbit_classic_queue, _} -> [node(amqqueue:get_pid(Q))];
-            {_, Map} when is_map(Map) -> maps:keys(Map);
-            {_, List} -> List
-          end end,
-        lists:usort([Node || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q), [Node] <- [Nodes(Q)]]).'
-    timeout: 30s
-    expect: startswith("[") and (gsub("[^\\w@.,-]"; "") | split(",") | index($inputs.node.rabbit_name) == null)
-
-  shrink:                                   # otherwise each queue counts a copy that is gone
-    act: Take its copies out of every quorum queue
-    at: any(members - ${node})
-    run: copies shrink ${node.rabbit_name}
-    timeout: 10m
+    effect: { remove: "${node}" }
+    run: leave ${node.rabbit_name}
+    timeout: ${patience}
     idempotent: true
-    rollback: { run: "copies grow ${node.rabbit_name} all" }
+    retries: 2
+    every: 2s
+    rollback: none
+    because: a removed node has to join again with `belay add-node`
 
   stop:
     act: Stop and disable RabbitMQ on it
     at: ${node}
-    unreachable: later                      # a machine that is off would join again when it is switched on
-    effect: { stop: "${node}" }
+    unreachable: later                      # a machine that is off would start it when it is switched on
     service: { name: "${node.service}", state: stopped, enabled: false }
     timeout: 5m
-
-  forget:
-    act: Tell the others to forget it
-    at: any(members - ${node})
-    effect: { remove: "${node}" }
-    run: rabbitmqctl forget_cluster_node ${node.rabbit_name}
-    landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    retries: 3
-    every: 2s
-    rollback: none
-    because: a node that was forgotten has to join again with `belay add-node`
 
   aside:
     act: Set its data aside
@@ -54,7 +33,10 @@ steps:
 
   well:
     verify: The others run without it
-    expect: $cluster.healthy and ($cluster.members | all(.name != $inputs.node.name))
+    expect: |
+      [$before.members[] | select(.healthy).name] - [$inputs.node.name] - [$cluster.members[] | select(.healthy).name] == []
+      and $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name)) and ($cluster.groups | all(.members | index($inputs.node.name) == null))
+    otherwise: '"A member is no longer healthy, or the cluster still lists \($inputs.node.name)"'
     within: 1m
     every: 2s
     steady: 2

@@ -17,9 +17,21 @@ steps:
     service: { name: "${node.service}", state: restarted }
     timeout: ${patience}
 
+  sync:
+    act: Fill its mirrors of classic queues
+    at: ${node}
+    run: |
+      rabbit 'case lists:keymember(mirrored, 2, Now()) of true -> Sync(); false -> io:put_chars(["not needed: no queue has mirrors", 10]) end'
+    timeout: ${patience}
+    idempotent: true
+    rollback: { covered-by: restart }
+
   serves:
-    verify: It runs again, and so do all others
-    expect: $cluster.healthy and ($cluster.members | all(.drained | not)) and ($cluster.groups | all(.down | index($inputs.node.name) == null))
+    verify: It runs again, and so do its copies
+    expect: |
+      ($cluster.members | any(.name == $inputs.node.name and .healthy and .drained == false))
+      and ($cluster.groups | all(.down | index($inputs.node.name) == null))
+    otherwise: '"\($inputs.node.name) is not healthy, or some of its copies do not run"'
     within: ${patience}
     every: 2s
     steady: 2

@@ -8,3 +8,27 @@ inputs:
 rolling:
   nodes: members - ${skip}
   within: ${patience}
+  steps:
+    stop:                                   # as belay's own steps, but each start also fills the mirrors
+      act: Stop ${member}
+      effect: { stop: "${member}" }
+      run: systemctl stop ${member.service}
+      timeout: ${patience}
+      idempotent: true
+      rollback:
+        run: systemctl reset-failed ${member.service}; systemctl start ${member.service} && sync_mirrors
+        effect: { start: "${member}" }
+        verify: $here.member.healthy and ($cluster.groups | all(.down | index($here.name) == null))
+        within: ${patience}
+    start:
+      act: Start ${member}, and fill its mirrors
+      effect: { start: "${member}" }
+      run: systemctl reset-failed ${member.service}; systemctl start ${member.service} && sync_mirrors
+      timeout: ${patience}
+      idempotent: true
+      rollback: { run: "systemctl stop ${member.service}", effect: { stop: "${member}" } }
+  after:
+    copied:
+      verify: Its copies have caught up
+      run: rabbit 'CatchUp(5, none)'
+      within: ${patience}

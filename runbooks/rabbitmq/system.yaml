@@ -1,79 +1,189 @@
 system: rabbitmq
-summary: RabbitMQ 3.8 and later with quorum queues, and systemd to start it.
-votes: false                  # each queue has votes of its own: see `groups`
+summary: RabbitMQ 3.10 and later with quorum queues, streams and classic queues, and systemd to start it.
+quorum: majority              # each queue also has a quorum of its own: see `groups`
+leader: none
+standard_guards: [same_node, one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
-  port: 5672
+  peer_port: 25672
   service: rabbitmq-server
-  data_dir: /var/lib/rabbitmq
+  data_dir: /var/lib/rabbitmq # holds `.erlang.cookie` and `mnesia`
 
 before_run: |
-  copies() {                  # rabbitmq-queues exits with 0 in spite of errors, and prints some of them before its table
-    said=$(rabbitmq-queues -q --formatter json "$@") || return
-    case $said in *'"result":"error'*) ;; '['*) return ;; esac
-    echo "$said" >&2
+  # Erlang. Queues() gives {Queue, Kind, Nodes, Down} for each durable or mirrored queue, also if its node is down.
+  # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
+  reading='
+    Members = fun() -> try rabbit_nodes:list_members() catch error:undef -> mnesia:system_info(db_nodes) end end,
+    Directory = fun() -> iolist_to_binary(try rabbit:data_dir() catch error:undef -> rabbit_mnesia:dir() end) end,
+    Name = fun(Q) ->
+      {resource, Host, queue, Own} = amqqueue:get_name(Q),
+      iolist_to_binary([case amqqueue:get_type(Q) of rabbit_stream_queue -> "stream "; _ -> "queue " end, Own, [[" in ", Host] || Host /= <<"/">>]])
+    end,
+    Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
+    Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
+      lists:member(tl(tuple_to_list(S)), [[leader], [follower], [leader, voter], [follower, voter]])] end,
+    Queues = fun(Servers) ->
+      Up = [N || {N, _} <- Servers], All = Members(), Mirrors = erlang:function_exported(amqqueue, get_slave_pids, 1),
+      Runs = maps:from_list([{Copy, true} || Copy <- Voting(Servers) ++ [{N, Id} || N <- Up,
+        L <- [rpc:call(N, supervisor, which_children, [osiris_server_sup], 2000)], is_list(L), {Id, P, _, _} <- L, is_pid(P)]]),
+      Durable = try rabbit_db_queue:get_all_durable() catch error:undef -> ets:tab2list(rabbit_durable_queue) end,
+      Known = maps:from_list([{amqqueue:get_name(Q), {Q, Live}} || {L, Live} <- [{Durable, false}, {rabbit_amqqueue:list(), true}], Q <- L]),
+      Copied = fun(Q, Kind, Id) -> Nodes = lists:usort(maps:get(nodes, amqqueue:get_type_state(Q))),
+        {Q, Kind, Nodes, [N || N <- Nodes, not is_map_key({N, Id}, Runs)]} end,
+      Classic = fun(Q, Live) ->
+        Of = fun(Get) -> [P || Mirrors, L <- [amqqueue:Get(Q)], is_list(L), P <- L] end,
+        Master = amqqueue:get_pid(Q),
+        Nodes = lists:usort([node(P) || P <- [Master | Of(get_slave_pids)]] ++ [N || N <- Of(get_recoverable_slaves), lists:member(N, All -- Up)]),
+        Serving = Live andalso not lists:member(amqqueue:get_state(Q), [crashed, stopped]),
+        {Q, case Nodes of [_] -> classic; _ -> mirrored end, Nodes,
+          Nodes -- [node(P) || Serving, P <- [Master | Of(get_sync_slave_pids)], lists:member(node(P), Up)]}
+      end,
+      [Found || {Q, Live} <- maps:values(Known), amqqueue:get_exclusive_owner(Q) == none,
+        Found = {_, Kind, _, _} <- [case amqqueue:get_type(Q) of
+          rabbit_quorum_queue -> Copied(Q, quorum, element(1, amqqueue:get_pid(Q)));
+          rabbit_stream_queue -> Copied(Q, stream, maps:get(name, amqqueue:get_type_state(Q)));
+          rabbit_classic_queue -> Classic(Q, Live);
+          _ -> {Q, other, [], []} end],
+        Kind == mirrored orelse amqqueue:is_durable(Q)]
+    end,
+    Coordinators = fun(Servers) -> [{rabbit_stream_coordinator, N} || {N, L} <- Servers, lists:keymember(rabbit_stream_coordinator, 1, L)] end,'
+  changing='
+    Now = fun() -> Queues(Raft()) end,
+    Until = fun(Seconds, Problems) -> End = erlang:monotonic_time(second) + Seconds,
+      (fun Poll() -> case {Problems(), erlang:monotonic_time(second) > End} of
+        {[], _} -> ok; {[First | _], true} -> throw(First); _ -> timer:sleep(200), Poll() end end)() end,
+    Must = fun(_, ok) -> ok; (Q, Error) -> throw([Name(Q), io_lib:format(": ~0p", [Error])]) end,
+    Call = fun(Module, Function, Q, More) -> {resource, Host, queue, Own} = amqqueue:get_name(Q), Must(Q, apply(Module, Function, [Host, Own | More])) end,
+    Positions = fun
+      (Q, stream, _) -> try maps:map(fun(_, {Offset, _}) -> Offset end,
+        osiris_writer:query_replication_state(amqqueue:get_pid(element(2, rabbit_amqqueue:lookup(amqqueue:get_name(Q)))))) catch _:_ -> #{} end;
+      (Q, quorum, Nodes) -> maps:from_list([{N, Index} || N <- Nodes,
+        {ok, {{Index, _}, _}, _} <- [catch ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun erlang:is_map/1, 1000)]]) end,
+    CatchUp = fun(Seconds, Except) -> [begin
+      Goal = lists:max([-1 | maps:values(Positions(Q, Kind, Nodes -- Down))]),
+      Until(Seconds, fun() -> At = Positions(Q, Kind, Nodes -- [Except | Down]),
+        [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind"] || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
+      end || {Q, Kind, Nodes, Down} <- Now(), Kind == quorum orelse Kind == stream], ok end,
+    Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
+      [begin catch rabbit_mirror_queue_misc:sync_queue(amqqueue:get_name(Q)), ["the mirrors of ", Name(Q), " are not in sync"] end
+        || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down] end) end,
+    Resize = fun(Done) -> Until(90, fun() -> [["the stream coordinator has not changed its members"] || [Id | _] <- [Coordinators(Raft())],
+      case ra:members(Id, 5000) of
+        {ok, Ids, Leader} -> ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster), not Done([N || {_, N} <- Ids]);
+        _ -> true end] end) end,'
+  ask() {                     # prints the JSON of Erlang code that changes nothing
+    code="$reading io:put_chars([base64:encode(iolist_to_binary(rabbit_json:encode(begin $1 end))), 10])."
+    # rabbitmqctl needs a second of processor time to start. erl_call does not, but needs Erlang 24 and has no TLS.
+    said=$(printf '%s\n' "$code" | HOME=${here.data_dir} timeout 12 erl_call -address 127.0.0.1:${here.peer_port} -R -e -fetch_stdout -no_result_term 2>&1)
+    case $said in ey*) ;; *) said=$(rabbitmqctl -q eval "$code" 2>&1) || { echo "$said" | head -n 2 >&2; return 1; } ;; esac
+    json=$(echo "$said" | grep '^ey') || { echo "$said" >&2; return 1; }
+    echo "$json" | base64 -d
+  }
+  rabbit() {                  # runs Erlang code, which gets the other arguments as _1 and _2. It gives `ok`, or throws a sentence
+    code=$1; shift
+    said=$(rabbitmqctl -q eval "$reading $changing try $code catch throw:Text -> io:put_chars([Text, 10]), failed end." "$@" 2>&1)
+    [ "$(echo "$said" | tail -n 1)" != ok ] || { echo "$said" | sed -n '/^not needed: /p'; return; }
+    echo "$said" | grep -vx -e failed -e '' | head -n 3 >&2
     return 1
   }
-  ask() {                     # prints the JSON of Erlang code that changes nothing
-    code="io:put_chars([base64:encode(iolist_to_binary(rabbit_json:encode(begin $1 end))), 10])."
-    # rabbitmqctl needs a second of processor time to start. erl_call does not, but needs Erlang 24 and has no TLS.
-    said=$(printf '%s\n' "$code" | HOME=${here.data_dir} timeout 8 erl_call -address 127.0.0.1:25672 -R -e -fetch_stdout -no_result_term 2>/dev/null) &&
-      [ -n "$said" ] || said=$(rabbitmqctl -q eval "$code") || return
-    echo "$said" | grep '^ey' | base64 -d
+  sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
+  # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
+  # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
+  leave() {
+    rabbit '
+      Old = binary_to_atom(_1, utf8),
+      Held = fun() -> [Found || Found = {_, _, Nodes, _} <- Now(), lists:member(Old, Nodes)] end,
+      Given = [{Name(Q), Kind, Q} || {Q, Kind, Nodes, Down} <- Held(), Nodes == [Old] orelse (Kind == mirrored andalso Nodes -- [Old | Down] == [])],
+      Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
+      Shrink = fun() ->
+        [Must(Q, case rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), Old) of {ok, Reply, _} -> Reply; Error -> Error end)
+          || {Q, stream, [_, _ | _], _} <- Kept()],
+        [Call(rabbit_quorum_queue, delete_member, Q, [Old]) || {Q, quorum, [_, _ | _], _} <- Kept()] end,
+      Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
+        Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
+      Ran = lists:keymember(Old, 1, Raft()),
+      CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
+      [ok = rpc:call(Old, rabbit, stop, []) || Ran],
+      try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
+      [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" || return
+    members=$(ask '#{members => Members()}') || return
+    case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
+    rabbit 'Resize(fun(Nodes) -> not lists:member(binary_to_atom(_1, utf8), Nodes) end), Sync()' "$1"
   }
 
 observe:
   timeout: 20s
+  service: ${service}
+  port: ${peer_port}
   ask:
-    status:                   # `critical` is what check_if_node_is_quorum_critical asks
+    status:                   # queues with the same copies are one group, so the answer stays small. Up to 20 queues with one copy keep their names
       run: |
-        ask '
-          true = rabbit:is_running(),
-          Cluster = maps:from_list(try rabbit_db_cluster:cli_cluster_status() catch error:undef -> rabbit_mnesia:status() end),
-          Name = fun(Q) -> unicode:characters_to_binary(rabbit_misc:rs(amqqueue:get_name(Q))) end,
-          Running = maps:from_list([{{N, P}, true} || N <- [node() | nodes()], L <- [rpc:call(N, erlang, registered, [], 3000)], is_list(L), P <- L]),
-          #{self => node(), version => iolist_to_binary(rabbit_misc:version()),
-            members => proplists:get_value(disc, maps:get(nodes, Cluster)),
-            partitioned => [N || {N, [_ | _]} <- maps:get(partitions, Cluster, [])],
+        ask 'case rabbit:is_running() of false -> #{stopped => true}; true ->
+          Servers = Raft(), Found = Queues(Servers), Votes = Voting(Servers),
+          Same = lists:foldl(fun({Q, Kind, Nodes, Down}, Map) ->
+            maps:update_with({Kind, Nodes, Down}, fun(Others) -> [Q | Others] end, [Q], Map) end, #{}, Found),
+          Fold = fun Fold([Q | Rest], Names) when Names > 1, Rest /= [] -> [{Q, 1} | Fold(Rest, Names - 1)]; Fold(All, _) -> [{hd(All), length(All)}] end,
+          Coordinator = case [Ids || Id <- Coordinators(Servers), {ok, Ids, _} <- [ra:members({local, Id}, 1000)]] of
+            [] -> [N || lists:keymember(stream, 2, Found), N <- Members()];
+            Lists -> lists:usort([N || {_, N} <- lists:append(Lists)]) end,
+          #{self => node(), version => iolist_to_binary(rabbit_misc:version()), members => Members(), directory => Directory(),
+            partitions => try rabbit_node_monitor:partitions() catch error:undef -> [] end,
             alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
-            critical => [Name(Q) || Q <- rabbit_quorum_queue:list_with_minimum_quorum()],
-            groups => [#{name => Name(Q), members => Nodes, down => [N || N <- Nodes, not is_map_key({N, P}, Running)]}
-              || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
-                 {P, _} <- [amqqueue:get_pid(Q)], Nodes <- [maps:get(nodes, amqqueue:get_type_state(Q))]]}'
+            features => [F || {F, true} <- [
+              {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
+              {pause_if_all_down, is_tuple(application:get_env(rabbit, cluster_partition_handling, ignore))},
+              {delayed, is_pid(whereis(rabbit_delayed_message))}, {mqtt, is_pid(whereis(mqtt_node))}]],
+            groups => [#{name => Name(Q), count => Count, kind => Kind, members => Nodes, down => Down}
+              || {{Kind, Nodes, Down}, All} <- maps:to_list(Same), {Q, Count} <- Fold(lists:sort(All), case Nodes of [_] -> 20; _ -> 1 end)]
+              ++ [#{name => <<"the stream coordinator">>, count => 1, kind => coordinator, members => Coordinator,
+                    down => Coordinator -- [N || {N, rabbit_stream_coordinator} <- Votes]} || Coordinator /= []]}
+        end'
       parse: json
   view: |
-    .status | if . == null then null else {
-      cluster: "rabbitmq", self, groups,
-      healthy: (.partitioned == [] and .alarms == []),
-      own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, needed_by: .critical,
-             # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
-             drained: (.drained or .suspended) },
-      members: [.members[] | {id: ., name: (split("@")[1])}]
-    } end
+    .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
+      ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)")][0]) as $why
+      | {
+        cluster: "rabbitmq", self, healthy: ($why == null), down: $why,
+        members: [.members[] | {id: ., name: (split("@")[1])}],
+        groups: [.groups[] | select(.kind != "other")
+          | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
+        own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory,
+               wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
+               features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
+               # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
+               drained: (.drained or .suspended) }
+      } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
+  compare: '{version, drained}'
 
-guards:                       # `stop` includes `restart`
-  same_node:
-    on: [stop, remove, wipe, add-voter]
-    require: $cluster.members | all(.mixed_up != true)
-    because: '`rabbit_name` in the inventory is not the name of the node'
-    evidence: '[$cluster.members[] | select(.mixed_up == true) | "\(.node) is \(.id)"] | join(", ")'
+unsupported:
+  queue_type:
+    found: .features | any(. == "queue_type")
+    means: a durable queue has a type from a plugin, and belay cannot tell where its messages are
+  pause_if_all_down:
+    found: .features | any(. == "pause_if_all_down")
+    means: with cluster_partition_handling = pause_if_all_down, one stopped node can pause all others. Use pause_minority
+    on: [stop, remove]
+  ram_nodes:
+    found: .features | any(. == "ram")
+    means: a RAM node keeps no definitions on its disk. Change it with `rabbitmqctl change_cluster_node_type disc`
+  delayed_messages:
+    found: .features | any(. == "delayed")
+    means: the plugin rabbitmq_delayed_message_exchange keeps messages on a single node, and belay cannot move them
+    on: [join, remove]
+  mqtt_client_ids:
+    found: .features | any(. == "mqtt")
+    means: this version of the MQTT plugin has a Raft cluster of its own, and belay cannot change its members
+    on: [join, remove]
+
+guards:
+  data_dir:
+    on: [join, remove]
+    require: $cluster.members | all(.wrong_directory != true)
+    because: RabbitMQ does not keep its data in `mnesia` under the `data_dir` of the inventory
+    evidence: '[$cluster.members[] | select(.wrong_directory) | "\(.name) uses \(.directory)"] | join(", ")'
     overridable: false
-  others_run:
-    on: [stop, wipe]
-    require: '$cluster.members | all(.healthy or .name == $target.name or (.id | startswith("(new) ")))'
-    because: another node does not run, or has an alarm
-    evidence: '[$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health)"] | join(", ")'
-  queues:                     # RabbitMQ's own check, in addition to belay's; after `drain` it counts the node as down
-    on: [stop, remove, wipe]
-    require: $target.member.drained == true or ($target.member.needed_by // [] | length) == 0
-    because: some queues would have no majority without ${target}
-    evidence: $target.member.needed_by
-  majority:                   # of the queues that have a copy everywhere
-    on: [stop, remove, wipe]
-    require: '([$after.members[] | select((.healthy or (.id | startswith("(new) "))) and .name != $target.name)] | length) * 2 > ($after.members | length)'
-    because: too few nodes would run for queues to accept messages
