@@ -9,9 +9,11 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir}
+    run: directories; df -P -- "$${snapshots%/*}" "$${logs%/*}"
     parse: table
-    out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
+    out:
+      used: map(.Capacity | rtrimstr("%") | tonumber) | max
+      mount: max_by(.Capacity | rtrimstr("%") | tonumber) | .["Mounted on"]
     timeout: 10s
 
   load:
@@ -19,10 +21,10 @@ steps:
     needs: []
     at: members
     run: ask mntr
-    parse: { lines: '^zk_(?<name>\w+)\s+(?<value>\S+)' }
+    parse: { lines: '^zk_(?<key>\w+)\s+(?<value>\S+)' }
     out:
-      latency: '[.[] | select(.name == "avg_latency") | .value | tonumber][0] // 0'
-      waiting: '[.[] | select(.name == "outstanding_requests") | .value | tonumber][0] // 0'
+      latency: from_entries | .avg_latency | tonumber
+      waiting: from_entries | .outstanding_requests | tonumber
     timeout: 10s
 
 findings:
@@ -31,20 +33,24 @@ findings:
     when: '[$cluster.members[] | select(.mixed_up == true)]'
     means: '`server_id` of ${it.node} in the inventory is not the number of the server'
     evidence: '"it is server \($it.id)"'
-  no_leader:
+  wrong_directory:
+    when: '[$cluster.members[] | select(.expected != null and .directories != .expected)]'
+    means: '`data_dir` or `config_file` of ${it.name} in the inventory does not match the running server'
+    evidence: '"it uses \($it.directories | unique | join(" and "))"'
+  no_leader:                                # a follower serves only while it has a leader
     severity: critical
-    when: $cluster.leader == null
+    when: $cluster.nodes | all(.state == "down") or (all(.state != "serves") and any(.why // "" | contains("no majority")))
     means: there is no leader, so writes fail
-    evidence: $cluster.problems
+    evidence: '[$cluster.nodes[] | "\(.name): \(.why)"]'
     mend: journalctl -u zookeeper -n 50
   member_down:
     severity: critical
-    when: '[$cluster.members[] | select(.healthy | not)]'
+    when: '[$cluster.members[] | select(.health == "unhealthy")]'
     means: ${it.name} is a member and does not serve
-    evidence: '"\($it.name) is \($it.health)"'
+    evidence: $it.why
     mend: belay replace-node ${it.name} --with SPARE
   even_voters:
-    when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0
+    when: ($cluster.voters | length) as $count | $count > 0 and $count % 2 == 0 and ($cluster.members | all(.weighted != true))
     means: an even number of votes tolerates no more failures than one vote fewer
     evidence: '[$cluster.voters[].name] | join(", ")'
   slow:

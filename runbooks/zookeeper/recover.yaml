@@ -8,71 +8,84 @@ inputs:
   lost: { type: nodes, help: "all other members, dead or alive: z2,z3" }
 
 steps:
+  lost_nodes:
+    use: common/check-lost
+    with: { left: "${keep}", lost: "${lost}" }
+
   named:                                    # a member that is left out could form an ensemble with those that come back
     diagnose: ${keep} and ${lost} are the only members
     at: ${keep}
-    run: cat ${keep.config_file} $(sed -n 's/^dynamicConfigFile=//p' ${keep.config_file})
-    parse: { lines: '^server\.(?<id>\d+)=' }
-    expect: ([.[].id] | unique) == ([$inputs.keep, $inputs.lost[] | "\(.server_id)"] | unique)
+    run: |
+      dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' ${keep.config_file} "$${dynamic:-/dev/null}"
+    parse: { lines: '^(?<kind>\w+)\.(?<id>\d+)=(?<value>.*)' }
+    expect: all(.kind == "server") and ([.[].id] | unique) == ([$inputs.keep, $inputs.lost[] | "\(.server_id)"] | unique)
+    otherwise: |
+      if all(.kind == "server") then "\($inputs.keep.name) knows the servers \([.[].id] | unique | join(", ")). Name exactly these, each with its server_id"
+      else "belay cannot recover an ensemble with `group` or `weight` settings" end
+    out:
+      voters: '[.[] | select(.value | contains(":observer") | not).id] as $ids | [$inputs.keep, $inputs.lost[] | select("\(.server_id)" | IN($ids[])).name]'
 
   lost_quorum:                              # an election also stops it, but only for seconds
     diagnose: ${keep} serves nothing
     at: ${keep}
-    run: 'idle || { echo "it serves, or its answer to srvr is unclear" >&2; exit 1; }'
+    run: |
+      case $(systemctl show -P LoadState ${keep.service}),$(systemctl is-active ${keep.service}) in loaded,inactive | loaded,failed) exit ;; esac
+      state=$(ask srvr) || exit
+      case $state in *'not currently serving requests'* | *'Mode: read-only'*) ;; *) fail "it serves" ;; esac
     within: 15s
     every: 2s
     steady: 5
 
-  others:                                   # they may have a majority that ${keep} cannot reach
-    diagnose: Check whether the other members serve, and read their log positions
+  others:
+    diagnose: Read the position of each member's data
     at: ["${keep}", "${lost}"]
     max_failures: 100%
     run: |
-      idle && echo serves: no || echo serves: yes
-      logs=$(sed -n 's/^dataLogDir=//p' ${here.config_file})/version-2
-      [ -d "$logs" ] || logs=${here.data_dir}/version-2
-      # The names end in hexadecimal numbers, which `ls -v` sorts wrongly.
-      last=$(ls "$logs"/log.* | awk '{ print length, $0 }' | LC_ALL=C sort -k 1,1n -k 2 | tail -n 1 | cut -d ' ' -f 2-)
+      directories
+      [ "$(cat ${here.data_dir}/myid)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
+      [ -e "$snapshots/currentEpoch" ] || [ -e "$logs" ] || { echo "none 0"; exit; }
+      epoch=$(cat "$snapshots/currentEpoch") && files=$(ls "$snapshots" "$logs") || exit
+      echo "epoch $epoch"
+      echo "$files" | sed -n 's/^snapshot[.]\([0-9a-f]*\).*/zxid \1/p'
       . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
-      [ -z "$last" ] && echo zxid: 0x0 || echo zxid: $(
-        java -cp "$CLASSPATH" org.apache.zookeeper.server.persistence.TxnLogToolkit "$last" |
-          sed -n 's/.* session 0x[0-9a-f]* cxid 0x[0-9a-f]* zxid \(0x[0-9a-f]*\) .*/\1/p' | tail -n 1)
-      echo epoch: $(cat ${here.data_dir}/version-2/currentEpoch || echo 0)
-    parse: keys
+      # The names end in hexadecimal numbers, which `ls -v` sorts wrongly. The newest log may be empty, or end in half a record.
+      for log in $(echo "$files" | awk '/^log[.]/ { print length, $0 }' | LC_ALL=C sort -u -k 1,1nr -k 2r | cut -d ' ' -f 2); do
+        [ -s "$logs/$log" ] || continue
+        last=$({ java -cp "$CLASSPATH" org.apache.zookeeper.server.persistence.TxnLogToolkit "$logs/$log" || echo unreadable; } |
+          awk '/ session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x/ { sub(/^[^z]*zxid 0x/, ""); zxid = $1 } END { print zxid ? zxid : $0 }')
+        case $last in 'EOF reached'*) ;; '' | *[!0-9a-f]*) fail "cannot read $logs/$log" ;; *) echo "zxid $last"; break ;; esac
+      done
+    parse: { lines: '^(?<key>\w+) (?<value>\w+)$' }
+    timeout: 5m
     out:                                    # an election compares these; the length of a transaction ID varies
-      serves: .serves
-      position: '[(.epoch | tonumber), (.zxid | ltrimstr("0x") | length), .zxid]'
+      position: |
+        if .[0].key == "none" then [-1] else [(.[0].value | tonumber)] + ([.[1:][].value | [length, .]] | max // [0, ""]) end
 
-  nobody:
-    diagnose: No other member serves either
-    expect: '[$steps.others.nodes[]? | select(.serves == "yes")] == []'
+  known:
+    diagnose: belay has read the position of each member that it can reach
+    expect: '[$inputs.keep, $inputs.lost[] | .name] - [$steps.others.nodes[]?.node] - [$before.nodes[] | select(.state == "unreachable").name] == []'
+    otherwise: |
+      [$inputs.keep, $inputs.lost[] | .name] - [$steps.others.nodes[]?.node] - [$before.nodes[] | select(.state == "unreachable").name]
+      | "belay could not read the data of \(join(", ")). Check data_dir, config_file, myid and the transaction logs there"
 
-  majority:                                 # such a majority can be restarted without data loss
-    diagnose: The members that still have data are not a majority
-    needs: [others]
-    expect: '[$steps.others.nodes[] | select(.position[1] > 1)] | length * 2 <= ($inputs.lost | length) + 1'
+  majority:
+    diagnose: The voters that still have data are not a majority
+    expect: |
+      $steps.named.voters as $voters | ([$steps.others.nodes[] | select(.position != [-1] and (.node | IN($voters[])))] | length) * 2 <= ($voters | length)
+    otherwise: '"A majority of the voters still has its data. Start ZooKeeper on them, and nothing is lost"'
 
   most:
     diagnose: No other reachable member has newer data than ${keep}
-    needs: [others]
     expect: |
-      [$steps.others.nodes[] | select(.serves != null)] as $all
-      | ($all | all(.position[1] > 0)) and ($all | any(.node == $inputs.keep.name and .position == ($all | map(.position) | max)))
-
-  hidden:                                   # such a node could belong to a working majority
-    diagnose: Members that belay cannot reach are unreachable from ${keep} too
-    needs: [others]
-    at: ${keep}
-    each: { peer: "${lost}" }
-    run: |
-      nc -z -w 3 ${peer.address} ${peer.port} || nc -z -w 3 ${peer.address} ${peer.election_port} && echo alive || echo dead
-    expect: . == "dead" or ($each.name as $name | $steps.others.nodes | any(.node == $name and .serves != null))
+      $steps.others.nodes | (map(.position) | max) as $newest | $newest != [-1] and any(.node == $inputs.keep.name and .position == $newest)
+    otherwise: |
+      $steps.others.nodes | max_by(.position)
+      | if .position == [-1] then "No reachable member has data" else "\(.node) has newer data than \($inputs.keep.name). Recover from \(.node)" end
 
   # If most of them came back, they would have a majority of their own, and there would be two ensembles.
   # belay: allow stop-without-effect because there is no majority that a guard could judge
   stop_others:
     act: Stop and disable ZooKeeper on the others
-    needs: [nobody, majority, most, hidden]
     at: ${lost}
     unreachable: later
     service: { name: "${here.service}", state: stopped, enabled: false }
@@ -91,12 +104,15 @@ steps:
       mv -- ${keep.config_file}.part-${run.id} ${keep.config_file}.before-${run.id} || exit
       old=$(sed -n 's/^dynamicConfigFile=//p' ${keep.config_file}.before-${run.id})
       own=$(cat ${keep.config_file}.before-${run.id} "$${old:-/dev/null}" | grep "^server[.]$(cat ${keep.data_dir}/myid)=") || exit
+      [ ! -e ${keep.members_file} ] || cp -p -- ${keep.members_file} ${keep.members_file}.before-${run.id} || exit
       echo "$own" | tail -n 1 | sed 's/:observer/:participant/' > ${keep.members_file} && chown zookeeper: ${keep.members_file} || exit
-      grep -Ev '^(dynamicConfigFile|standaloneEnabled|server[.]|group[.]|weight[.])' ${keep.config_file}.before-${run.id} > ${keep.config_file}
+      grep -Ev '^(dynamicConfigFile|standaloneEnabled|peerType|server[.])' ${keep.config_file}.before-${run.id} > ${keep.config_file} || exit
       printf '%s\n' standaloneEnabled=false dynamicConfigFile=${keep.members_file} >> ${keep.config_file}
       [ ! -e ${keep.config_file}.dynamic.next ] || mv -- ${keep.config_file}.dynamic.next ${keep.config_file}.next-${run.id}
     rollback:
       run: |
+        set -e
+        [ ! -e ${keep.members_file}.before-${run.id} ] || mv -- ${keep.members_file}.before-${run.id} ${keep.members_file}
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}
 
@@ -104,11 +120,13 @@ steps:
     act: Start it as an ensemble of its own
     at: ${keep}
     service: { name: "${keep.service}", state: started }
+    final: true                             # clients write to it from then on
     timeout: 5m
 
   serves:
     verify: It leads an ensemble of one
     expect: $cluster.leader == $inputs.keep.name and ($cluster.voters | length) == 1
+    otherwise: '"\($inputs.keep.name) does not lead an ensemble of one"'
     within: 5m
     every: 1s
     steady: 2
@@ -118,4 +136,6 @@ steps:
     at: ${lost}
     unreachable: later
     max_failures: 100%
-    move-aside: { path: "${here.data_dir}/version-2", missing: ok }
+    run: move_data '' .set-aside-${run.id}
+    idempotent: true
+    rollback: { run: "move_data .set-aside-${run.id} ''" }

@@ -5,20 +5,28 @@ inputs:
   node: { type: node, state: member, help: the member that leaves }
 
 steps:
+  allowed:
+    diagnose: belay may change the members
+    at: any(members - ${node})
+    run: may_reconfigure
+
   remove:                                   # before it stops, so that the majority never shrinks
     act: Remove it from the ensemble
     at: any(members - ${node})
     effect: { remove: "${node}" }
     run: reconfigure -remove ${node.server_id}
     timeout: 2m
-    landed: $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
-    rollback:
-      effect: { add-voter: "${node}" }
-      run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant;'${node.port}
+    idempotent: true
+    landed: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    rollback: none
+    because: a removed member has to join again with `belay add-node`
 
   agreed:
     verify: The others go on without it
-    expect: $cluster.leader != null and ($cluster.members | all(.healthy and .name != $inputs.node.name))
+    expect: |
+      $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
+      and [$before.members[] | select(.healthy).name] - [$inputs.node.name] - [$cluster.members[] | select(.healthy).name] == []
+    otherwise: '"A member no longer serves, or the ensemble still lists \($inputs.node.name)"'
     within: 1m
     steady: 2
 
@@ -29,13 +37,16 @@ steps:
     service: { name: "${node.service}", state: stopped, enabled: false }
 
   aside:
-    act: Set its data aside
+    act: Set its snapshots and transaction logs aside
     at: ${node}
     unreachable: later
-    move-aside: { path: "${node.data_dir}/version-2", missing: ok }
+    run: move_data '' .set-aside-${run.id}
+    idempotent: true
+    rollback: { run: "move_data .set-aside-${run.id} ''" }
 
   well:
     verify: The others still serve
-    expect: $cluster.leader != null and ($cluster.members | all(.healthy and .name != $inputs.node.name))
+    expect: $cluster.leader != null
+    otherwise: '"The ensemble has no leader"'
     within: 1m
     steady: 3

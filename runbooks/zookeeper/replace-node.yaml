@@ -1,5 +1,5 @@
 runbook: zookeeper/replace-node
-summary: Replace a member of a ZooKeeper ensemble, dead or alive, with a spare node.
+summary: Replace a member of a ZooKeeper ensemble, dead or alive, with a spare node in the same role.
 verb: replace-node
 inputs:
   old: { type: node, state: member, help: the member that leaves }
@@ -9,7 +9,16 @@ inputs:
 steps:
   join:
     use: zookeeper/add-node
+    when: $before.learners | all(.name != $inputs.old.name)
+    with: { node: "${new}", patience: "${patience}" }
+  spare:                                    # a new observer serves clients before it is listed
+    use: zookeeper/start-spare
+    when: $before.learners | any(.name == $inputs.old.name)
     with: { node: "${new}", patience: "${patience}" }
   leave:
     use: zookeeper/remove-node
     with: { node: "${old}" }
+  observer:
+    use: zookeeper/list-observer
+    when: $before.learners | any(.name == $inputs.old.name)
+    with: { node: "${new}" }

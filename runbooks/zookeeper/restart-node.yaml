@@ -13,7 +13,9 @@ steps:
     service: { name: "${node.service}", state: restarted }
 
   serves:
-    verify: It serves again, and so do all others
-    expect: $cluster.healthy
+    verify: It serves again, and so do the others
+    expect: |
+      $cluster.leader != null and [$inputs.node.name, ($before.members[] | select(.healthy).name)] - [$cluster.members[] | select(.healthy).name] == []
+    otherwise: '"\($inputs.node.name) or another member does not serve"'
     within: ${patience}
     steady: 3

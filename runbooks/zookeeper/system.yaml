@@ -1,6 +1,8 @@
 system: zookeeper
-summary: ZooKeeper 3.5 and later with dynamic reconfiguration, and systemd to start it.
-votes: false                  # no command moves leadership, so belay's built-in guard would never allow a restart of the leader
+summary: ZooKeeper 3.5 and later, with observers, and systemd to start it.
+quorum: majority
+leader: elected
+standard_guards: [same_node, one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   server_id: 0                # the number in `myid`, different for each node: write it into the inventory
@@ -8,70 +10,113 @@ node:                         # defaults for every node; the inventory can overr
   peer_port: 2888
   election_port: 3888
   service: zookeeper
-  data_dir: /var/lib/zookeeper
+  data_dir: /var/lib/zookeeper                        # `dataDir`; belay reads `dataLogDir` from `config_file`
   config_file: /etc/zookeeper/conf/zoo.cfg
   members_file: /etc/zookeeper/conf/zoo.cfg.dynamic   # `dynamicConfigFile` of a new node
   client: /usr/share/zookeeper/bin/zkCli.sh
   login_file: ""              # a file on the node with USER:PASSWORD of ZooKeeper's superuser, if reconfiguration needs one
 
 before_run: |
-  ask() { printf %s "$1" | nc -w 3 ${here.address} ${here.port}; }   # with a line break, the answer can get lost
-  reconfigure() {             # `-add server.4=…` or `-remove 4`. The client always exits with 0
+  fail() { echo "$*" >&2; exit 1; }
+  ask() {                     # with a line break, the answer can get lost
+    answer=$(printf %s "$1" | nc -w 3 ${here.address} ${here.port})
+    case $answer in
+      '') echo "ZooKeeper does not answer $1 on port" ${here.port} >&2; return 1 ;;
+      *'not in the whitelist'*) echo "ZooKeeper refuses $1: add srvr, conf and mntr to 4lw.commands.whitelist" >&2; return 1 ;;
+    esac
+    echo "$answer"
+  }
+  setting() { sed -n "/^[[:space:]]*$1[[:space:]]*=/ { s/^[^=]*=[[:space:]]*//; s/[[:space:]]*\$//; h; }; \$ { x; p; }" ${here.config_file}; }
+  directories() {             # sets `snapshots` and `logs`
+    snapshots=$(setting dataDir) && logs=$(setting dataLogDir) || exit
+    [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
+    logs=$${logs:-$snapshots}/version-2 snapshots=$snapshots/version-2
+  }
+  move_data() {               # renames `version-2$1` to `version-2$2`
+    directories
+    moved='not needed: there is no data'
+    # belay: allow write-in-check because only acts call this function
+    for data in "$logs" "$snapshots"; do [ ! -e "$data$1" ] || { mv -T -- "$data$1" "$data$2" && moved=; } || exit; done
+    echo "$moved"
+  }
+  client() {                  # runs each argument as a command, and sets `said`. The client always exits with 0
+    login=
+    [ -z ${here.login_file} ] || login="addauth digest $(cat ${here.login_file})" || exit
+    said=$(printf '%s\n' "$login" "$@" | ${here.client} -server ${here.address}:${here.port} 2>&1)
+    case $said in *'Insufficient permission'* | *NoAuth* | *'Authentication is not valid'*)
+      fail "ZooKeeper lets only its superuser change members. Write USER:PASSWORD into a file on each node, and set login_file in the inventory" ;;
+    esac
+  }
+  may_reconfigure() {         # both versions never exist, so nothing changes. Only `set` checks the permission before the version
+    client 'reconfig -v 1 -remove 0' 'set -v 2000000000 /zookeeper/config none'
+    case $said in *'version No is not valid'*'version No is not valid'*) ;; *) fail "$(echo "$said" | tail -n 3)" ;; esac
+  }
+  reconfigure() {             # `-add server.4=…` or `-remove 4`
     id=$(echo "$2" | grep -o '[0-9]*' | head -n 1)
     for try in 1 2 3 4; do
-      said=$(
-        { [ -z ${here.login_file} ] || echo "addauth digest $(cat ${here.login_file})"; echo "reconfig $*"; } |
-          ${here.client} -server ${here.address}:${here.port} 2>&1
-      )
+      client "reconfig $*"
       case $said in *'Committed new configuration'*) return ;; *ConnectionLoss*) ;; *) break ;; esac
       sleep 2                   # the leader changed meanwhile: only the list of members tells whether it was done
       list=$(ask conf | grep '^server\.') || continue
       case $1,$(echo "$list" | grep -c "^server\.$id=") in -add,1 | -remove,0) return ;; esac
     done
-    echo "$said" | tail -n 3 >&2
-    return 1
-  }
-  idle() {                    # succeeds only if ZooKeeper clearly does not serve
-    case $(ask srvr),$(systemctl is-active ${here.service}) in
-      *'not currently serving requests'*|,inactive|,failed) ;;
-      *) return 1 ;;
-    esac
+    fail "$(echo "$said" | tail -n 3)"
   }
 
 observe:
   timeout: 8s
   agreement: leader           # a leader always has a majority
+  service: ${service}
+  port: ${election_port}
   ask:                        # these run on every member, in parallel
-    state: { run: ask srvr, parse: keys }
-    members: { run: ask conf, parse: { lines: '^(?:serverId=(?<self>\d+)|server\.(?<id>\d+)=(?<address>[^:;]+):(?<peer_port>\d+):(?<election_port>\d+):(?<role>\w+))' } }
+    state: { run: ask srvr }
+    members: { run: ask conf, parse: { lines: '^(?<key>[\w.]+)=(?<value>.*)' } }
+    file:                     # `conf` does not show `reconfigEnabled`
+      run: for key in dataDir dataLogDir reconfigEnabled oraclePath; do value=$(setting $key) || exit; echo "$key=$value"; done
+      parse: keys
   view: |
-    .state as $state | ([.members[]?.self // empty][0]) as $self | [.members[]? | select(.id)] as $members
-    | if $state.Mode == null or $self == null or $members == [] then null else {
-        cluster: "zookeeper", self: $self, healthy: true,
-        leader: (if $state.Mode == "leader" then $self else null end),
-        own: { node: $node.name, mixed_up: ($self != "\($node.server_id)"), mode: $state.Mode, version: ($state["Zookeeper version"] | split("-")[0]) },
-        members: [$members[] | {id, address, peer_port, election_port, role, name: .address, learner: (.role == "observer")}]
+    def directory: gsub("/+"; "/") | rtrimstr("/");
+    (.state // "") as $state | ([$state | capture("Mode: (?<mode>\\S+)").mode][0]) as $mode | .file as $file
+    | (.members // [] | from_entries) as $conf
+    | [.members[]? | select(.key | startswith("server.")) | {id: (.key | ltrimstr("server.")), line: "\(.key)=\(.value)"}
+        + (.value | {name: split(":")[0], observer: test(":observer")})] as $members
+    | if $state | contains("not currently serving requests") then { down: "it belongs to no majority" }
+      elif $mode == "read-only" then { down: "it belongs to no majority, and only serves reads" }
+      elif $mode == "standalone" then error("it runs in standalone mode, not in an ensemble")
+      elif $mode == null or $conf.serverId == null or $members == [] then null
+      else {
+        cluster: "zookeeper", self: $conf.serverId, healthy: true,
+        leader: (if $mode == "leader" then $conf.serverId else null end),
+        members: [$members[] | . + {learner: .observer}],
+        own: { node: $node.name, mixed_up: ($conf.serverId != "\($node.server_id)"), mode: $mode,
+               version: ($state | capture("version: (?<number>[^-,]+)").number),
+               weighted: ($conf | keys | any(test("^(group|weight)\\."))),
+               oracle: (($file.oraclePath // "") != ""),
+               static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
+               directories: ([$conf.dataDir, $conf.dataLogDir] | map(directory | rtrimstr("/version-2"))),
+               expected: (if $file == null then null else
+                 [$node.data_dir, if ($file.dataLogDir // "") == "" then $file.dataDir // "" else $file.dataLogDir end] | map(directory) end) }
       } end
   lists_dead: true            # only `reconfig -remove` takes a member from the list
   identify: $member.id == "\($node.server_id)"
+  compare: '{line, version}'
 
-guards:                       # `stop` includes `restart`
-  same_node:
-    on: [stop, remove, wipe, add-voter]
-    require: $cluster.members | all(.mixed_up != true)
-    because: '`server_id` in the inventory is not the number of the server'
-    evidence: '[$cluster.members[] | select(.mixed_up == true) | "\(.node) is server \(.id)"] | join(", ")'
+unsupported:
+  weights:
+    found: .weighted
+    means: the ensemble has `group` or `weight` settings, and belay can count only a plain majority
+  oracle:
+    found: .oracle
+    means: the ensemble decides with `oraclePath`, and belay can count only a plain majority
+  static_members:
+    found: .static
+    means: ZooKeeper runs without reconfigEnabled=true, so its members cannot change. Set it, and use `belay rolling-restart`
+    on: [join, add-learner, remove]
+
+guards:
+  data_dir:
+    on: [join, add-learner, remove]
+    require: $cluster.members | all(.directories == .expected)
+    because: ZooKeeper does not keep its data where `data_dir` in the inventory and `dataLogDir` in `config_file` say
+    evidence: '[$cluster.members[] | select(.directories != .expected) | "\(.name) uses \(.directories | unique | join(" and "))"] | join(", ")'
     overridable: false
-  majority:
-    on: [stop, remove, wipe, add-voter]
-    require: |
-      $effect == "remove" and $target.member.healthy != true
-      or ([$after.voters[] | select((.healthy or .name == $target.name and $effect == "add-voter")
-          and (.name != $target.name or $effect != "restart"))] | length) * 2 > ($after.voters | length)
-    because: too few healthy members would be left for a majority
-    evidence: '"\([$after.voters[] | select(.healthy)] | length) healthy of \($after.voters | length)"'
-  one_at_a_time:
-    on: [stop, wipe]
-    require: '$cluster.members | all(.healthy or .name == $target.name or (.id | startswith("(new) ")))'
-    because: another member is down already
-    evidence: '[$cluster.members[] | select(.healthy | not) | .name] | join(", ")'

@@ -14,9 +14,8 @@ extension EndToEndTests.Databases {
       OperationFaults(
         command: "add-node n4", act: "join", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
       OperationFaults(
-        command: "remove-node n3", act: "remove", leaves: ["n3"], revert: [.belay("add-node", "n3")]),
-      OperationFaults(
-        command: "replace-node n3 --with n4", act: "leave.remove", joins: ["n4"], leaves: ["n3"],
+        command: "replace-node n3 --with n4", act: "join.join", killedIn: "leave.remove", joins: ["n4"],
+        leaves: ["n3"],
         revert: [.belay("replace-node", "n4", "--with", "n3")]),
       OperationFaults(
         command: "rolling-restart", act: "rolling.{other}.stop",
@@ -36,7 +35,7 @@ extension EndToEndTests.Databases {
       try await lab.waitUntil(lab.belay(), "status", says: ": healthy")
       let belay = try lab.belay(variables: ["n1": #"{"server_id":2}"#, "n2": #"{"server_id":1}"#])
       let refused = try await belay.run("remove-node n2 --yes", exits: 4)
-      #expect(refused.says("is not the number of the server"), "\(refused)")
+      #expect(refused.plain.contains("another name or number than the inventory"), "\(refused)")
       let found = try await belay.run("diagnose lab", exits: 4)
       #expect(found.says("`server_id` of n1"), "\(found)")
     }
@@ -51,7 +50,7 @@ extension EndToEndTests.Databases {
       let other = try #require(["n1", "n2", "n3"].first { $0 != leader && $0 != dead })
       try await lab.fault(dead, "stop-host")
       let refused = try await belay.run("restart-node \(other) --yes", exits: 4)
-      #expect(refused.says("another member is down already"), "\(refused)")
+      #expect(refused.plain.contains("another member is not healthy"), "\(refused)")
       try await belay.run("replace-node \(dead) --with n5 --yes", exits: 7)
       try await lab.fault(dead, "start-host")
       try await lab.waitForService(on: dead)
@@ -69,7 +68,7 @@ extension EndToEndTests.Databases {
       let wrapper = """
         #!/bin/sh
         said=$(cat)
-        case $said in *-remove*) echo ConnectionLoss ;; *) echo "$said" | \(client).real "$@" ;; esac
+        case $said in *"reconfig -remove"*) echo ConnectionLoss ;; *) echo "$said" | \(client).real "$@" ;; esac
         """
       let all = lab.nodes.map(\.name)
       for name in all {
@@ -90,7 +89,7 @@ extension EndToEndTests.Databases {
       let belay = try lab.belay()
       func refuses(_ words: String, _ why: String) async throws {
         let refused = try await belay.run("plan recover \(words)", exits: 4)
-        #expect(refused.says(why), "\(refused)")
+        #expect(refused.plain.contains(why), "\(refused)")
       }
       _ = try await lab.leader(belay)
       // The client runs on the last node, which must stay up.
@@ -106,13 +105,13 @@ extension EndToEndTests.Databases {
         // A sentinel that is cut off sees no majority, although there is one.
         for name in dead + [keep] { try await lab.fault(old, "drop-from", name) }
         try await lab.waitUntil(belay, "status", says: "\(old)  member  un")
-        try await refuses("\(old) \(keep),\(others)", "$steps.others.nodes")
+        try await refuses("\(old) \(keep),\(others)", "still serves")
         try await lab.fault(old, "accept-all")
         _ = try await lab.output(old, "systemctl stop zookeeper")
         try await lab.waitForWrites()
         for name in dead { try await lab.fault(name, "stop-host") }
-        try await refuses("\(old) \(keep),\(others)", "max")
-        try await refuses("\(keep) \(others)", "server_id")
+        try await refuses("\(old) \(keep),\(others)", "\(keep) has newer data than \(old)")
+        try await refuses("\(keep) \(others)", "\(keep) knows the servers")
         // The oldest log by its hexadecimal number, but the last one by its name.
         _ = try await lab.output(keep, "touch /var/lib/zookeeper/version-2/log.f")
         try await lab.waitUntil(belay, "plan recover \(keep) \(old),\(others)", says: "ready to apply")
@@ -132,7 +131,7 @@ extension EndToEndTests.Databases {
       try await belay.run("resume \(run)", exits: 0)
       #expect(try await lab.output(dead[0], "systemctl is-active zookeeper || true") == "inactive\n")
       try await belay.run("add-node \(dead[0]) --yes", exits: 0)
-      try await lab.waitUntil(belay, "status", says: ": healthy, 3 members")
+      try await lab.waitUntil(belay, "status", says: ": healthy; 3 of 3 voters")
     }
   }
 }

@@ -1,0 +1,75 @@
+runbook: zookeeper/start-spare
+summary: Start ZooKeeper on a spare node, and let it copy the data without being a member.
+inputs:
+  node: { type: node, state: spare, help: the spare node }
+  patience: { type: duration, default: 10m, help: how long copying the data may take }
+
+steps:
+  led:
+    diagnose: The ensemble has a leader, and no other server has the ID of the new node
+    expect: $before.leader != null and ($before.members | all(.id != "\($inputs.node.server_id)"))
+    otherwise: 'if $before.leader == null then "The ensemble has no leader" else "A member has the server_id \($inputs.node.server_id) already" end'
+
+  allowed:
+    diagnose: belay may change the members
+    at: leader
+    run: may_reconfigure
+
+  reach:                                    # only the leader listens at the other port
+    diagnose: It reaches the members
+    needs: []
+    at: ${node}
+    run: |
+      for port in ${leader.peer_port} ${leader.election_port}; do nc -z -w 3 ${leader.address} "$port" || fail "it cannot connect to port $port of the leader"; done
+
+  vacant:
+    diagnose: ZooKeeper is installed and configured there, is not running, and has its server ID and no data
+    needs: []
+    at: ${node}
+    run: |
+      systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
+      case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
+      [ "$(setting reconfigEnabled)" = true ] || fail ${node.config_file} "needs reconfigEnabled=true"
+      directories
+      [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
+      for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
+
+  # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
+  seeds:
+    diagnose: Build the member list, with the new node as an observer
+    needs: []
+    out:
+      list: |
+        [$before.members[].line]
+        + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer;\(.port)"] | join("\n")
+
+  configure:                                # ZooKeeper itself changes both files as soon as it runs
+    act: Write the member list to its configuration
+    needs: [allowed, reach, vacant, seeds]
+    at: ${node}
+    run: |
+      cat > ${node.members_file} && chown zookeeper: ${node.members_file} || exit
+      cp -p -- ${node.config_file} ${node.config_file}.part-${run.id} || exit
+      mv -- ${node.config_file}.part-${run.id} ${node.config_file}.before-${run.id} || exit
+      grep -Ev '^(dynamicConfigFile|server[.])' ${node.config_file}.before-${run.id} > ${node.config_file} || exit
+      echo dynamicConfigFile=${node.members_file} >> ${node.config_file}
+    stdin: |
+      ${steps.seeds.list}
+    rollback:
+      run: '[ ! -e ${node.config_file}.before-${run.id} ] || mv -- ${node.config_file}.before-${run.id} ${node.config_file}'
+
+  start:
+    act: Start and enable ZooKeeper on it
+    at: ${node}
+    run: systemctl enable --now ${node.service}
+    rollback:
+      # belay: allow stop-without-effect because it has no vote
+      run: systemctl disable --now ${node.service} && move_data '' .set-aside-${run.id} >/dev/null
+
+  copied:
+    verify: It has copied the data
+    at: ${node}
+    run: ask srvr && ask conf
+    expect: 'test("Mode: (observer|follower)")'
+    otherwise: '"\($inputs.node.name) does not follow the leader yet"'
+    within: ${patience}
