@@ -7,37 +7,53 @@ inputs:
 
 steps:
   whole:
-    diagnose: The master is healthy
-    expect: $before.members | any(.leader and .healthy)
+    diagnose: There is a master, and a sentinel to copy the settings from
+    expect: $before.leader != null and ($before.members | any(.sentinel == "running"))
+    otherwise: 'if $before.leader == null then "There is no master" else "No member runs a sentinel" end'
+    out:
+      sentinel: '$before.members | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
+      masters: '[$before.members[].watches[]?.name] | unique'
 
   vacant:
     diagnose: Redis is installed and configured there, and is not running
     needs: []
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       type ${node.product}-server ${node.product}-sentinel >/dev/null || fail "the server or the sentinel is not installed"
-      [ -r ${node.config_file} ] || fail ${node.config_file} "is missing: write it as on the members"
-      ! systemctl is-active --quiet ${node.service} || fail "Redis is already running"
+      for file in ${node.config_file} ${node.sentinel_file}; do [ -r "$file" ] || fail "$file is missing: write it as on the members"; done
+      case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
+      directory=$(setting ${node.config_file} dir)
+      [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${node.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
+      systemctl show -P ActiveState ${node.sentinel_service}
+    out: { has_sentinel: '. == "active"' }    # it watches another cluster on this node
 
   reach:
-    diagnose: It reaches every healthy member and its sentinel
-    needs: []
+    diagnose: It reaches every healthy member
+    needs: [vacant]
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.port} && nc -z -w 3 ${peer.address} ${peer.sentinel_port}
+    run: at ${peer.address}:${peer.port} ping
 
   watch:
-    diagnose: Read the sentinels' settings for the master
-    needs: []
-    at: any(members)
-    run: sentinel sentinel master ${here.master} | paste -d = - -
-    parse: keys
-    out: { quorum: .quorum, down: '.["down-after-milliseconds"]', failover: '.["failover-timeout"]' }
+    diagnose: Its sentinel can watch every master that the others watch
+    needs: [whole, vacant]
+    at: ${node}
+    # belay: allow text-may-run because the values are addresses from the observation
+    run: |
+      watcher=${steps.whole.sentinel}:${node.sentinel_port}
+      masters=$(table 'name place notification-script client-reconfig-script' masters) || exit
+      echo "$masters" | while read -r name place scripts; do
+        login_for "$name" "$place"
+        for script in $scripts; do
+          [ "$script" = - ] || grep -qF -- "$script" ${node.sentinel_file} || fail "the other sentinels run $script for $name. Add it to" ${node.sentinel_file}
+        done
+        [ ${steps.vacant.has_sentinel} = false ] || [ "$(watcher=${node.address}:${node.sentinel_port}; table place master "$name")" = "$place" ] ||
+          fail "a sentinel runs there, and does not watch $name at $place. Stop it first"
+      done
 
   aside:                                    # otherwise it serves its old data until the copy is complete
     act: Set its data directory aside
-    needs: [whole, vacant, reach, watch]
+    needs: [reach, watch]
     at: ${node}
     move-aside: { path: "${node.data_dir}", missing: ok }
     timeout: ${patience}                    # a mount point is copied
@@ -49,44 +65,70 @@ steps:
     idempotent: true
     rollback: { covered-by: aside }
 
-  start:
-    act: Start and enable Redis on it, as a replica of the master
+  configure:
+    act: Write the master into its configuration, and all watched masters into that of its sentinel
     at: ${node}
-    effect: { add-voter: "${node}" }
+    # belay: allow text-may-run because the values are an address and true or false
     run: |
-      systemctl enable --now ${node.service} && redis replicaof ${leader.address} ${leader.port} && redis config rewrite
+      set -e
+      file=${node.config_file}
+      [ -e "$file.before-"${run.id} ] || cp -p -- "$file" "$file.before-"${run.id}
+      sed -i --follow-symlinks -E '/^\s*(replicaof|slaveof)\s/d' "$file"
+      printf '\nreplicaof %s %s\n' ${leader.address} ${leader.port} >> "$file"
+      [ ${steps.vacant.has_sentinel} = false ] || exit 0
+      file=${node.sentinel_file} watcher=${steps.whole.sentinel}:${node.sentinel_port}
+      masters=$(table 'name ip port quorum down-after-milliseconds failover-timeout parallel-syncs' masters)
+      [ -e "$file.before-"${run.id} ] || cp -p -- "$file" "$file.before-"${run.id}
+      for name in $(values "$file" 'sentinel\s+monitor' | cut -d ' ' -f 1); do
+        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || sed -i --follow-symlinks -E "/^sentinel \S+ $name /d" "$file"
+      done
+      sed -i --follow-symlinks -E '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /d' "$file"
+      echo "$masters" | while read -r name ip port quorum down failover parallel; do
+        printf '\nsentinel %s' "monitor $name $ip $port $quorum" "down-after-milliseconds $name $down" \
+          "failover-timeout $name $failover" "parallel-syncs $name $parallel" >> "$file"
+        echo >> "$file"
+        set +e; login_for "$name" "$ip:$port"; set -e
+        [ -z "$secret" ] || [ -n "$(setting "$file" "sentinel\s+auth-pass\s+$name")" ] ||
+          printf 'sentinel auth-pass %s "%s"\n' "$name" "$(printf '%s' "$secret" | sed 's/["\\]/\\&/g')" >> "$file"
+      done
+    idempotent: true
+    rollback: |
+      for file in ${node.config_file} ${node.sentinel_file}; do
+        [ ! -e "$file.before-"${run.id} ] || { cat -- "$file.before-"${run.id} > "$file" && rm -- "$file.before-"${run.id}; } || exit
+      done
+
+  known:                                    # a stopped sentinel would still count in every vote
+    act: Do nothing now; in a rollback, make the sentinels forget it
+    at: leader
+    run: 'true'
+    idempotent: true
+    # belay: allow text-may-run because the values are addresses from the observation
+    rollback:
+      run: watcher=${steps.whole.sentinel}:${here.sentinel_port}; forget ${node.address}
+      timeout: 10m
+
+  start:
+    act: Start and enable Redis and its sentinel
+    at: ${node}
+    effect: { join: "${node}" }
+    run: systemctl enable --now ${node.service} && systemctl enable --now ${node.sentinel_service}
+    timeout: ${patience}
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
       run: |
-        redis replicaof no one; redis config rewrite
-        systemctl disable --now ${node.service}
-
-  known:                                    # after a rollback, the stopped sentinel would still count in every vote
-    act: Let the other sentinels find it
-    at: members
-    serial: 1
-    run: 'true'
-    rollback: { run: forget_the_gone }
-
-  sentinel:                                 # the settings that sentinels share; they find one another through the master
-    act: Start its sentinel
-    at: ${node}
-    # belay: allow text-may-run because sed gets no value
-    run: |
-      systemctl enable --now ${node.sentinel_service} || exit
-      sentinel sentinel remove ${node.master}
-      sentinel sentinel monitor ${node.master} ${leader.address} ${leader.port} ${steps.watch.quorum} || exit
-      sentinel sentinel set ${node.master} down-after-milliseconds ${steps.watch.down} failover-timeout ${steps.watch.failover}
-      password=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${node.config_file})
-      [ -z "$password" ] || sentinel sentinel set ${node.master} auth-pass "$password"
-    idempotent: true
-    # belay: allow stop-without-effect because a sentinel has no data
-    rollback: { run: "systemctl disable --now ${node.sentinel_service}" }
+        systemctl disable --now ${node.service} || exit
+        [ ${steps.vacant.has_sentinel} = true ] || systemctl disable --now ${node.sentinel_service}
 
   healthy:
-    verify: It has copied the data and follows the master, and the sentinels can agree
-    expect: $cluster.members | any(.name == $inputs.node.name and .healthy and (.sentinels // "" | startswith("OK")))
+    verify: It has copied the data, and its sentinel has found the others
+    expect: |
+      $cluster.members | any(.name == $inputs.node.name and .healthy
+        and $steps.whole.masters - [.watches[] | select((.verdict | startswith("OK")) and (.sentinels | length > 1)) | .name] == [])
+    otherwise: |
+      if $cluster.members | any(.name == $inputs.node.name and .healthy)
+      then "The sentinel on \($inputs.node.name) has not found the other sentinels of every master (\($steps.whole.masters | join(", ")))"
+      else "\($inputs.node.name) does not follow the master. Check masterauth and the log of Redis there" end
     within: ${patience}
     every: 1s
     steady: 3

@@ -17,28 +17,53 @@ steps:
     diagnose: Redis and its sentinel start at boot
     needs: []
     at: members
-    run: systemctl is-enabled ${here.service} ${here.sentinel_service} | sort -u
+    run: |
+      systemctl show -P UnitFileState ${here.service} || exit
+      if systemctl is-active --quiet ${here.sentinel_service}; then systemctl show -P UnitFileState ${here.sentinel_service}; fi
     timeout: 10s
-    out: { state: . }
+    out: { state: 'split("\n") | unique | join(", ")' }
 
 findings:
-  no_master:
+  no_master:                                # a replica that serves has a master, even if belay cannot reach that one
     severity: critical
-    when: $cluster.leader == null
-    means: there is no master, so writes fail
-    evidence: $cluster.problems
+    when: $cluster.leader == null and ($cluster.nodes | any(.state == "down") and all(.state != "serves"))
+    means: no node that belay reaches is the master or follows one
+    evidence: '[$cluster.nodes[] | "\(.name): \(.why)"]'
     mend: redis-cli -p 26379 sentinel masters
+  no_agreement:
+    severity: critical
+    when: $cluster.agreed == false and $cluster.unknown == [] and ($cluster.nodes | any(.state == "serves"))
+    means: the nodes do not agree on a master
+    evidence: $cluster.problems
   no_failover:
     severity: critical
-    when: '[$cluster.members[] | select(.sentinels != null and (.sentinels | startswith("OK") | not)) | .sentinels] | unique'
-    means: the sentinels cannot agree on a new master if this one fails
-    evidence: $it
-    mend: redis-cli -p 26379 sentinel sentinels ${cluster}
-  not_following:
+    when: '[$cluster.members[].watches[]? | select(.verdict | startswith("OK") | not) | {name, verdict}] | unique'
+    means: the sentinels cannot agree on a new master if ${it.name} fails
+    evidence: $it.verdict
+    mend: redis-cli -p 26379 sentinel sentinels ${it.name}
+  not_serving:
     severity: critical
-    when: '[$cluster.members[] | select((.leader | not) and (.healthy | not))]'
-    means: ${it.name} does not follow the master
-    evidence: '"role \($it.role), \($it.health)"'
+    when: '[$cluster.members[] | select(.health == "unhealthy")]'
+    means: ${it.name} does not serve
+    evidence: $it.why
+  no_heir:
+    when: $cluster.leader != null and ($cluster.members | all(.leader or .priority == 0))
+    means: Sentinel has no replica to elect if the master fails
+    evidence: '[$cluster.members[] | select(.leader | not) | "\(.name) has replica-priority 0"]'
+  sentinel_stopped:
+    when: '[$cluster.members[] | select(.sentinel == "stopped")]'
+    means: the sentinel on ${it.name} does not run
+    mend: belay exec ${it.name} -- systemctl start redis-sentinel
+  sentinel_lost:
+    when: '[$cluster.members[].watches[]? | {name, address: .lost_sentinels[]}] | unique'
+    means: the sentinel at ${it.address} is down, and still counts in every vote for ${it.name}
+    evidence: '"Start it. If it is gone for good, reset the other sentinels, one after the other"'
+    mend: redis-cli -p 26379 sentinel reset ${it.name}
+  not_watched:
+    when: |
+      ([$cluster.members[].watches[]?.name] | unique) as $all
+      | [$cluster.members[] | select(.sentinel == "running") | {name, master: ($all - [.watches[].name])[]}]
+    means: the sentinel on ${it.name} does not watch ${it.master}, but other sentinels do
   not_persistent:                           # the replicas then copy the empty master
     severity: critical
     when: '[$cluster.members[] | select(.persistent == false)]'

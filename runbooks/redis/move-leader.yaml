@@ -2,40 +2,49 @@ runbook: redis/move-leader
 summary: Make another Redis server the master, without losing a write.
 verb: move-leader
 inputs:
-  node: { type: node, state: member, help: the current master; a replica takes over }
+  node: { type: node, state: member, leads: true, help: the current master }
+  to: { type: node, state: member, default: none, help: "the new master; otherwise the healthy replica with the best replica-priority" }
 
 steps:
-  transfer:                                 # Sentinel itself does not wait for the replicas: writes would be lost
+  heir:
+    diagnose: Choose the new master
+    expect: |
+      $cluster.leader != null and ($cluster.leader != $inputs.node.name or ($cluster.members | any(
+        .healthy and (.leader | not) and .priority > 0 and ($inputs.to == null or .name == $inputs.to.name))))
+    otherwise: |
+      if $cluster.leader == null then "There is no master"
+      elif $inputs.to == null then "No healthy replica with a replica-priority above 0 can take over from \($inputs.node.name)"
+      else "\($inputs.to.name) cannot take over: it must be a healthy replica with a replica-priority above 0" end
+    out:
+      name: |
+        if $cluster.leader != $inputs.node.name then $cluster.leader else $inputs.to.name // (
+          [$cluster.members[] | select(.healthy and (.leader | not) and .priority > 0)] | sort_by([.priority, .behind > 1000000, .name])[0].name) end
+
+  places:
+    diagnose: Find its address, and a sentinel
+    out:
+      heir: '$cluster.members[] | select(.name == $steps.heir.name) | .id'
+      sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))][0].id // "" | sub(":[0-9]+$"; "")'
+
+  transfer:
     act: Pause writes until the replicas have all data, then let Sentinel fail over
     at: leader
-    effect: { transfer-leadership: "${node}" }
+    effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
+    # belay: allow text-may-run because the values are addresses from the observation
     run: |
-      [ ${leader.name} = ${node.name} ] || exit 0
-      # After a failover the old master takes writes for some seconds more, so the pause stays until it ends by itself.
-      redis client pause 20000 write >/dev/null || exit
-      problem="the replicas did not catch up"
-      for try in $(seq 50); do
-        info=$(redis info replication) || break
-        if echo "$info" | awk -F'[:,=]' '
-          /^master_repl_offset/ { all = $2 + 0 }
-          /^slave[0-9]/ { for (i = 1; i < NF; i++) if ($i == "offset") at[++seen] = $(i + 1) + 0 }
-          END { for (n in at) if (at[n] < all) exit 1; exit !seen }'
-        then
-          problem=$(sentinel sentinel failover ${leader.master} 2>&1) && exit
-          break
-        fi
-        sleep 0.1
-      done
-      redis client unpause >/dev/null
-      echo "$problem" >&2
-      exit 1
+      [ ${leader.name} = ${node.name} ] || { echo "not needed:" ${node.name} "is not the master"; exit; }
+      watcher=${steps.places.sentinel}:${here.sentinel_port}
+      hand_over ${steps.places.heir}
+    timeout: 5m
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 
   follows:
-    verify: Another server is the master, and all others follow it
+    verify: The new master serves, and the others follow it
     expect: |
-      $cluster.leader != null and $cluster.leader != $inputs.node.name
-      and ($cluster.members | all(.healthy or (.name == $inputs.node.name and .name != $before.leader)))
-    within: 1m
+      $cluster.leader == $steps.heir.name and [$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] == []
+    otherwise: |
+      if $cluster.leader != $steps.heir.name then "\($steps.heir.name) is not the master"
+      else "Not healthy: \([$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] | join(", "))" end
+    within: 2m
     every: 1s
     steady: 2

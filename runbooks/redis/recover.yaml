@@ -8,77 +8,132 @@ inputs:
   lost: { type: nodes, help: "the nodes that are permanently lost: r1,r2" }
 
 steps:
+  gone:
+    use: common/check-lost
+    with: { left: "${left}", lost: "${lost}" }
+
   others:                                   # they may have a majority that the remaining nodes cannot reach
-    diagnose: Check whether the lost sentinels can agree on a master
+    diagnose: Check whether Redis or a sentinel runs on a lost node
     at: ${lost}
     max_failures: 100%
-    run: cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}
-    out: { agree: 'startswith("OK")' }
+    run: systemctl show -P ActiveState ${here.service} ${here.sentinel_service}
+    out: { runs: 'split("\n") - ["inactive", "failed", ""] != []' }
 
-  nobody:
-    diagnose: They cannot
-    expect: '[$steps.others.nodes[]? | select(.agree == true)] == []'
+  stopped:
+    diagnose: Both are stopped there
+    expect: '[$steps.others.nodes[]? | select(.runs == true)] == []'
+    otherwise: '"Redis or a sentinel still runs on \([$steps.others.nodes[] | select(.runs == true) | .node] | join(", ")). Stop it first"'
 
   lost_majority:                            # Sentinel's own check. It prevents a second master while the first one runs
     diagnose: Most sentinels are down, and the master is down or on a remaining node
-    needs: []
     at: ${left}
     run: |
-      cli -p ${here.sentinel_port} sentinel ckquorum ${here.master} | grep NOQUORUM >/dev/null ||
-        { echo "the sentinels can agree on a master" >&2; exit 1; }
-      sentinel sentinel master ${here.master} | paste -d = - -
-    parse: keys
-    expect: (.flags | test("s_down")) or (.ip as $ip | $inputs.left | any(.address == $ip))
-    within: 20s
-    every: 2s
-    steady: 5
+      verdict=$(sentinel ckquorum ${here.master} 2>&1) && fail "the sentinels can agree on a master: $verdict"
+      case $verdict in *NOQUORUM*) table 'ip flags' master ${here.master} ;; *) fail "$verdict" ;; esac
+    expect: split(" ") as [$ip, $flags] | ($flags | test("s_down")) or ($inputs.left | any(.address == $ip))
+    otherwise: '"The sentinel on \($here.name) still reaches the master at \(split(" ")[0])"'
+    within: 45s                             # longer than the default of down-after-milliseconds
+    every: 1s
+    steady: 3
 
-  first:
-    diagnose: Choose the sentinel that runs the failover
-    needs: [nobody, lost_majority]
-    out: { name: '$inputs.left[0].name' }
+  copies:
+    diagnose: Read how much data each remaining node has
+    at: ${left}
+    run: redis info replication && redis info keyspace
+    parse: keys
+    out:
+      history: .master_replid
+      earlier: .master_replid2
+      until: .second_repl_offset | tonumber
+      offset: (.slave_repl_offset // .master_repl_offset) | tonumber
+      master: .role == "master"
+      has_keys: keys | any(test("^db[0-9]"))
+
+  newest:                                   # offsets can be compared only within one history of replication
+    diagnose: One node has all data that the others have
+    expect: |
+      $steps.copies.nodes as $all | $all | any(. as $one | $all | all((.has_keys | not)
+        or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))
+    otherwise: |
+      "belay cannot tell which of \([$steps.copies.nodes[] | select(.has_keys) | .node] | join(", ")) has the newest data: their replication histories differ. "
+      + "Stop Redis and the sentinel on the nodes whose data you give up, and name them as lost"
+    out:
+      name: |
+        $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all((.has_keys | not)
+          or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
+        | max_by([.has_keys, .master, .offset]).node
 
   promote:                                  # a forced failover needs no votes. Its new epoch makes the old master a replica if it returns
     act: Tell Sentinel to make the newest replica the master
     at: ${left}
+    # belay: allow text-may-run because the value is the name of a node
     run: |
-      [ ${here.name} = ${steps.first.name} ] || exit 0
-      sentinel sentinel master ${here.master} | grep -A 1 -x flags | grep -q s_down || exit 0
-      sentinel sentinel failover ${here.master} >/dev/null || exit
-      for try in $(seq 60); do
-        sentinel sentinel master ${here.master} | grep -A 1 -x flags | grep -qx master && exit
+      [ ${here.name} = ${steps.newest.name} ] || { echo "not needed:" ${steps.newest.name} "has the newest data"; exit; }
+      self=${here.address}:${here.port}
+      now=$(current_master) && known=$(table 'ip place flags' replicas ${here.master}) || exit
+      [ "$now" != "$self" ] || { echo "not needed: it is the master"; exit; }
+      for replica in $(running "$known" ""); do
+        rank=$(at "$replica" config get replica-priority) || exit
+        rank=$(echo "$rank" | sed 1d)
+        if [ "$replica" != "$self" ]; then set_priority "$replica" "$rank" 0; elif [ "$rank" = 0 ]; then set_priority "$self" 0 1; fi || exit
+      done
+      await_sentinel "$self" || exit
+      tries=0
+      # Enough sentinels may be left to start an election again and again, and too few to win it.
+      until problem=$(sentinel failover ${here.master} 2>&1); do
+        case $problem in *INPROG*) [ $((tries += 1)) -lt 60 ] || fail "$problem" ;; *) fail "$problem" ;; esac
         sleep 0.5
       done
-      echo "Sentinel found no replica that can be the master" >&2
-      exit 1
-    timeout: 1m
-    landed: $cluster.leader != null
+      for _ in $(seq 120); do [ "$(current_master)" != "$self" ] || exit 0; sleep 0.5; done
+      fail "Sentinel did not make $self the master. Its log says why"
+    timeout: 3m
+    idempotent: true
     rollback: none
     because: clients write to it from then on
 
   known:
     verify: All remaining sentinels know the new master
     at: ${left}
-    run: sentinel sentinel get-master-addr-by-name ${here.master} | head -n 1
-    expect: . as $address | $inputs.left | any(.address == $address)
-    within: 1m
+    run: table 'ip flags' master ${here.master}
+    expect: . == "\($inputs.left[] | select(.name == $steps.newest.name) | .address) master"
+    otherwise: '"The sentinel on \($here.name) sees \(.), not \($steps.newest.name)"'
+    within: 4m                              # longer than the default of failover-timeout
     every: 1s
 
   forget:                                   # the dead sentinels count in every vote
-    act: Make the remaining sentinels forget the lost ones, and set their quorum to 1
-    at: ${left}
-    serial: 1
-    run: sentinel sentinel set ${here.master} quorum 1 && forget_the_gone
-    timeout: 1m
+    act: Make the remaining sentinels forget the lost ones
+    at: any(${left})
+    run: forget ""
+    parse: { lines: '^to do: (?<text>.*)$' }
+    out: { todo: '[.[].text] | join(" ")' }
+    timeout: 10m
     idempotent: true
     rollback: none
-    because: the sentinels find a running sentinel again automatically
+    because: a lost sentinel counts again only when it returns
+
+  quorum:
+    act: Lower each quorum that the remaining sentinels cannot reach
+    at: ${left}
+    run: |
+      masters=$(table 'name quorum num-other-sentinels' masters) || exit
+      low=$(echo "$masters" | awk '$2 > $3 + 1 { print $1, $2, $3 + 1 }')
+      [ -n "$low" ] || { echo "not needed: enough sentinels are left"; exit; }
+      echo "$low" | while read -r name old new; do
+        sentinel set "$name" quorum "$new" >/dev/null || exit
+        echo "to do: When you have added nodes, run SENTINEL SET $name quorum $old on each sentinel."
+      done
+    parse: { lines: '^to do: (?<text>.*)$' }
+    out: { todo: '[.[].text] | join(" ")' }
+    idempotent: true
+    rollback: none
+    because: with the old quorum, the sentinels could not fail over
 
   healthy:
-    verify: One of them is the master, and the others follow it
+    verify: The newest node is the master, and the others follow it
     expect: |
-      $cluster.leader != null and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
-      and ($cluster.members | any(.sentinels != null and (.sentinels | startswith("OK"))))
-    within: 1m
+      $cluster.leader == $steps.newest.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
+      and ($cluster.members | any(.verdict // "" | startswith("OK")))
+    otherwise: '"\($steps.newest.name) is not the master of all remaining nodes, or the sentinels cannot agree. See belay status"'
+    within: 10m
     every: 1s
     steady: 3

@@ -5,6 +5,23 @@ inputs:
   node: { type: node, state: member, help: the node that leaves }
 
 steps:
+  others:
+    diagnose: Another member runs a sentinel
+    expect: $cluster.members | any(.sentinel == "running" and .name != $inputs.node.name)
+    otherwise: '"No other member runs a sentinel"'
+    out:
+      sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
+      todo: |
+        [$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
+        | unique | if . == [] then "" else "\($inputs.node.name) also has a server of \(join(", ")). belay leaves it running: move it before you switch the node off" end
+
+  boot:
+    diagnose: Check whether Redis starts at boot there
+    when: $before.members | any(.name == $inputs.node.name and .answered)
+    at: ${node}
+    run: systemctl show -P UnitFileState ${node.service}
+    out: { enabled: '. == "enabled"' }
+
   lead:
     use: redis/move-leader
     when: $before.leader == $inputs.node.name
@@ -12,30 +29,70 @@ steps:
 
   stop:
     act: Stop and disable Redis on it
+    when: $before.members | any(.name == $inputs.node.name and .answered)
+    at: ${node}
+    effect: { remove: "${node}" }
+    run: systemctl disable --now ${node.service}
+    timeout: 5m
+    idempotent: true
+    rollback:
+      effect: { join: "${node}" }
+      run: |
+        [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
+        systemctl start ${node.service}
+      verify: $cluster.members | any(.name == $inputs.node.name and .healthy)
+      within: 10m
+
+  quiet:
+    act: Stop and disable Redis on it
+    when: $before.members | any(.name == $inputs.node.name and .answered) | not
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
     service: { name: "${node.service}", state: stopped, enabled: false }
 
   sentinel:
-    act: Stop its sentinel
+    act: Stop and disable its sentinel
+    when: $before.members | any(.name == $inputs.node.name and .sentinel == "absent") | not
     at: ${node}
     unreachable: later
     service: { name: "${node.sentinel_service}", state: stopped, enabled: false }
 
   forget:                                   # sentinels never forget by themselves, and count a dead one in every vote
     act: Tell each other sentinel to forget it, one after the other
-    at: members - ${node}
-    serial: 1
-    run: forget_the_gone
-    timeout: 1m
+    at: leader
+    # belay: allow text-may-run because the values are addresses from the observation
+    run: watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address}
+    parse: { lines: '^to do: (?<text>.*)$' }
+    out: { todo: '[.[].text] | join(" ")' }
+    timeout: 10m
     idempotent: true
     rollback: none
-    because: the sentinels find a running sentinel again automatically
+    because: the node has to join again with `belay add-node`
+
+  forget_again:                             # its sentinel starts with the machine, and the others find it
+    act: When it is back, tell the sentinels to forget it again
+    when: $before.members | any(.name == $inputs.node.name and .answered) | not
+    at: ${node}
+    unreachable: later
+    # belay: allow text-may-run because the values are addresses from the observation
+    run: |
+      watcher=${leader.address}:${leader.sentinel_port}
+      sentinel myid >/dev/null || watcher=${steps.others.sentinel}:${node.sentinel_port}
+      forget ${node.address}
+    timeout: 10m
+    idempotent: true
+    rollback: none
+    because: the node has to join again with `belay add-node`
 
   well:
     verify: The others are healthy without it
-    expect: $cluster.leader != null and ($cluster.members | all(.healthy and .name != $inputs.node.name))
-    within: 1m
+    expect: |
+      $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
+      and [$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] - [$inputs.node.name] == []
+    otherwise: |
+      if $cluster.members | any(.name == $inputs.node.name) then "\($inputs.node.name) still follows the master"
+      else "Not all other members are healthy. See belay status" end
+    within: 2m                              # the master drops a dead replica after repl-timeout
     every: 1s
     steady: 3

@@ -13,10 +13,3 @@ steps:
   leave:
     use: redis/remove-node
     with: { node: "${old}" }
-  forget:
-    act: Tell the new sentinel to forget the old one too
-    at: ${new}
-    run: forget_the_gone
-    idempotent: true
-    rollback: none
-    because: the sentinels find a running sentinel again automatically

@@ -19,7 +19,8 @@ steps:
 
   serves:
     verify: It follows the master again, and so do all others
-    expect: ($cluster.members | all(.healthy)) and ($cluster.members | length) >= ($before.members | length)
+    expect: '[$inputs.node.name, ($before.members[] | select(.healthy) | .name)] - [$cluster.members[] | select(.healthy) | .name] == []'
+    otherwise: '"\($inputs.node.name) or another member does not follow the master. See belay status"'
     within: ${patience}
     every: 1s
     steady: 3

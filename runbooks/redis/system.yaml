@@ -1,6 +1,8 @@
 system: redis
-summary: Redis 6.2 and later, or Valkey, with Sentinel on every node and systemd to start both.
-votes: false                  # the sentinels choose the master
+summary: Redis 6.2 and later, or Valkey, with Sentinel and systemd.
+quorum: external              # the sentinels choose the master
+leader: movable
+standard_guards: [not_the_leader, keep_a_replica, has_successor, one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   master: mymaster            # the name that Sentinel gives the master
@@ -10,75 +12,290 @@ node:                         # defaults for every node; the inventory can overr
   service: ${product}-server
   sentinel_service: ${product}-sentinel
   config_file: /etc/${product}/${product}.conf
+  sentinel_file: /etc/${product}/sentinel.conf
   data_dir: /var/lib/${product}
+  user: ""                    # an ACL user
+  password_file: ""           # a file on the node; otherwise belay reads requirepass
 
 dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-data_programs: [sentinel]
-before_run: |                 # the password stays on the node
-  cli() { if [ ${here.product} = valkey ]; then valkey-cli "$@"; else redis-cli "$@"; fi; }
-  redis() {
-    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) cli -e -p ${here.port} "$@"
+before_run: |                 # passwords stay on the node
+  fail() { echo "$*" >&2; exit 1; }
+  values() {                  # FILE KEY: also from included files
+    sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2"; done; fi
+    done
   }
-  sentinel() { cli -e -p ${here.sentinel_port} "$@"; }
-  forget_the_gone() {         # a sentinel forgets all others, and then finds those that run
-    sentinel sentinel reset ${here.master} >/dev/null || return
-    for try in $(seq 60); do
-      case $(sentinel sentinel ckquorum ${here.master} 2>&1) in OK*)
-        # It needs up to 10 s to find the replicas, and cannot fail over until then. There may be none.
-        if [ $try -gt 30 ] || sentinel sentinel replicas ${here.master} | grep -qx ok; then return; fi ;;
-      esac
+  setting() {                 # FILE KEY: the last value, without quotes
+    [ -r "$1" ] || fail "cannot read $1. Set its path in the inventory"
+    values "$1" "$2" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
+  }
+  password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
+  client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
+    limit=$1 user=$2 secret=$3 place=$4; shift 4
+    if [ -n "$secret" ]; then export REDISCLI_AUTH="$secret"; else unset REDISCLI_AUTH; fi
+    [ -z "$user" ] || set -- --user "$user" "$@"
+    set -- -e -h "$${place%:*}" -p "$${place##*:}" "$@"
+    if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
+  )
+  ask() (                     # USER PASSWORD HOST:PORT WORDS…
+    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit; }
+    case $answer in
+      *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file and sentinel_file in the inventory, or set user and password_file" ;;
+      *) fail "$3: $${answer:-no answer}" ;;
+    esac
+  )
+  at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
+  redis() { at ${here.address}:${here.port} "$@"; }
+  field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  watcher=${here.address}:${here.sentinel_port}
+  sentinel_user= sentinel_secret= has_login=
+  sentinel_login() {
+    has_login=1
+    [ -e ${here.sentinel_file} ] || { sentinel_secret=$(password); return; }
+    sentinel_secret=$(setting ${here.sentinel_file} 'sentinel\s+sentinel-pass') || exit
+    if [ -n "$sentinel_secret" ]; then sentinel_user=$(setting ${here.sentinel_file} 'sentinel\s+sentinel-user')
+    else sentinel_secret=$(setting ${here.sentinel_file} requirepass); fi
+  }
+  sentinel() ( [ -n "$has_login" ] || sentinel_login; ask "$sentinel_user" "$sentinel_secret" "$watcher" sentinel "$@" )
+  table() (                   # FIELDS WORDS…: one line for each master, replica or sentinel
+    fields=$1; shift
+    pairs=$(sentinel "$@") || exit
+    echo "$pairs" | awk -v fields="$fields" '
+      function row(  n, i, f, line) {
+        n = split(fields, f, " "); for (i = 1; i <= n; i++) line = line (i > 1 ? " " : "") (f[i] in v ? v[f[i]] : "-")
+        if ("name" in v) print line; split("", v)
+      }
+      NR % 2 { key = $0; if (key == "name") row(); next } { v[key] = $0; v["place"] = v["ip"] ":" v["port"] } END { row() }'
+  )
+  current_master() ( lines=$(sentinel get-master-addr-by-name ${here.master}) && echo "$lines" | paste -sd : - )
+  # Sentinel elects the replica with the lowest priority above 0. So belay changes priorities for the time of a failover.
+  changed=
+  set_priority() {            # HOST:PORT OLD NEW
+    changed="$changed $1,$2,$3"
+    trap 'restore_priorities' EXIT; trap 'exit 1' HUP INT TERM
+    at "$1" config set replica-priority "$3" >/dev/null
+  }
+  restore_priorities() {      # Sentinel has saved the changed priority in the configuration file
+    status=$?
+    for one in $changed; do
+      place=$${one%%,*} old=$(echo "$one" | cut -d , -f 2)
+      at "$place" config set replica-priority "$old" >/dev/null || { echo "set replica-priority on $place back to $old" >&2; status=1; continue; }
+      at "$place" config rewrite >/dev/null || true
+    done
+    exit "$status"
+  }
+  await_sentinel() {          # HEIR: until the sentinel can elect it, and knows the new priorities
+    for _ in $(seq 60); do
+      seen=$(table 'place slave-priority flags' replicas ${here.master}) || return
+      stale=
+      for one in $changed; do echo "$seen" | grep -qF "$${one%%,*} $${one##*,} " || stale=1; done
+      [ -z "$stale" ] && echo "$seen" | grep -q "^$1 [1-9][0-9]* slave$" && return
       sleep 0.5
     done
-    echo "the sentinel on" ${here.name} "does not find the others again" >&2
-    return 1
+    fail "the sentinel at $watcher cannot elect $1. It sees: $seen"
+  }
+  caught_up() (               # SECONDS REPLICA…: they have all that this master has now
+    end=$(($(date +%s%3N) + $1 * 1000)); shift
+    own=$(redis info replication) || exit
+    for replica; do
+      until info=$(at "$replica" info replication) && [ "$(field master_replid "$info")" = "$(field master_replid "$own")" ] &&
+        [ "$(field slave_repl_offset "$info")" -ge "$(field master_repl_offset "$own")" ]
+      do
+        [ "$(date +%s%3N)" -lt "$end" ] || fail "$replica does not have all data, and Sentinel could elect it. Repair it, or set its replica-priority to 0"
+        sleep 0.05
+      done
+    done
+  )
+  hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
+    self=${here.address}:${here.port}
+    sentinel_login
+    own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
+    [ "$own" = "$other" ] || fail "masterauth differs between $self and $1, so the old master could not follow the new one"
+    known=$(table 'place flags' replicas ${here.master}) || exit
+    ranks=
+    for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
+      info=$(at "$replica" info replication) || exit
+      rank=$(field slave_priority "$info")
+      [ "$replica" != "$1" ] || first=$rank
+      [ "$rank" = 0 ] || ranks="$ranks $replica,$${rank:-1}"
+    done
+    [ "$first" -gt 0 ] || fail "Sentinel cannot elect $1: its replica-priority is 0"
+    electable=$(echo "$ranks" | sed 's/,[0-9]*//g')
+    caught_up 10 $electable || exit
+    for one in $ranks; do
+      [ "$${one%,*}" != "$1" ] && [ "$${one#*,}" -le "$first" ] || continue
+      [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit
+      case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
+    done
+    await_sentinel "$1" && caught_up 10 $electable || exit
+    # The pause also blocks the sentinels. It must be short, or they start a failover of their own.
+    redis client pause 30000 write >/dev/null || exit
+    caught_up 1 $electable && sentinel failover ${here.master} >/dev/null || { redis client unpause >/dev/null; exit 1; }
+    # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
+    while flags=$(table flags master ${here.master}) && new=$(current_master) || exit; [ "$new" = "$self" ]; do
+      case $flags in *failover_in_progress*) ;; *) redis client unpause >/dev/null; fail "Sentinel gave up the failover. Its log says why" ;; esac
+      redis client pause 30000 write >/dev/null || exit
+      sleep 0.1
+    done
+    # Sentinel would leave this server a master for some seconds more.
+    redis replicaof "$${new%:*}" "$${new##*:}" >/dev/null && redis client kill type normal >/dev/null && redis client unpause >/dev/null || exit
+    redis config rewrite >/dev/null || true
+    [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
+  }
+  running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
+  forget() (                  # ADDRESS, or "" for all that are down. RESET forgets all others; the sentinel then finds those that run
+    sentinel_login
+    masters=$(table 'name flags' masters) || exit
+    first=$watcher result="not needed: no sentinel knows it"
+    for name in $(echo "$masters" | cut -d ' ' -f 1); do
+      watcher=$first
+      if ! echo "$masters" | grep -qxF "$name master"; then   # the sentinel would never find its replicas again
+        echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
+        continue
+      fi
+      others=$(table 'ip place flags' sentinels "$name") || exit
+      for watcher in $first $(running "$others" "$1"); do
+        peers=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'ip place flags' replicas "$name") || exit
+        [ -z "$1" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
+        sentinel reset "$name" >/dev/null || exit
+        result="forgotten" tries=0
+        # It cannot fail over until it has found them, so the next sentinel waits.
+        until now=$(table 'num-other-sentinels num-slaves' master "$name") && [ "$${now% *}" -ge "$(running "$peers" "$1" | wc -l)" ] &&
+          { [ "$${now#* }" -gt 0 ] || [ -z "$(running "$replicas" "$1")" ]; }
+        do
+          [ $((tries += 1)) -lt 60 ] || fail "the sentinel at $watcher does not find the other sentinels and replicas of $name again"
+          sleep 0.5
+        done
+      done
+    done
+    echo "$result"
+  )
+  login_for() {               # NAME HOST:PORT: sets $secret to a password on this node with which a sentinel can watch that master
+    user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$1") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$1") || exit
+    problem=$(ask "$user" "$secret" "$2" ping 2>&1) && return
+    [ -z "$user$secret" ] && secret=$(setting ${here.config_file} requirepass) && problem=$(ask "" "$secret" "$2" ping 2>&1) && return
+    case $problem in *NOAUTH*) fail "the new sentinel needs the password of $1. Write 'sentinel auth-pass $1 PASSWORD' into" ${here.sentinel_file} ;; esac
+    fail "the new sentinel cannot watch $1: $problem"
   }
 
 observe:
   timeout: 8s
   agreement: leader           # the leader's member list is enough
+  service: ${service}
+  port: ${port}
   ask:                        # these run on every member, in parallel
-    replication: { run: redis info replication, parse: keys }
-    save: { run: "redis config get save", parse: { lines: '^(?<rule>\d.*)$' } }
-    persistence: { run: redis info persistence, parse: keys }
-    master: { run: "sentinel sentinel get-master-addr-by-name ${here.master} | paste -sd : -" }
-    quorum: { run: "cli -p ${here.sentinel_port} sentinel ckquorum ${here.master}" }   # a refusal is an answer
+    info:
+      run: |
+        [ "$(setting ${here.config_file} tls-replication)" != yes ] || fail "belay does not support Redis with TLS (tls-replication yes)"
+        redis info replication && redis info persistence
+      parse: keys
+    settings:
+      run: |
+        for name in save replica-priority min-replicas-to-write stop-writes-on-bgsave-error; do
+          lines=$(redis config get "$name") || exit
+          echo "$name:$(echo "$lines" | sed 1d)"
+        done
+      parse: keys
+    sentinel:
+      run: |
+        sentinel_login
+        if ! masters=$(table 'name place quorum flags' masters 2>&1); then
+          [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
+          case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
+          if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
+          exit
+        fi
+        current=$(current_master) || exit
+        echo "state - running $current"
+        [ -z "$masters" ] || echo "$masters" | sed 's/^/master /'
+        for name in $(echo "$masters" | cut -d ' ' -f 1); do
+          peers=$(table 'ip flags' sentinels "$name") && replicas=$(table 'place flags slave-priority' replicas "$name") || exit
+          verdict=$(sentinel ckquorum "$name" 2>&1) || case $verdict in *NOQUORUM*) ;; *) fail "$verdict" ;; esac
+          echo "ckquorum $name $${verdict#$watcher: }"
+          echo "$peers" | awk -v name="$name" 'NF { print "sentinel", name, $0 }'
+          echo "$replicas" | awk -v name="$name" 'NF { print "replica", name, $0 }'
+        done
+      parse: { lines: '^(?<kind>\w+) (?<name>\S+) (?<text>.*)$' }
   view: |                     # only the master lists the others
-    .replication as $own | .master as $master | "\($node.address):\($node.port)" as $self
+    def runs: test("s_down|disconnected") | not;
+    if .info == null then null else
+    .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
+    | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
+    rows("state"; "-")[0] as [$sentinel, $named]
+    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags] | {
+        name: $name, quorum: ($quorum | tonumber), verdict: (rows("ckquorum"; $name)[0] | join(" ")),
+        servers: ([$place] + [rows("replica"; $name)[][0]]),
+        sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
+        lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
+      }] as $watches
+    | if $sentinel == "running" and ($watches | all(.name != $node.master))
+      then error("its sentinel does not watch \($node.master). Set master in the inventory to one of: \([$watches[].name] | join(", "))") else . end
+    | ($named // (if $info.role == "master" and $sentinel != null then $self else null end)) as $master
+    | [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),.*offset=(?<offset>[0-9]+)")
+       | {id: "\(.ip):\(.port)", name: "\(.ip):\(.port)", behind: (($info.master_repl_offset | tonumber) - (.offset | tonumber))}] as $replicas
+    | ($settings["min-replicas-to-write"] // "0" | tonumber) as $needed
+    | (if $info.loading == "1" then "it loads its data"
+       elif $info.role != "master" then
+         if $info.master_link_status != "up" then "its link to the master is down"
+         elif $master != null and "\($info.master_host):\($info.master_port)" != $master then "it follows \($info.master_host), but Sentinel names \($master)"
+         else null end
+       elif $master != $self then null
+       elif ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
+       elif $info.aof_last_write_status == "err"
+         or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")
+       then "it refuses writes: it cannot save its data"
+       else null end) as $down
+    | ($down // (if $info.role == "master" and $master != null and $master != $self then "it is a master, but Sentinel names \($master)" else null end)) as $down
     | {
-        cluster: $node.master, self: $self, leader: (if $master == "" then null else $master end),
-        healthy: ($own.loading != "1" and (if $master == $self then $own.role == "master"
-                  else $own.role == "slave" and $own.master_link_status == "up" and "\($own.master_host):\($own.master_port)" == $master end)),
+        cluster: $node.master, self: $self, leader: $master, down: $down,
+        healthy: (if $down != null then false elif $sentinel == null then null else true end),
         own: {
-          role: $own.role, offset: (($own.slave_repl_offset // $own.master_repl_offset) | tonumber),
-          sentinels: .quorum, persistent: (.persistence.aof_enabled == "1" or (.save // [] | length > 0))
+          role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
+          priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
+          persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
+          sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],
+          electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },
-        members: (if $own.role != "master" then null else
-          [{id: $self, name: $self}] + [$own | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value
-            | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+)") | "\(.ip):\(.port)" | {id: ., name: .}] end)
-      }
+        members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
+      } end
   identify: $member.id == "\($node.address):\($node.port)"
+  compare: '{priority, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum}] | sort_by(.name) end)}'
+
+unsupported:
+  no_config_command:
+    found: .priority == null
+    means: belay cannot read the settings of Redis. It needs the CONFIG command under this name
 
 guards:                       # `stop` includes `restart`
-  leader:
-    on: [stop, remove, wipe]
-    require: $target.member.leader != true
-    because: 'it is the master: move leadership away first (belay move-leader ${target})'
-  last_replica:
-    on: [stop, remove, wipe]
-    require: |
-      $effect == "restart" or $target.member.healthy != true
-      or ($after.members | any(.healthy and (.leader | not) and .name != $target.name))
-    because: no healthy replica would be left to take over
-    evidence: '[$cluster.members[] | "\(.name) is \(.health)"] | join(", ")'
   sentinels:                  # Sentinel's own check, in addition to belay's
-    on: [stop, remove, wipe, transfer-leadership, add-voter]   # an old master that is cut off would give its data to a new member
-    require: $cluster.members | any(.sentinels != null and (.sentinels | startswith("OK")))
+    on: [stop, remove, wipe, transfer-leadership, join]   # an old master that is cut off would give its data to a new member
+    require: $cluster.members | any(.verdict // "" | startswith("OK"))
     because: the sentinels cannot agree on a new master
-    evidence: '[$cluster.members[].sentinels // "no answer"] | unique | join("; ")'
+    evidence: '[$cluster.members[].verdict // "no answer"] | unique | join("; ")'
+  watched:                    # its sentinel leaves with the node, for every master that it watches
+    on: remove
+    require: |
+      ([$after.members[] | select(.joining)] | length) as $new
+      | [$cluster.members[].watches[]?] | group_by(.name)
+      | all(all(.sentinels | index($target.address) == null) or ([.[].sentinels - [$target.address] | length] | max) + $new >= ([.[].quorum] | max))
+    because: without the sentinel on ${target}, a master would have fewer sentinels than its quorum. Add a node first, or lower the quorum
+    evidence: '[$cluster.members[].watches[]? | "\(.name): \(.sentinels | length) sentinels, quorum \(.quorum)"] | unique | join("; ")'
   heir:
     on: transfer-leadership
-    require: $cluster.members | any(.healthy and .name != $target.name)
-    because: no healthy replica can take over
+    require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .priority > 0)))
+    because: no healthy replica has a replica-priority above 0, so Sentinel cannot elect one
+    overridable: false
+  cut_off:
+    on: transfer-leadership
+    require: $target.member.leads != true or [$cluster.members[].electable[]?] - [$cluster.members[].id] == []
+    because: Sentinel could elect a replica that does not follow the master. Repair it, stop it, or set its replica-priority to 0
+    evidence: '[$cluster.members[].electable[]?] - [$cluster.members[].id] | unique | join(", ")'
+  min_replicas:
+    on: [stop, remove, wipe]
+    require: |
+      ([$cluster.members[].needs_replicas // 0] | max) as $needed
+      | $needed == 0 or $target.member.healthy != true or ([$cluster.members[] | select(.healthy and .name != $target.name)] | length) > $needed
+    because: without ${target}, the master would have fewer replicas than min-replicas-to-write, and refuse writes

@@ -12,7 +12,7 @@ extension EndToEndTests.Databases {
     private static let start = "systemctl show -P InvocationID redis-server"
     static let table = [
       OperationFaults(
-        command: "add-node n4", act: "sentinel", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+        command: "add-node n4", act: "start", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
       OperationFaults(
         command: "remove-node {follower}", act: "sentinel", leaves: ["{follower}"],
         revert: [.belay("add-node", "{follower}")]),
@@ -69,7 +69,7 @@ extension EndToEndTests.Databases {
       try await lab.expectUndoneJoin(of: "n4", whenFailing: "redis-server", try lab.belay())
     }
 
-    @Test("a failed change of the master does not hold back writes", .timeLimit(.minutes(10)))
+    @Test("a refused change of the master does not hold back writes", .timeLimit(.minutes(10)))
     func noHeir() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
@@ -81,11 +81,10 @@ extension EndToEndTests.Databases {
         for name in ["n1", "n2", "n3"] {
           _ = try await redis(name, "config set replica-priority \(priority)")
         }
-        try await Task.sleep(for: .seconds(12))  // sentinels ask the replicas every 10 seconds
       }
       try await set(priority: 0)
-      let failed = try await belay.run("move-leader \(master) --yes", exits: 5)
-      #expect(failed.says("NOGOODSLAVE"), "\(failed)")
+      let failed = try await belay.run("move-leader \(master) --yes", exits: 4)
+      #expect(failed.says("replica-priority above 0"), "\(failed)")
       #expect(try await redis(master, "set written yes") == "OK\n")
       try await set(priority: 100)
     }
@@ -123,7 +122,7 @@ extension EndToEndTests.Databases {
       for name in lost { try await lab.fault(left, "drop-from", name) }
       try await Task.sleep(for: .seconds(8))
       let second = try await belay.run("plan recover \(left) \(names)", exits: 4)
-      #expect(second.says("$steps.others.nodes"), "\(second)")
+      #expect(second.says("still serves"), "\(second)")
       try await lab.fault(left, "accept-all")
       try await lab.waitUntil(belay, "status", says: ": healthy")
 
@@ -139,8 +138,9 @@ extension EndToEndTests.Databases {
       for name in lost { try await lab.fault(name, "stop-host") }
       let phrase = "go on without \(names) and lose what only they have"
       let recover = ["recover", left, names, "--yes", "--confirm", phrase]
-      try await belay.fail(recover, "promote:before")
-      try await lab.kill(belay, recover, during: "promote", dead: lost)
+      let paused = try await belay.run(recover + ["--rehearse-failure", "promote:before"])
+      try #require(paused.exit == 7 && paused.says("does not roll back across promote"), "\(paused)")
+      try await lab.kill(belay, ["resume", "last"], during: "promote", dead: lost)
       try await belay.run("resume last", exits: 0)
       #expect(try await redis(left, "get survives") == "yes\n")
 

@@ -17,12 +17,13 @@ extension EndToEndTests.Databases {
       @Test("the master is replaced, and the cluster recovers from its last node", .timeLimit(.minutes(10)))
       func operations() async throws {
         let lab = try StandInLab.lab
-        let belay = try lab.belay()
+        var belay = try lab.belay()
         try await belay.run("diagnose lab", exits: 0)
         _ = try await lab.whileWriting {
           try await belay.run("rolling-restart --set skip=n1,n3 --yes", exits: 0)
           try await belay.run("replace-node n1 --with n4 --yes", exits: 0)
         }
+        try belay.noteReplacement(of: "n1", with: "n4", in: lab)
         let status = try await belay.run("status").out
         let master = String(try #require(status.firstMatch(of: /(n\d) +leader/), "\(status)").1)
         let others = ["n2", "n3", "n4"].filter { $0 != master }
@@ -45,19 +46,20 @@ extension EndToEndTests.Databases {
       @Test("a node is replaced, and a lost shard starts empty only on request", .timeLimit(.minutes(10)))
       func operations() async throws {
         let lab = try StandInLab.lab
-        let belay = try lab.belay()
+        var belay = try lab.belay()
         _ = try await lab.whileWriting {
           try await belay.run("restart-node n1 --yes", exits: 0)
           try await belay.run("reshard n1 n2 --set slots=5 --yes", exits: 0)
           try await belay.run("replace-node n1 --with n5 --yes", exits: 0)
         }
+        try belay.noteReplacement(of: "n1", with: "n5", in: lab)
         for name in ["n2", "n4"] { try await lab.fault(name, "stop-host") }
         let unnamed = try await belay.run("plan recover n3,n5 n2", exits: 4)
-        #expect(unnamed.says("[].unnamed[]"), "\(unnamed)")
+        #expect(unnamed.says("as left or as lost"), "\(unnamed)")
         let phrase = "go on without n2,n4 and lose what only they have"
         let recover = ["recover", "n3,n5", "n2,n4", "--yes", "--confirm", phrase]
         let refused = try await belay.run(recover)
-        #expect(refused.exit == 4 && refused.says("slots_without_copy is 5467"), "\(refused)")
+        #expect(refused.exit == 4 && refused.says("empty_slots=5467"), "\(refused)")
         let result = try await belay.run(recover + ["--set", "empty_slots=5467"])
         #expect(result.exit == 7, "\(result)")
         // The key b was in the shard of n4, and c in that of n2.
@@ -66,5 +68,18 @@ extension EndToEndTests.Databases {
           try await lab.output("n5", "\(cli) exists b; \(cli) exists c; \(cli) set c new") == "1\n0\nOK\n")
       }
     }
+  }
+}
+
+extension BelayProgram {
+  /// Changes a copy of the inventory, as the operator does after `replace-node`.
+  fileprivate mutating func noteReplacement(of old: String, with new: String, in lab: LabDescription) throws {
+    let text = String(decoding: try readFile(lab.files.inventory, limit: 1 << 20), as: UTF8.self)
+    let lines = text.split(separator: "\n").map { line -> String in
+      if line.contains(" \(old): {") { return String(line).replacing("state: member", with: "state: spare") }
+      if line.contains(" \(new): {") { return String(line).replacing("state: spare", with: "state: member") }
+      return String(line)
+    }
+    inventory = try scratch.write(lines.joined(separator: "\n") + "\n", to: "replaced.yaml")
   }
 }
