@@ -12,32 +12,48 @@ steps:
     diagnose: Redis is set up for a cluster there, is not running, and has no data
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
-      grep -q '^cluster-enabled yes' ${node.config_file} || fail "write cluster-enabled yes into" ${node.config_file}
-      ! systemctl is-active --quiet ${node.service} || fail "Redis is already running"
-      ! ls ${node.data_dir} | grep -qv -e '^set-aside-' -e '^lost+found$' || fail "set the files in" ${node.data_dir} "aside first"
+      [ "$(setting ${node.config_file} cluster-enabled)" = yes ] || fail "write cluster-enabled yes into" ${node.config_file}
+      case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
+      check_data_dir
+      cd ${node.data_dir} && files=$(data_files) || exit
+      [ -z "$files" ] || fail "set these files in" ${node.data_dir} "aside first:" $files
 
-  shard:
+  reach:
+    diagnose: It reaches every healthy member
+    at: ${node}
+    each: { peer: healthy }
+    run: at ${peer.address}:${peer.port} ping
+
+  shard:                                    # after a failover, a dead master no longer tells which shard it had
     diagnose: Choose its master
+    expect: $before.members | any(.healthy and .leads)
+    otherwise: '"No master is healthy"'
     out:
       id: |
         $before.members as $all | [$all[] | select(.name == $inputs.beside.name) | .shard][0] as $wanted
-        | [$all[] | select(.slots != "") | .id] | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
+        | [$all[] | select(.leads or (.healthy and .id == $wanted)) | .id]
+        | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
+
+  source:
+    diagnose: That master is healthy
+    when: $inputs.role == "replica"
+    expect: $before.members | any(.id == $steps.shard.id and .healthy)
+    otherwise: '"\($before.members[] | select(.id == $steps.shard.id) | .name) is the master of the shard, and is not healthy. Start it, wait for a failover, or use belay recover"'
 
   start:
     act: Start and enable Redis on it
     at: ${node}
+    effect: { start: "${node}" }
     run: systemctl enable --now ${node.service}
-    # belay: allow stop-without-effect because it is not a member then
-    rollback: |
-      systemctl disable --now ${node.service} || exit
-      cd ${node.data_dir} && mkdir -p set-aside-${run.id} || exit
-      for file in *; do case $file in set-aside-* | lost+found) ;; *) mv -- "$file" set-aside-${run.id} || exit ;; esac; done
+    idempotent: true
+    rollback:
+      effect: { stop: "${node}" }
+      run: systemctl disable --now ${node.service} && set_aside set-aside-${run.id}
 
   meet:
     act: Introduce it to the cluster
     at: any(members)
-    effect: { add-voter: "${node}" }
+    effect: { join: "${node}", like: "${beside}" }
     run: at ${node.address}:${node.port} ping && redis cluster meet ${node.address} ${node.port}
     idempotent: true
     rollback:
@@ -48,6 +64,7 @@ steps:
   known:
     verify: All members know it
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
+    otherwise: '"\($inputs.node.name) has not joined. Check that all nodes reach each other on the cluster bus (port + 10000)"'
     within: 1m
 
   copy:
@@ -63,5 +80,6 @@ steps:
     verify: It has the data of its master
     when: $inputs.role == "replica"
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy and .shard != .id)
+    otherwise: '"\($inputs.node.name) does not follow its master. Check masterauth and the log of Redis there"'
     within: ${patience}
     steady: 2

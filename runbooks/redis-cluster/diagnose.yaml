@@ -9,14 +9,26 @@ steps:
     out: { persistent: 'test("yes|[0-9]")' }
 
 findings:
+  no_agreement:
+    severity: critical
+    when: $cluster.agreed == false and $cluster.unknown == []
+    means: too few nodes answer, or they list different members
+    evidence: $cluster.problems
   node_down:
     severity: critical
-    when: '[$cluster.members[] | select(.healthy | not)]'
+    when: |
+      if $cluster.agreed then [$cluster.members[] | select(.health == "unhealthy")] else [$cluster.nodes[] | select(.state == "down" and (.spare | not))] end
     means: ${it.name} does not serve
-    evidence: $it.health
-    mend: belay replace-node ${it.name} --with SPARE
+    evidence: $it.why
+    mend: belay exec ${it.name} -- journalctl -n 30 -u '*-server'
+  slots_unassigned:
+    severity: critical
+    when: $cluster.members | any(.assigned != null and .assigned < 16384)
+    means: some slots belong to no master
+    mend: redis-cli --cluster check ADDRESS:PORT
   no_spare_copy:
-    when: '[$cluster.groups[] | select(.tolerates < 1)]'
+    when: |
+      [$cluster.groups[] | select(.tolerates + ([.down[] | select(IN($cluster.unknown[]))] | length) < 1)]
     means: ${it.name} cannot tolerate a failure
     evidence: '"nodes: \($it.members | join(", ")); down: \($it.down | join(", "))"'
     mend: belay add-node SPARE

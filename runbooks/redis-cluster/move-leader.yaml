@@ -2,25 +2,40 @@ runbook: redis-cluster/move-leader
 summary: Make a replica the master of a node's shard, without losing a write.
 verb: move-leader
 inputs:
-  node: { type: node, state: member, help: the current master; one of its replicas takes over }
+  node: { type: node, state: member, leads: true, help: the current master of the shard }
+  to: { type: node, state: member, default: none, help: "the new master; otherwise a healthy replica of that shard" }
 
 steps:
   heir:
-    diagnose: It has no slots, or a healthy replica
+    diagnose: Choose the new master
     expect: |
-      [$cluster.members[] | select(.name == $inputs.node.name)][0] as $own
-      | $own.slots == "" or ($cluster.members | any(.healthy and .shard == $own.id and .id != $own.id))
+      [$cluster.members[] | select(.name == $inputs.node.name)][0] as $own | $own != null and ($own.leads != true or ($cluster.members | any(
+        .healthy and .shard == $own.id and .id != $own.id and ($inputs.to == null or .name == $inputs.to.name))))
+    otherwise: |
+      if $inputs.to != null then "\($inputs.to.name) is not a healthy replica of \($inputs.node.name)"
+      else "\($inputs.node.name) has no healthy replica that can take over. Add one first: belay add-node SPARE --set beside=\($inputs.node.name)" end
+    out:                                    # for a replica: its master, which takes over again in a rollback
+      name: |
+        [$cluster.members[] | select(.name == $inputs.node.name)][0] as $own | $inputs.to.name
+        // ([$cluster.members[] | select(.healthy and .shard == $own.shard and .id != $own.id)] | sort_by([.leads != true, .reluctant, .name])[0].name)
+        // $inputs.node.name
+
+  place:
+    diagnose: Find its address
+    out: { heir: '$cluster.members[] | select(.name == $steps.heir.name) | .place' }
 
   transfer:
-    act: Let a replica take over from ${node}, if it is a master
+    act: Let a replica take over from ${node}
     at: ${node}
-    run: hand_over
+    effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
+    # belay: allow text-may-run because the value is an address from the observation
+    run: hand_over ${steps.place.heir}
     timeout: 10m
-    idempotent: true
-    rollback: 'true'                        # any copy of a shard may be its master
+    landed: $cluster.members | any(.name == $inputs.node.name and .leads == false)
 
   follows:
     verify: It serves no slots, and is healthy
-    expect: $cluster.members | any(.name == $inputs.node.name and .slots == "" and .healthy)
+    expect: $cluster.members | any(.name == $inputs.node.name and .leads == false and .healthy)
+    otherwise: '"\($inputs.node.name) is still a master, or does not follow \($steps.heir.name). Check masterauth and the log of Redis there"'
     within: 1m
     steady: 2

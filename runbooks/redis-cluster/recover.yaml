@@ -9,16 +9,9 @@ inputs:
   empty_slots: { type: int, default: 0, min: 0, max: 16384, help: "how many slots may start without keys, because all their copies are lost" }
 
 steps:
-  others:                                   # they may be the majority behind a broken network
-    diagnose: Check whether the lost nodes still serve clients
-    at: ${lost}
-    max_failures: 100%
-    run: redis cluster info
-    out: { serves: 'contains("cluster_state:ok")' }
-
-  no_rival:
-    diagnose: No lost node serves clients
-    expect: '[$steps.others.nodes[]? | select(.serves == true) | .node] == []'
+  gone:
+    use: common/check-lost
+    with: { left: "${left}", lost: "${lost}" }
 
   listed:
     diagnose: Read the member list of each remaining node
@@ -30,15 +23,15 @@ steps:
   named:
     diagnose: You named each member, as left or as lost
     expect: '[$steps.listed.nodes[].unnamed[]] == []'
+    otherwise: '"The cluster also has \([$steps.listed.nodes[].unnamed[]] | unique | join(", ")). Name each member as left or as lost"'
 
   split:
     diagnose: The remaining nodes reach each other, and none of the lost ones
     at: ${left}
     each: { peer: ["${left}", "${lost}"] }
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       nodes=$(redis cluster nodes) || exit
-      if echo "$nodes" | grep -F " "${peer.address}:${peer.port}@ | cut -d ' ' -f 3 | grep -qv fail; then
+      if echo "$nodes" | grep -F " "${peer.address}:${peer.port}@ | cut -d ' ' -f 3 | grep -qvE 'fail(\?|,|$)'; then
         case ,${lost}, in *,${peer.name},*) fail "it still reaches" ${peer.name} ;; esac
       else
         case ,${left}, in *,${peer.name},*) fail "it does not reach" ${peer.name} ;; esac
@@ -61,9 +54,14 @@ steps:
       slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
+      restarted: .master_link_down_since_seconds == "-1" and .db0 != null
 
-  newest:
+  newest:                                   # a replica that has restarted since may have keys, and no offset
     diagnose: For each shard, choose its master or else its newest replica
+    expect: $steps.copies.nodes | group_by(.shard) | all(length == 1 or any(.master) or all(.restarted and .offset <= 1 | not))
+    otherwise: |
+      "belay cannot tell which replica has the newest data: \([$steps.copies.nodes[] | select(.restarted) | .node] | join(", ")) has restarted. "
+      + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
@@ -71,6 +69,7 @@ steps:
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
     expect: $steps.newest.slots_without_copy <= $inputs.empty_slots
+    otherwise: '"\($steps.newest.slots_without_copy) slots have no copy on the remaining nodes. To give up their keys, add --set empty_slots=\($steps.newest.slots_without_copy)"'
 
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop:                                     # together, the lost masters would be a second cluster
@@ -85,8 +84,8 @@ steps:
     serial: 1
     # belay: allow text-may-run because the value has only names of nodes
     run: |
-      echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || exit 0
-      redis info replication | grep -q '^role:master' || redis cluster failover takeover
+      echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || { echo "not needed: it stays a replica"; exit; }
+      if is_replica; then redis cluster failover takeover; else echo "not needed: it is a master"; fi
     idempotent: true
     retries: 3
     rollback: none
@@ -98,6 +97,7 @@ steps:
     run: redis info replication
     parse: keys
     expect: .role == "master" or (.master_host as $host | $inputs.left | any(.address == $host))
+    otherwise: '"\($here.name) still follows \(.master_host)"'
     within: 1m
 
   forget:
@@ -118,7 +118,7 @@ steps:
     at: ${left}
     # belay: allow text-may-run because the values are names of nodes and a number
     run: |
-      [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || exit 0
+      [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || { echo "not needed: another master takes them"; exit; }
       nodes=$(redis cluster nodes) || exit
       set -- $(echo "$nodes" | awk '
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) taken[s] = 1 } }
@@ -134,6 +134,7 @@ steps:
   healthy:
     verify: The remaining nodes are a healthy cluster
     expect: $cluster.agreed and ($cluster.members | all(.healthy)) and ([$cluster.members[].name] | sort) == ([$inputs.left[].name] | sort)
+    otherwise: '"A remaining node is not healthy, or still knows a lost one. See belay status"'
     within: 10m
     steady: 3
 
@@ -141,9 +142,7 @@ steps:
     act: Set the data of the lost nodes aside, so that they can join again with `belay add-node`
     at: ${lost}
     unreachable: later
-    run: |
-      cd ${here.data_dir} && mkdir -p set-aside-${run.id} || exit
-      for file in *; do case $file in set-aside-* | lost+found) ;; *) mv -- "$file" set-aside-${run.id} || exit ;; esac; done
+    run: set_aside set-aside-${run.id}
     idempotent: true
     rollback: none
     because: their old data would keep them from joining again; it stays in set-aside-RUN

@@ -5,34 +5,35 @@ inputs:
   node: { type: node, state: member, help: the node that leaves }
 
 steps:
-  others:                                   # a node that is down now would bring it back later
-    diagnose: All other nodes are healthy
-    expect: $before.agreed and ($before.members | all(.healthy or .name == $inputs.node.name))
+  directory:                                # a node that is unreachable now is checked when it is back
+    diagnose: Read where it keeps its data
+    at: ${node}
+    max_failures: 100%
+    run: (check_data_dir) 2>&1 || true
+    out: { mistake: . }
+
+  same_directory:
+    diagnose: The inventory names that directory
+    expect: '[$steps.directory.nodes[]?.mistake // ""] | all(. == "")'
+    otherwise: '"\($inputs.node.name): \($steps.directory.nodes[0].mistake)"'
+
+  others:
+    diagnose: Check whether other members are down
+    out:
+      todo: |
+        [$before.members[] | select(.failed and .name != $inputs.node.name) | .name]
+        | if . == [] then "" else "When \(join(", ")) is back, the cluster may list \($inputs.node.name) again. Then remove it again" end
 
   lead:
     use: redis-cluster/move-leader
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    when: $before.members | any(.name == $inputs.node.name and .healthy and .leads)
     with: { node: "${node}" }
-
-  idle:
-    diagnose: It serves no slots
-    expect: $cluster.members | any(.name == $inputs.node.name and .slots == "")
-    within: 30s
 
   stop:
     act: Stop and disable Redis on it
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    when: $before.members | any(.name == $inputs.node.name and .answered)
     at: ${node}
     effect: { stop: "${node}" }
-    service: { name: "${node.service}", state: stopped, enabled: false }
-    timeout: 5m
-
-  # No effect: it does not serve, and may return with a list of members that no guard accepts
-  quiet:
-    act: Stop and disable Redis on it
-    when: $before.members | any(.name == $inputs.node.name and .healthy) | not
-    at: ${node}
-    unreachable: later
     service: { name: "${node.service}", state: stopped, enabled: false }
     timeout: 5m
 
@@ -43,22 +44,34 @@ steps:
     run: forget ${node.address}:${node.port}
     timeout: 50s
     idempotent: true
+    retries: 5                              # the others learn of a failover one after the other
+    every: 3s
     rollback: none
     because: a node that was forgotten has to join again with `belay add-node`
+
+  # No effect: it is not a member any more, and returns with a member list that no guard accepts
+  quiet:
+    act: Stop and disable Redis on it
+    when: $before.members | any(.name == $inputs.node.name and .answered) | not
+    at: ${node}
+    unreachable: later
+    service: { name: "${node.service}", state: stopped, enabled: false }
+    timeout: 5m
 
   aside:
     act: Set its data aside
     at: ${node}
     unreachable: later
-    run: |
-      cd ${node.data_dir} && mkdir -p set-aside-${run.id} || exit
-      for file in *; do case $file in set-aside-* | lost+found) ;; *) mv -- "$file" set-aside-${run.id} || exit ;; esac; done
+    run: set_aside set-aside-${run.id}
     idempotent: true
     rollback: none
     because: its old data would keep it from joining again; it stays in set-aside-RUN
 
   gone:
     verify: No member knows it any more
-    expect: $cluster.healthy and ($cluster.members | all(.name != $inputs.node.name))
+    expect: |
+      $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+      and [$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] - [$inputs.node.name] == []
+    otherwise: '"A member still knows \($inputs.node.name), or is not healthy any more. See belay status"'
     within: 1m
     steady: 2

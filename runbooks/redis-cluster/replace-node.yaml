@@ -6,6 +6,10 @@ inputs:
   new: { type: node, state: spare, help: the spare node that takes its place }
 
 steps:
+  in_use:
+    diagnose: It belongs to a shard with slots
+    expect: $inputs.old.member.shard_slots != "" or $inputs.old.member.healthy != true
+    otherwise: '"The shard of \($inputs.old.name) has no slots. Use belay add-node \($inputs.new.name) master, and then belay remove-node \($inputs.old.name)"'
   join:
     use: redis-cluster/add-node
     with: { node: "${new}", beside: "${old}" }

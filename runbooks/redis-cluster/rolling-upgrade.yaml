@@ -20,12 +20,3 @@ rolling:
     upgrade:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
-  after:
-    handover:                               # a master that restarts without persistence would empty its replicas
-      act: Do nothing now; in a rollback, let a replica take over from ${member}
-      run: 'true'
-      idempotent: true
-      rollback:
-        run: '! systemctl is-active --quiet ${member.service} || hand_over'
-        timeout: 10m
-        verify: $here.member.slots == "" and ($here.member.healthy or $here.member.role == null)

@@ -1,6 +1,8 @@
 system: redis-cluster
 summary: Redis Cluster 7.0 and later, or Valkey, with one server on each node and systemd to start it.
-votes: false                  # only the masters vote: see `groups`
+quorum: external              # only the masters vote: see `groups`
+leader: none                  # each shard has its own master: see `leads`
+standard_guards: [not_the_leader]
 
 node:                         # defaults for every node; the inventory can override them
   product: redis              # in the names of programs, units and directories
@@ -8,76 +10,159 @@ node:                         # defaults for every node; the inventory can overr
   service: ${product}-server
   config_file: /etc/${product}/${product}.conf
   data_dir: /var/lib/${product}
+  user: ""                    # an ACL user
+  password_file: ""           # a file on the node; otherwise belay reads requirepass
 
 dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
 before_run: |                 # the password stays on the node
-  cli() { if [ ${here.product} = valkey ]; then valkey-cli "$@"; else redis-cli "$@"; fi; }
-  redis() {
-    REDISCLI_AUTH=$(sed -n 's/^requirepass *"\{0,1\}\([^"]*\)"\{0,1\}$/\1/p' ${here.config_file}) cli -e -p ${here.port} "$@"
+  fail() { echo "$*" >&2; exit 1; }
+  values() {                  # FILE KEY: also from included files
+    sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2"; done; fi
+    done
   }
-  at() { place=$1; shift; redis -h "$(echo "$place" | cut -d : -f 1)" -p "$(echo "$place" | cut -d : -f 2)" "$@"; }
+  setting() {                 # FILE KEY: the last value, without quotes
+    [ -r "$1" ] || fail "cannot read $1. Set its path in the inventory"
+    values "$1" "$2" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
+  }
+  password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
+  client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
+    limit=$1 user=$2 secret=$3 place=$4; shift 4
+    if [ -n "$secret" ]; then export REDISCLI_AUTH="$secret"; else unset REDISCLI_AUTH; fi
+    [ -z "$user" ] || set -- --user "$user" "$@"
+    set -- -e -h "$${place%:*}" -p "$${place##*:}" "$@"
+    if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
+  )
+  ask() (                     # USER PASSWORD HOST:PORT WORDS…
+    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit; }
+    case $answer in
+      *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file in the inventory, or set user and password_file" ;;
+      *) fail "$3: $${answer:-no answer}" ;;
+    esac
+  )
+  at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
+  redis() { at ${here.address}:${here.port} "$@"; }
+  field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  check_data_dir() {
+    directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
+    [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
+  }
+  data_files() {              # in the working directory. Another server may have its files there too
+    for one in cluster-config-file=nodes.conf dbfilename=dump.rdb appenddirname=appendonlydir appendfilename=appendonly.aof; do
+      file=$(setting ${here.config_file} "$${one%=*}") || exit
+      [ ! -e "$${file:=$${one#*=}}" ] || echo "$file"
+    done
+  }
+  set_aside() {               # DIRECTORY
+    check_data_dir
+    cd ${here.data_dir} && files=$(data_files) || exit
+    [ -n "$files" ] || { echo "not needed: it has no data"; return; }
+    # belay: allow write-in-check because only acts call this function
+    mkdir -p "$1" && echo "$files" | while read -r file; do mv -- "$file" "$1" || exit; done
+  }
   # A replica can hold one election in four times cluster-node-timeout. Asked earlier, it blocks writes and times out.
   # Or it reuses its old votes, and is the master for a moment: the writes of that moment are lost.
   await_election() {          # REPLICA SECONDS: its last election is at least that old
-    limit=$(at "$1" config get cluster-node-timeout 2>/dev/null | sed -n 2p)
-    [ -n "$limit" ] || limit=15000
-    left=$((limit * 4 / 1000 + 4 - $2))
+    limit=$(at "$1" config get cluster-node-timeout) || exit
+    left=$(($(echo "$limit" | sed 1d) * 4 / 1000 + 4 - $2))
     # belay: allow fixed-sleep because Redis does not tell when the next election is possible
     [ "$left" -le 0 ] || { echo "waiting $left s until $1 can be elected again"; sleep "$left"; }
   }
-  hand_over() {               # without FORCE or TAKEOVER, the master holds back writes until the replica has them all
-    info=$(redis info replication) || return
-    heir=$(echo "$info" | sed -n 's/^slave[0-9]*:ip=\([^,]*\),port=\([0-9]*\),state=online.*/\1:\2/p' | head -n 1)
-    [ -n "$heir" ] || return 0
-    if at "$heir" cluster info | grep -q auth-req_sent; then
-      age=$(at "$heir" client list type master | sed -n 's/.* age=\([0-9]*\) .*/\1/p')
-      await_election "$heir" "$((age + 0))"
-    fi
+  is_replica() { info=$(redis info replication) || exit; [ "$(field role "$info")" = slave ]; }
+  hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
+    if is_replica; then echo "not needed: it is a replica"; return; fi
+    state=$(at "$1" cluster info) || exit
+    case $state in *auth-req_sent*)
+      link=$(at "$1" client list type master) || exit
+      age=$(echo "$link" | sed -n 's/.* age=\([0-9]*\) .*/\1/p')
+      await_election "$1" "$((age + 0))"
+    esac
     for attempt in 1 2; do    # the masters refuse their votes if this master has failed over shortly before
-      [ "$attempt" = 1 ] || await_election "$heir" 10
-      redis info replication | grep -q '^role:slave' && return
-      at "$heir" cluster failover || return
-      for _ in $(seq 100); do redis info replication | grep -q '^role:slave' && return; sleep 0.1; done
+      [ "$attempt" = 1 ] || await_election "$1" 10
+      is_replica && return
+      nodes=$(redis cluster nodes) || exit   # a reshard may have begun during the wait
+      case $nodes in *'['*) fail "a slot is half moved" ;; esac
+      case $info in *"ip=$${1%:*},port=$${1##*:},state=online"*) ;; *) fail "$1 does not follow this master" ;; esac
+      at "$1" cluster failover || exit
+      for _ in $(seq 100); do is_replica && return; sleep 0.1; done
     done
-    echo "$heir did not become the master; its log says why" >&2
-    return 1
+    fail "$1 did not become the master. Its log says why"
   }
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
-    nodes=$(redis cluster nodes) || return
-    for other in $(echo "$nodes" | grep -vF -e " $1@" -e ',fail ' | cut -d ' ' -f 2 | cut -d @ -f 1); do
-      known=$(at "$other" cluster nodes) || return
-      for id in $(echo "$known" | grep -F " $1@" | cut -d ' ' -f 1); do at "$other" cluster forget "$id" || return; done
+    nodes=$(redis cluster nodes) || exit
+    pairs=
+    for other in $(echo "$nodes" | grep -vF -e " $1@" -e ',fail ' -e ',fail,' -e handshake | cut -d ' ' -f 2 | cut -d @ -f 1); do
+      known=$(at "$other" cluster nodes) || exit
+      for id in $(echo "$known" | grep -F " $1@" | cut -d ' ' -f 1); do
+        echo "$known" | awk -v id="$id" '$1 == id && NF > 8 || $3 ~ /myself/ && $4 == id { exit 1 }' || fail "$other still sees $1 as a master in use"
+        pairs="$pairs $other,$id"
+      done
     done
+    [ -n "$pairs" ] || echo "not needed: no member knows it"
+    for pair in $pairs; do at "$${pair%,*}" cluster forget "$${pair#*,}" || exit; done
   }
 
 observe:
   timeout: 8s
+  service: ${service}
+  port: ${port}
   ask:
-    info: { run: redis cluster info && redis info replication, parse: keys }
+    info:
+      run: |
+        [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
+        redis cluster info && redis info replication && redis info persistence
+      parse: keys
     nodes:
       run: redis cluster nodes
       parse: { lines: '^(?<id>[0-9a-f]{40}) (?<name>[^@ ]*)\S* (?<flags>\S+) (?<master>\S+) \d+ \d+ \d+ \w+ ?(?<slots>.*)$' }
   view: |
+    def shard: if .master == "-" then .id else .master end;
+    def owned: .slots | sub(" ?\\[.*"; "");
+    def failed: .flags | test("fail(,|$)");
+    if .info == null or .nodes == null then null else
     .info as $info | [.nodes[] | select(.flags | test("handshake") | not)] as $nodes
-    | [$nodes[] | select(.flags | test("myself"))][0] as $self | [$nodes[] | select(.slots != "") | .id] as $masters
-    | if $masters == [] then null else {    # a new node that has not met the cluster yet
-        cluster: "redis-cluster", self: $self.id,
-        healthy: ($info.cluster_state == "ok" and ($info.role == "master" or $info.master_link_status == "up")),
-        own: { role: $info.role, slots: $self.slots, moving: ($self.slots | contains("[")) },
-        members: [$nodes[] | {id, name, slots, shard: (if .master == "-" then .id else .master end)}],
-        groups: ([{name: "the masters", members: $masters}] + [$nodes[] | select(.slots != "") | .id as $master
-          | [$nodes[] | select(.id == $master or .master == $master)] as $copies
-          | {name: "the shard of \(.name)", needs: 1, members: [$copies[].id], down: [$copies[] | select(.flags | test("fail(,|$)")) | .id]}])
-      } end
+    | [$nodes[] | select(.flags | test("myself"))][0] as $self | [$nodes[] | select(owned != "")] as $masters
+    | (if $info.loading == "1" then "it loads its data"
+       elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
+       elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
+       elif $info.role == "master" and $info.aof_last_write_status == "err" then "it refuses writes: it cannot save its data"
+       else null end) as $down
+    | if $masters == [] then {down: "it has not met the cluster"} else {
+        cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
+        own: {
+          role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
+          shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber)
+        },
+        members: [$nodes[] | {id, name, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
+        groups: ([{name: "the masters", members: [$masters[].id]}] + [$masters[] | .id as $master | [$nodes[] | select(shard == $master)] as $copies
+          | {name: "the shard of \(.name)", needs: 1, grows: true, members: [$copies[].id], down: [$copies[] | select(failed) | .id]}])
+      } end end
   lists_dead: true            # only `CLUSTER FORGET` takes a node from the list
   identify: $member.name == "\($node.address):\($node.port)"
+  compare: '{shard_slots, moving}'   # any copy of a shard may be its master
 
 guards:                       # `stop` includes `restart`
-  slots_at_rest:
-    on: [stop, remove, wipe]
+  slots_at_rest:              # replicas do not know of a half-moved slot, so a new master would lose its keys
+    on: [stop, remove, wipe, transfer-leadership]
     require: $cluster.members | all(.moving != true)
     because: 'a slot is half moved: wait, or finish it with redis-cli --cluster fix'
     evidence: '[$cluster.members[] | select(.moving == true) | .name] | join(", ")'
+  masters_known:              # only a master itself knows whether it moves a slot
+    on: [stop, remove, wipe, transfer-leadership]
+    require: $cluster.members | all(.answered or .joining or .failed or .leads != true or .health == "unhealthy")
+    because: belay could not check whether a master has a half-moved slot
+    evidence: '[$cluster.members[] | select(.leads and (.answered | not)) | .name] | join(", ")'
+  heir:
+    on: transfer-leadership
+    require: |
+      $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
+    because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
+    overridable: false
+  no_followers:               # a replica cannot forget its own master
+    on: remove
+    require: $target.member.slots != "" or ($cluster.members | all(.shard != $target.member.id or .name == $target.name))
+    because: ${target} still has replicas. Remove them first
+    overridable: false

@@ -21,7 +21,7 @@ extension EndToEndTests.Databases {
         revert: [.belay("replace-node", "n7", "--with", "n2")]),
       OperationFaults(
         command: "move-leader n1", act: "transfer", movesLeader: true,
-        changes: "REDISCLI_AUTH=lab redis-cli role | head -n 1", prepare: [.belay("move-leader", "n4")]),
+        changes: "REDISCLI_AUTH=lab redis-cli role | head -n 1", prepare: [.belay("restart-node", "n4")]),
       OperationFaults(command: "restart-node n3", act: "rolling.n3.start", changes: start),
       OperationFaults(
         command: "rolling-restart --set skip=n2,n3,n5,n6", act: "rolling.n4.stop", changes: start),
@@ -29,6 +29,12 @@ extension EndToEndTests.Databases {
         command: "rolling-upgrade --set version={version}", act: "rolling.n1.upgrade.install",
         package: "redis-server", revert: [.belay("rollback", "last")]),
     ]
+
+    /// Earlier tests may have made it a master.
+    private func makeReplica(_ name: String, _ lab: LabDescription, _ belay: BelayProgram) async throws {
+      guard try await lab.output(name, "REDISCLI_AUTH=lab redis-cli role").hasPrefix("master") else { return }
+      try await belay.run("move-leader \(name) --yes", exits: 0)
+    }
 
     @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
     func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "redis-server") }
@@ -44,7 +50,7 @@ extension EndToEndTests.Databases {
     func backAndForth() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
-      try await belay.run("move-leader n5 --yes", exits: 0)
+      try await makeReplica("n5", lab, belay)
       let cli = "REDISCLI_AUTH=lab redis-cli -e"
       let follow =
         "timeout 30 sh -c 'until \(cli) info replication | grep -q link_status:up; do sleep 0.1; done'"
@@ -69,7 +75,7 @@ extension EndToEndTests.Databases {
         try await lab.kill(belay, ["reshard", "n1", "n7", "--set", "slots=5", "--yes"], during: "move")
         try await belay.run("resume last", exits: 0)
         let last = try await belay.run("remove-node n7 --yes", exits: 4)
-        #expect(last.says("a group would lose its quorum without n7"), "\(last)")
+        #expect(last.says("n7 has no healthy replica"), "\(last)")
         try await belay.run("reshard n7 n1 --set slots=10 --yes", exits: 0)
         try await lab.waitUntil(belay, "status", says: ": healthy")
         try await belay.run("remove-node n7 --yes", exits: 0)
@@ -82,9 +88,9 @@ extension EndToEndTests.Databases {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       let lost = ["n1", "n2"]
-      for name in ["n4", "n5"] { try await belay.run("move-leader \(name) --yes", exits: 0) }
+      for name in ["n4", "n5"] { try await makeReplica(name, lab, belay) }
       let alive = try await belay.run("plan recover n3,n4,n5,n6 n1,n2", exits: 4)
-      #expect(alive.says("$steps.others.nodes"), "\(alive)")
+      #expect(alive.says("n1 still serves"), "\(alive)")
       _ = try await lab.whileWriting {
         // A paused master acknowledges no write that its replica may miss.
         let cli = "REDISCLI_AUTH=lab redis-cli -e"
@@ -95,8 +101,9 @@ extension EndToEndTests.Databases {
         _ = try await lab.output("n4", "\(cli) config set cluster-replica-no-failover no")
         let phrase = "go on without n1,n2 and lose what only they have"
         let recover = ["recover", "n3,n4,n5,n6", "n1,n2", "--yes", "--confirm", phrase]
-        try await belay.fail(recover, "promote:before")
-        try await lab.kill(belay, recover, during: "promote", dead: lost)
+        let paused = try await belay.run(recover + ["--rehearse-failure", "promote:before"])
+        try #require(paused.exit == 7 && paused.says("does not roll back across promote"), "\(paused)")
+        try await lab.kill(belay, ["resume", "last"], during: "promote", dead: lost)
         try await belay.run("resume last", exits: 7)
         #expect(try await belay.run("status").says("healthy, 4 members"))
         for name in lost { try await lab.fault(name, "start-host") }
@@ -113,11 +120,11 @@ extension EndToEndTests.Databases {
     func deadMaster() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
-      try await belay.run("move-leader n6 --yes", exits: 0)
+      try await makeReplica("n6", lab, belay)
       try await lab.fault("n3", "stop-host")
       try await lab.waitUntil(belay, "plan remove-node n3", says: "ready to apply")
       let refused = try await belay.run("restart-node n6 --yes", exits: 4)
-      #expect(refused.says("a group would lose its quorum without n6"), "\(refused)")
+      #expect(refused.says("n6 has no healthy replica"), "\(refused)")
       try await belay.run("replace-node n3 --with n7 --yes", exits: 7)
       try await lab.fault("n3", "start-host")
       try await lab.waitForService(on: "n3")
