@@ -8,31 +8,33 @@ inputs:
 steps:
   whole:
     diagnose: At least one member is synced
-    expect: $before.members | any(.healthy)
+    expect: $before.members | any(.healthy and .arbitrator != true)
+    otherwise: '"No member is synced, so the new node cannot copy the data"'
+    out:
+      todo: '"If a tool writes the configuration of MariaDB, add \($inputs.node.address) to wsrep_cluster_address there too"'
 
   reach:
     diagnose: It reaches every healthy member
     needs: []
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.group_port}
+    run: connects ${peer.address} ${peer.group_port} || fail "It cannot connect to port" ${peer.group_port} of ${peer}
 
   vacant:                                   # the configuration holds passwords, so you must provide it
     diagnose: Galera is configured there, and MariaDB is not running
     needs: []
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       type mariadbd >/dev/null || fail "mariadb-server is missing"
-      ! systemctl is-active --quiet ${node.service} || fail "MariaDB is already running"
-      mariadbd --print-defaults | grep -q 'wsrep[_-]cluster[_-]address=gcomm://[0-9a-z]' ||
-        fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
+      case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "MariaDB is already running" ;; esac
+      [ -n "$(peers)" ] || fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
+      check_data_dir
 
   room:                                     # a donor sends all its data
-    diagnose: There is room for the data
+    diagnose: Read the size of the data
     needs: []
     at: any(members)
-    run: du -sB1 -- ${here.data_dir}
+    run: check_data_dir && du -sDB1 -- ${here.data_dir}
     parse: { lines: '^(?<bytes>\d+)' }
     out: { bytes: '.[0].bytes | tonumber' }
 
@@ -42,10 +44,16 @@ steps:
     run: df -PB1 -- ${node.data_dir} || df -PB1 -- $(dirname -- ${node.data_dir})
     parse: table
     expect: (.[0].Available | tonumber) > $steps.room.bytes * 1.1
+    otherwise: '"\(.[0].Available) bytes are free, and the data has \($steps.room.bytes) bytes"'
+
+  addresses:                                # otherwise a member cannot start after the others were replaced
+    for: { member: [healthy, "${node}"] }
+    needs: [whole, reach, vacant, fits]
+    steps:
+      one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
 
   aside:                                    # a copy replaces everything there
     act: Set its data directory aside
-    needs: [whole, reach, vacant, fits]
     at: ${node}
     move-aside: { path: "${node.data_dir}", missing: ok }
     timeout: ${patience}                    # a mount point is copied
@@ -60,7 +68,7 @@ steps:
   start:
     act: Start and enable MariaDB on it; it copies the data from a member
     at: ${node}
-    effect: { add-voter: "${node}" }
+    effect: { join: "${node}" }
     run: systemctl enable --now ${node.service}
     timeout: ${patience}                    # it returns when the copy is complete
     idempotent: true
@@ -71,6 +79,7 @@ steps:
   synced:
     verify: It is synced, and so are all others
     expect: $cluster.members | length > 1 and all(.healthy) and any(.name == $inputs.node.name)
+    otherwise: '"Not all members are synced with \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", "))"'
     within: 5m
     every: 1s
     steady: 3

@@ -12,7 +12,6 @@ steps:
     run: galera
     parse: keys
     out:
-      primary: .WSREP_CLUSTER_STATUS == "Primary"
       paused: .WSREP_FLOW_CONTROL_PAUSED | tonumber
       queue: .WSREP_LOCAL_RECV_QUEUE_AVG | tonumber
     timeout: 10s
@@ -21,44 +20,42 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir}
+    run: check_data_dir && df -P -- ${here.data_dir}
     parse: table
     out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
-    timeout: 10s
-
-  addresses:                                # otherwise it cannot find the others after a full restart
-    diagnose: Every member knows the address of another member
-    needs: []
-    at: members
-    run: mariadb -NBe "select @@wsrep_cluster_address"
-    out: { list: . }
     timeout: 10s
 
 findings:
   nobody_serves:
     severity: critical
-    when: '[$steps.flow.nodes[] | select(.ok and .primary)] == []'
-    means: no member serves
-    evidence: $cluster.problems
+    when: $cluster.agreed == false and ($cluster.nodes | any(.state == "down") and all(.state == "down" or .state == "unreachable"))
+    means: no reachable member serves
+    evidence: '[$cluster.nodes[] | "\(.name): \(.why // .state)"]'
     mend: belay recover NODES
   not_synced:
     severity: critical
-    when: '[$cluster.members[] | select(.healthy | not)]'
-    means: ${it.name} is not synced
-    evidence: '"\($it.state // $it.health), component \($it.component // "unknown")"'
-  two_members:
-    when: $cluster.agreed and ($cluster.members | length) == 2
-    means: with two members, the loss of either stops the other
-    evidence: '"\([$cluster.members[].name] | join(", "))"'
-    mend: belay add-node NODE
+    when: '[$cluster.members[] | select(.health == "unhealthy")]'
+    means: ${it.name} does not serve
+    evidence: $it.why
+  single_failure:                           # after a crash, the others need more than half of the weight
+    when: |
+      [$cluster.members | select(length > 1 and all(.weight != null)) | (map(.weight) | add) as $sum | .[] | select(.weight * 2 >= $sum)]
+    means: if ${it.name} crashes, the other members stop too
+    evidence: '[$cluster.members[] | "\(.name) weighs \(.weight)"] | join(", ")'
   slow_member:
     when: '[$steps.flow.nodes[] | select(.ok and .paused * 100 > $inputs.pause_limit)]'
     means: ${it.node} reports that writes wait for a slow member
     evidence: '"paused \($it.paused * 100 | floor) % of the time; \($it.queue) changes wait on average"'
   alone:
-    when: '[$steps.addresses.nodes[] | select(.ok and (.list | test("^gcomm://.+") | not))]'
-    means: ${it.node} names no other member, so it would start a cluster of its own
-    evidence: $it.list
+    when: |
+      [$cluster.members[] | select(.peers != null and (.listed | length) > 1 and (.listed - [.id]) - .peers == .listed - [.id])]
+    means: wsrep_cluster_address in the configuration of ${it.name} names no other member, so it cannot join after a restart
+    evidence: '"it names \($it.peers | join(", "))"'
+    mend: belay run galera/write-addresses ${it.name}
+  local_tables:
+    when: '[$cluster.members[] | select(.local_tables // [] | length > 0)]'
+    means: ${it.name} has MyISAM or Aria tables, which Galera does not replicate
+    evidence: $it.local_tables | join(", ")
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'

@@ -2,20 +2,53 @@ runbook: galera/recover
 summary: Start a Galera cluster again when no member serves, from the node with the newest data.
 verb: recover
 danger: start from the newest of ${nodes} and lose what only other nodes have
+lost: lost                                  # they cannot take part in the lock
 inputs:
   nodes: { type: nodes, help: "all remaining members: n1,n2,n3" }
+  lost: { type: nodes, default: none, help: the members that are permanently lost }
   patience: { type: duration, default: 30m, help: how long copying the data to each of the others may take }
 
 steps:
-  lost:
-    diagnose: None of them serves
-    needs: []
-    at: ${nodes}
-    run: '! galera 2>/dev/null | grep -qx WSREP_CLUSTER_STATUS=Primary'
+  check_lost:
+    use: common/check-lost
+    with: { left: "${nodes}", lost: "${lost}" }
 
-  none:                                     # otherwise there would be two clusters: start MariaDB on these nodes instead
-    diagnose: No other member serves either
-    expect: $before.agreed == false
+  none:                                     # otherwise there would be two clusters
+    diagnose: No member serves
+    expect: $cluster.agreed == false and ([$inputs.nodes[].name] - [$cluster.nodes[] | select(.state == "down") | .name] == [])
+    otherwise: |
+      if $cluster.agreed then "The cluster still has a Primary component. Start MariaDB on the other members instead"
+      else "These nodes may still serve: \([$cluster.nodes[] | select(.state != "down") | "\(.name) (\(.why // .state))"] | join(", "))" end
+    out: { addresses: '[$inputs.nodes[].address] | join(",")' }
+
+  check_peers:                              # the inventory may not know every member
+    diagnose: Galera runs on no other address of wsrep_cluster_address
+    at: ${nodes}
+    # belay: allow text-may-run because the value holds only addresses
+    run: |
+      named=" $(for host in $(echo ${steps.none.addresses} | tr , ' '); do resolve "$host"; done | tr '\n' ' ')"
+      hosts=$(peers) || exit
+      for host in $hosts; do
+        case $named in *" $(resolve "$host" | head -n 1) "*) continue ;; esac
+        if connects "$host" ${here.group_port}; then fail "Galera still runs on $host. Stop it there, or name that node too"; fi
+      done
+
+  check_data:
+    diagnose: Read which cluster their data is from
+    at: ${nodes}
+    run: check_data_dir && cat -- ${here.data_dir}/grastate.dat
+    parse: keys
+    out: { cluster: .uuid }
+
+  same_cluster:                             # a server that is killed during a change of the schema leaves zeros there
+    diagnose: Compare the identifiers of their clusters
+    expect: '[$steps.check_data.nodes[].cluster | select(test("[1-9a-f]"))] | unique | length <= 1'
+    otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+
+  addresses:
+    for: { member: "${nodes}" }
+    steps:
+      one: { use: galera/write-addresses, with: { node: "${member}", more: "${nodes}" } }
 
   # belay: allow stop-without-effect because none of them serves
   stop:
@@ -33,6 +66,7 @@ steps:
     run: runuser -u mysql -- galera_recovery
     parse: { lines: '--wsrep_start_position=(?<cluster>[0-9a-f-]+):(?<position>-?\d+)' }
     expect: length == 1 and (.[0].position | tonumber) >= 0
+    otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, name it as lost"'
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
@@ -40,15 +74,16 @@ steps:
     diagnose: Choose the node with the newest data
     out: { name: '$steps.position.nodes | max_by(.position) | .node' }
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
+    otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
   start:                                    # it makes a new cluster, which the others join
     act: Start that node as a new cluster
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value
     run: |
-      [ ${here.name} = ${steps.first.name} ] || exit 0
-      sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat
-      galera_new_cluster && systemctl enable ${here.service}
+      [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
+      sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
+      galera_new_cluster ${here.service} && systemctl enable ${here.service}
     timeout: 10m
     rollback: none
     because: clients use it from then on
@@ -56,6 +91,7 @@ steps:
   serves:
     verify: It serves
     expect: $cluster.agreed and ($cluster.members | any(.healthy and .name == $steps.first.name))
+    otherwise: '"\($steps.first.name) has started, but is not synced"'
     within: 2m
     every: 1s
 
@@ -64,14 +100,15 @@ steps:
     at: ${nodes}
     serial: 1
     run: |
-      [ ${here.name} = ${steps.first.name} ] || systemctl enable --now ${here.service}
+      [ ${here.name} = ${steps.first.name} ] && echo "not needed: it runs already" || systemctl enable --now ${here.service}
     timeout: ${patience}
     rollback: none
     because: clients use it from then on
 
   synced:
     verify: All of them are synced
-    expect: $cluster.healthy and ([$inputs.nodes[].name] - [$cluster.members[].name] == [])
+    expect: '[$inputs.nodes[].name] - [$cluster.members[] | select(.healthy) | .name] == []'
+    otherwise: '"Not synced: \([$inputs.nodes[].name] - [$cluster.members[] | select(.healthy) | .name] | join(", "))"'
     within: 5m
     every: 1s
     steady: 3

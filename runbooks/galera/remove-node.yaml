@@ -5,8 +5,25 @@ inputs:
   node: { type: node, state: member, help: the member that leaves }
 
 steps:
+  check_member:                             # Galera lists only members that run
+    diagnose: belay can stop it, or it has left already
+    expect: $before.members | all(.name != $inputs.node.name or .health != "unknown")
+    otherwise: '"\($inputs.node.name) still runs as a member, but belay cannot ask it. Repair the access, or switch the machine off"'
+    out: { todo: '"Take \($inputs.node.address) out of wsrep_cluster_address on the other members"' }
+
   stop:                                     # a clean stop removes the node's vote from the quorum; a crash does not
     act: Stop and disable MariaDB on it
+    when: $before.members | any(.name == $inputs.node.name)
+    at: ${node}
+    effect: { remove: "${node}" }
+    run: systemctl disable --now ${node.service}
+    timeout: 10m
+    idempotent: true
+    rollback: { run: "systemctl enable --now ${node.service}", effect: { join: "${node}" }, timeout: 1h }
+
+  disable:
+    act: Disable MariaDB on it; it has left the cluster already
+    when: $before.members | all(.name != $inputs.node.name)
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
@@ -16,6 +33,7 @@ steps:
   left:
     verify: The others are synced without it
     expect: $cluster.agreed and ($cluster.members | all(.healthy and .name != $inputs.node.name))
+    otherwise: '"The members are not synced without \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", "))"'
     within: 1m
     every: 1s
     steady: 3

@@ -15,7 +15,9 @@ steps:
 
   synced:
     verify: It is synced again, and so are all others
-    expect: ($cluster.members | all(.healthy)) and ($cluster.members | length) >= ($before.members | length)
+    expect: |
+      [$before.members[] | select(.healthy) | .name] + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
+    otherwise: '"Not all members are back and synced: \([$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", "))"'
     within: ${patience}
     every: 1s
     steady: 3

@@ -9,6 +9,7 @@ steps:
   whole:
     diagnose: Every member is synced, so belay can stop one at a time
     expect: $before.healthy
+    otherwise: '"A member is missing or not synced. `belay status` shows which"'
 
   rolling:
     for: { member: "members - ${skip}" }

@@ -1,47 +1,131 @@
 system: galera
-summary: MariaDB 10.11 with Galera 4, with systemd to start it. root needs no password for `mariadb` on a node.
-votes: false                  # there is no leader; the guards below protect the majority
+summary: MariaDB 10.11 with Galera 4, with systemd to start it. root can run `mariadb` on a node without typing a password.
+quorum: weighted
+leader: none
+standard_guards: [one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   port: 3306
   group_port: 4567
   service: mariadb
   data_dir: /var/lib/mysql
+  config_dir: /etc/mysql      # belay looks for `wsrep_cluster_address` in the .cnf files below it
+  arbitrator_weight: 1        # `pc.weight` of garbd, which belay cannot ask
 
 before_run: |
-  galera() { mariadb -NBe "select concat(variable_name, '=', variable_value) from information_schema.global_status where variable_name like 'wsrep%'"; }
+  fail() { echo "$*" >&2; exit 1; }
+  setting() {                 # what the next start will use
+    options=$(my_print_defaults --mysqld) || return
+    printf '%s\n' "$options" | sed -n "s/^--$1=//p" | tail -n 1
+  }
+  check_data_dir() {
+    configured=$(setting datadir) || exit
+    configured=$(realpath -m -- "$${configured:-/var/lib/mysql}")
+    [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
+      fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
+  }
+  connects() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2"; }
+  peers() {                   # the hosts in wsrep_cluster_address
+    list=$(setting 'wsrep[_-]cluster[_-]address') || return
+    printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
+  }
+  resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
+  galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
+    rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep|slaves)_';
+      show global variables where variable_name rlike '^(wsrep_(on|reject_queries|mode|provider_options)|read_only|datadir)$'") || return
+    printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
+      { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
+  }
 
 observe:
   timeout: 8s
-  ask: { status: { run: galera, parse: keys } }
+  service: ${service}
+  port: ${group_port}
+  ask:
+    status:
+      run: |
+        answer=$(galera 2>&1) || case $answer$(systemctl show -P SubState ${here.service}) in
+          *'ERROR 2002'*start) echo STARTING=yes; exit ;;    # it has no socket while it copies the data
+          *) fail "$answer" ;;
+        esac
+        printf '%s\n' "$answer"
+        hosts=$(peers) || exit
+        echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
+        cd -- "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" || exit
+        echo LOCAL_TABLES=$(find . -maxdepth 2 \( -name mysql -o -name sys -o -name lost+found \) -prune -o -name '*.M[AY]D' -printf '%P\n')
+      parse: keys
   view: |
-    .status as $status | ($status.WSREP_INCOMING_ADDRESSES // "" | split(",")) as $all    # an arbitrator has no address
+    .status | . as $status | (.WSREP_INCOMING_ADDRESSES // "" | split(",")) as $all    # an arbitrator has no address
     | [$all[] | select(. != "") | split(":")[0]] as $list
-    | if $status.WSREP_CLUSTER_STATUS != "Primary" then null else {
-        cluster: $status.WSREP_CLUSTER_STATE_UUID, self: $node.address,
-        healthy: ($status.WSREP_LOCAL_STATE_COMMENT == "Synced" and $status.WSREP_CLUSTER_STATUS == "Primary"
-          and $status.WSREP_READY == "ON"),
-        own: { state: $status.WSREP_LOCAL_STATE_COMMENT, component: $status.WSREP_CLUSTER_STATUS,
-               version: $status.WSREP_PROVIDER_VERSION },
+    | def on: . != null and (ascii_downcase | IN("true", "yes", "on", "1"));
+    if . == null then null
+    elif .STARTING != null then {down: "MariaDB is starting"}
+    elif .WSREP_ON != "ON" then error("MariaDB runs there without Galera (wsrep_on is off), and may take writes")
+    elif .WSREP_CLUSTER_STATUS == null then error("MariaDB reports no wsrep_cluster_status")
+    elif .WSREP_CLUSTER_STATUS != "Primary" then {down: "it is not in the Primary component"}
+    else (if .WSREP_LOCAL_STATE_COMMENT != "Synced" then "it is not synced, but \(.WSREP_LOCAL_STATE_COMMENT)"
+      elif .WSREP_READY != "ON" or .WSREP_REJECT_QUERIES != "NONE" then "it rejects queries" else null end) as $down
+    | {
+        cluster: .WSREP_CLUSTER_STATE_UUID, self: $node.address, healthy: ($down == null), down: $down,
+        own: {
+          state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
+          weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
+          ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
+          peers: (.PEERS | split(" ") | unique),
+          replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
+          local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
+            | select(if endswith(".MYD") then "REPLICATE_MYISAM" else "REPLICATE_ARIA" end | inside($status.WSREP_MODE // "") | not) | .[:-4]]
+        },
         # if two nodes join at the same moment, their lists may be incomplete
-        members: (if "\($all | length)" != $status.WSREP_CLUSTER_SIZE then null
+        members: (if "\($all | length)" != .WSREP_CLUSTER_SIZE then null
           elif $list | index($node.address) == null then error("no member has the address \($node.address) of the inventory")
-          else [$list[] | {id: ., name: .}] end)
+          else [$list[] | {id: ., name: .}] + [range(($all | length) - ($list | length)) | "arbitrator-\(. + 1)"
+            | {id: ., name: ., arbitrator: true, weight: ($node.arbitrator_weight | tonumber)}] end)
       } end
   identify: $member.id == $node.address
+  compare: '{state, weight, read_only}'
+
+unsupported:
+  ignored_quorum:
+    found: .ignores_quorum
+    means: A member has pc.ignore_sb or pc.ignore_quorum, so two parts of the cluster can take writes. Switch these options off
 
 guards:                       # `stop` includes `restart`
-  others_synced:              # prevents a common accident: stopping the next member while the previous one still copies data
+  weights:                    # in a plan, the sum is out of date after the first change of members
     on: [stop, remove, wipe]
-    require: |                # a member without a state is dead, or still joins: nothing depends on it
-      $target.member.state == null
-      or ($cluster.members | all(.healthy or .name == $target.name or (.id | startswith("(new) "))))
+    require: |
+      $cluster.members | ([.[] | select(.arbitrator != true) | .id] | sort) as $ids | (map(.weight) | add) as $sum
+      | all(.arbitrator != true) or any(.joining) or $target.member == null
+      or all(.listed == null or (.listed | sort) != $ids or .cluster_weight == $sum) or $target.member.health == "unhealthy"
+    because: the weights of the members do not add up to wsrep_cluster_weight. Set `arbitrator_weight` in the inventory to pc.weight of garbd
+    evidence: '[$cluster.members[] | "\(.name) weighs \(.weight)"] + ["the cluster weighs \([$cluster.members[].cluster_weight] | max)"] | join(", ")'
+    overridable: false
+  two_copies:                 # one member with data is enough for a restart while no member is missing
+    on: [stop, remove, wipe]
+    require: |
+      ([$cluster.members[] | select(.healthy and .arbitrator != true and .name != $target.name)] | length) as $others
+      | $target.member == null or $others >= 2
+      or $others == 1 and ($target.member.joining or $target.member.health == "unhealthy" or $effect != "remove" and $cluster.missing == [])
+    because: fewer than two healthy members would be left with the data
+    evidence: '[$cluster.members[] | select(.arbitrator != true) | "\(.name) is \(.health)"] | join(", ")'
+  others_synced:              # the member that leaves may be the donor of another one
+    on: remove
+    require: $target.member.state == null or ($cluster.members | all(.healthy or .name == $target.name))
     because: another member is not synced yet
     evidence: '[$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", ")'
-  majority:
-    on: [stop, remove, wipe]
-    require: |                # a restart in a cluster of two is fine while both are healthy
-      $target.member.state == null or $effect == "restart" and $cluster.healthy
-      or ([$after.members[] | select((.healthy or (.id | startswith("(new) "))) and .name != $target.name)] | length) >= 2
-    because: fewer than two healthy members would be left, and one more failure would stop the cluster
-    evidence: '"\([$after.members[] | select(.healthy and .name != $target.name)] | length) without it"'
+  can_rejoin:
+    on: stop
+    require: |
+      $target.member | . == null or .joining or (.health == "unhealthy" and .peers == null)
+      or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
+    because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
+    evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
+  local_tables:
+    on: [join, remove]
+    require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
+    because: Galera does not replicate MyISAM and Aria tables, so each member has its own rows. Convert them to InnoDB
+    evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
+  replication:
+    on: remove
+    require: $target.member.replicates != true
+    because: ${target} replicates from or to a server outside the cluster. Move that replication to another member first

@@ -82,7 +82,7 @@ extension EndToEndTests.Databases {
       let belay = try lab.belay()
       for name in ["n2", "n3"] { _ = try await lab.output(name, "systemctl stop mariadb") }
       let second = try await belay.run("plan recover n2,n3", exits: 4)
-      #expect(second.says("$before.agreed is true"), "\(second)")
+      #expect(second.says("name n1 too"), "\(second)")
       for name in ["n2", "n3"] { _ = try await lab.output(name, "systemctl start mariadb") }
       let writes = try await lab.whileWriting {
         try await Task.sleep(for: .seconds(3))

@@ -1,0 +1,31 @@
+runbook: galera/write-addresses
+summary: Add the address of each member to wsrep_cluster_address on one node, for its next start.
+inputs:
+  node: { type: node, help: the node whose configuration changes }
+  more: { type: nodes, default: none, help: nodes that are about to become members }
+
+steps:
+  list:
+    diagnose: List the addresses
+    out: { addresses: '[$before.members[] | select(.healthy and .arbitrator != true) | .id] + [$inputs.more[].address] | unique | join(",")' }
+
+  write:                                    # the old line stays as a comment, for the undo
+    act: Add them to wsrep_cluster_address
+    at: ${node}
+    # belay: allow text-may-run because the value holds only addresses
+    run: |
+      known=$(peers) || exit
+      new=
+      for peer in $(echo ${steps.list.addresses} | tr , ' '); do
+        case " $known " in *" $peer "*) ;; *) new=$new,$peer ;; esac
+      done
+      [ -n "$new" ] || { echo "not needed: it has these addresses"; exit; }
+      line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=.*gcomm://'
+      grep -rlZ --include='*.cnf' "$line" ${here.config_dir} |
+        xargs -0r sed -i "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
+      [ "$(peers)" != "$known" ] || fail "No .cnf file below" ${here.config_dir} "sets wsrep_cluster_address. Set config_dir in the inventory"
+    idempotent: true
+    rollback:
+      run: |
+        files=$(grep -rl --include='*.cnf' "^# before ${run.id}: " ${here.config_dir}) || [ $? = 1 ] || exit
+        [ -z "$files" ] || sed -i "/^# before ${run.id}: /{s///;n;d}" $files
