@@ -7,29 +7,31 @@ inputs:
 
 steps:
   whole:                                    # a dead replica is allowed: the new node may be its replacement
-    diagnose: The leader is healthy
-    expect: $before.members | any(.leader and .healthy)
+    diagnose: The cluster has a leader
+    expect: $before.members | any(.leader and .running)
+    otherwise: '"The cluster has no leader from which the new node could copy the data"'
 
   reach:
     diagnose: It reaches PostgreSQL and Patroni of every healthy member
     needs: []
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.port} && nc -z -w 3 ${peer.address} ${peer.api_port}
+    run: ${node.bin_dir}/pg_isready -h ${peer.address} -p ${peer.port} >&2 && rest --max-time 5 ${peer.api}/patroni
 
   vacant:                                   # the configuration holds passwords, so you must provide it
     diagnose: Patroni is configured there for this cluster, is not running, and has no data
     needs: []
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       type patroni curl psql >/dev/null || fail "patroni, curl or psql is missing"
       [ -r ${node.config_file} ] || fail ${node.config_file} "is missing: write it as on the members, with this node's name and addresses"
-      grep -Eq '^scope: *"?'${node.scope}'"?( |$)' ${node.config_file} || fail ${node.config_file} "does not have the scope" ${node.scope}
-      grep -Eq '^name: *"?'${node.member_name}'"?( |$)' ${node.config_file} || fail ${node.config_file} "does not have the name" ${node.member_name}
-      ! systemctl is-active --quiet patroni || fail "patroni is already running"
-      [ -z "$(ls -A ${node.data_dir} 2>/dev/null)" ] || fail "there is data in" ${node.data_dir}: move it away first
-      ! ss -Hltn "sport = :${node.port}" | grep -q . || fail "port ${node.port} is taken"
+      [ "$(setting scope)" = ${node.scope} ] || fail ${node.config_file} "does not have the scope" ${node.scope}
+      [ "$(setting name)" = ${node.member_name} ] || fail ${node.config_file} "does not have the name" ${node.member_name}
+      case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "patroni is already running" ;; esac
+      check_data_dir
+      files=$([ ! -e ${node.data_dir} ] || ls -A ${node.data_dir}) && sockets=$(ss -Hltn "sport = :${node.port}") || exit
+      [ -z "$files" ] || fail "there is data in" ${node.data_dir}: move it away first
+      [ -z "$sockets" ] || fail "port ${node.port} is taken"
 
   size:
     diagnose: Read the size of the data and the version of PostgreSQL
@@ -44,6 +46,7 @@ steps:
     parse: json
     out: { bytes: .bytes, version: .version }
     expect: .senders >= 3                   # copying takes two, streaming one
+    otherwise: '"The leader has \(.senders) free WAL senders, and a new replica needs 3. Raise max_wal_senders"'
 
   room:
     diagnose: The new node has enough disk space and the same version of PostgreSQL
@@ -57,39 +60,38 @@ steps:
       echo version = $(${node.bin_dir}/postgres -V | sed 's/.* \([0-9]*\)[.].*/\1/')
     parse: keys
     expect: (.free | tonumber) > $steps.size.bytes * 1.2 and (.version | tonumber) == $steps.size.version
+    otherwise: '"It has PostgreSQL \(.version) and \(.free) free bytes. It needs PostgreSQL \($steps.size.version) and \($steps.size.bytes * 1.2 | floor) bytes"'
 
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
     needs: [whole, reach, room]
     at: ${node}
-    effect: { add-voter: "${node}" }
-    run: systemctl enable --now patroni
+    effect: { join: "${node}" }
+    run: systemctl enable --now ${node.service}
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
       run: |                                # a mount point cannot be renamed: its copy stays
-        systemctl disable --now patroni || exit
+        systemctl disable --now ${node.service} || exit
         # If Patroni stops while it starts PostgreSQL, it leaves PostgreSQL running.
         control() { runuser -u postgres -- ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
-        ! control status >/dev/null 2>&1 || control stop -m immediate || exit
+        if control status >/dev/null 2>&1; then control stop -m immediate || exit; fi
         [ ! -e ${node.data_dir} ] || mountpoint -q ${node.data_dir} ||
           mv -- ${node.data_dir} ${node.data_dir}.set-aside-${run.id}
 
   copied:
     verify: The data has been copied, and it streams
-    at: leader
-    run: sql -v member=${node.member_name}
-    stdin: |
-      select json_build_object(
-        'streams', exists (select from pg_stat_replication where application_name = :'member' and state = 'streaming'));
-    parse: json
-    expect: .streams
+    at: ${node}
+    run: sql -c "select status from pg_stat_wal_receiver"
+    expect: . == "streaming"
+    otherwise: '"\($inputs.node.name) gets no changes from the leader. `journalctl -u \($inputs.node.service)` there says why"'
     within: ${patience}
     every: 2s
 
   healthy:
     verify: It is a healthy member, and stays one
     expect: $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
+    otherwise: '"The new member is not healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 2m
     every: 2s
     steady: 5

@@ -10,7 +10,7 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir}
+    run: df -P -- "$(setting ' +data_dir')"
     parse: table
     out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
     timeout: 10s
@@ -28,8 +28,8 @@ steps:
     needs: []
     at: members
     run: |
-      echo patroni = $(systemctl is-enabled patroni)
-      echo other = $(cat /etc/postgresql/*/*/start.conf 2>/dev/null | grep -c '^auto')
+      echo patroni = $(systemctl is-enabled ${here.service})
+      echo other = $(grep -ls '^auto' /etc/postgresql/*/*/start.conf | wc -l)
     parse: keys
     out: { patroni: .patroni, other: .other | tonumber }
     timeout: 10s
@@ -47,40 +47,77 @@ steps:
     out: { list: . }
     timeout: 10s
 
+  store:
+    diagnose: Patroni reaches its store
+    needs: []
+    at: members
+    run: own_state
+    parse: json
+    out: { age: .now - .dcs_last_seen, failsafe: .failsafe_mode_is_active == true, unlocked: .cluster_unlocked == true, role: .role }
+    timeout: 10s
+
+  etcd:
+    diagnose: Every member of Patroni's etcd accepts connections
+    needs: []
+    at: members
+    run: |
+      urls=$(etcd_members) || exit
+      for url in $urls; do                  # 7 and 28: no connection. Other errors come from a running server
+        { curl -s --noproxy '*' --max-time 2 -o /dev/null "$url/version"; case $? in 7|28) echo "$url" ;; esac; } &
+      done
+      wait
+    parse: { lines: '^(?<url>.+)' }
+    out: { down: 'map(.url)' }
+    timeout: 15s
+
 findings:
+  store_lost:
+    severity: critical
+    when: |
+      [$steps.store.nodes[] | select(.ok and (.failsafe or .age > 30 or .unlocked and .age > 10))] | if length > 0 then [{nodes: .}] else [] end
+    means: Patroni does not reach its store (etcd), so it cannot elect a leader
+    evidence: '[$it.nodes[] | "\(.node): for \(.age) s"]'
+  etcd_member_down:
+    when: '[$steps.etcd.nodes[] | select(.ok) | .down[]] | unique'
+    means: the member ${it} of Patroni's etcd does not answer, so etcd tolerates one failure less. Start it, or replace it in etcd
+  wrong_data_dir:
+    when: '[$cluster.members[] | select(.wrong_data_dir != null)]'
+    means: '`data_dir` of ${it.name} in the inventory is wrong'
+    evidence: $it.wrong_data_dir
   wrong_name:
     severity: critical
     when: '[$cluster.members[] | select(.mixed_up == true)]'
     means: '`member_name` of ${it.node} in the inventory is not its name in Patroni'
     evidence: '"it is \($it.id)"'
-  no_agreement:
-    severity: critical
-    when: $cluster.agreed | not
-    means: the members of the cluster are unknown
-    evidence: $cluster.problems
-    mend: patronictl -c /etc/patroni/config.yml list
   no_leader:                                # Patroni's log says which member holds the lock, or why etcd does not answer
     severity: critical
-    when: $cluster.agreed and $cluster.leader == null
-    means: there is no leader, so writes fail
-    evidence: '[$cluster.members[] | "\(.name) is \(.health)"]'
+    when: |
+      ($steps.store.nodes | any(.ok) and all(.ok and .role == "replica"))
+      or $cluster.leader == null and ($cluster.nodes | any(.state == "down") and all(.state == "down" or .state == "unreachable"))
+    means: no reachable member is the leader, so writes fail
+    evidence: '[$cluster.nodes[] | "\(.name): \(.why // .state)"]'
     mend: journalctl -u patroni -n 50
+  leader_takes_no_writes:
+    severity: critical
+    when: '[$cluster.members[] | select(.leader and .health == "unhealthy")]'
+    means: the leader ${it.name} takes no writes
+    evidence: $it.why
   paused:
     severity: critical
-    when: '[$cluster.members[] | select(.paused == true) | .name] | if length > 0 then [.] else [] end'
+    when: '[$cluster.members[] | select(.paused == true) | .name] | if length > 0 then [{names: ., file: $nodes[0].config_file}] else [] end'
     means: Patroni is paused, so it will not replace a dead leader
-    evidence: $it
-    mend: patronictl -c /etc/patroni/config.yml resume
+    evidence: $it.names
+    mend: patronictl -c ${it.file} resume
   not_streaming:
     severity: critical
-    when: '[$cluster.members[] | select((.leader | not) and .receiver != null and .receiver != "streaming")]'
+    when: '[$cluster.members[] | select($cluster.leader != null and (.leader | not) and .receiver != null and .receiver != "streaming")]'
     means: ${it.name} gets no changes from the leader
     evidence: '"state \($it.state), timeline \($it.timeline), receiver \($it.receiver)"'
-    mend: belay reinit-node ${it.name}
+    mend: ssh ${it.name} journalctl -u patroni -n 50    # only if WAL is missing: belay reinit-node
   lagging:
-    when: '[$cluster.members[] | select(.receiver == "streaming" and (.healthy | not))]'
+    when: '[$cluster.members[] | select($cluster.leader != null and .receiver == "streaming" and .health == "unhealthy")]'
     means: ${it.name} is far behind the leader
-    evidence: '"\($it.lag) bytes"'
+    evidence: $it.why
   pending_restart:
     severity: info
     when: '[$cluster.members[] | select(.pending_restart == true)]'

@@ -1,32 +1,53 @@
 runbook: patroni/move-leader
-summary: Move leadership away from a member of a Patroni cluster, to the replica with the least lag.
+summary: Move leadership to another member of a Patroni cluster.
 verb: move-leader
 inputs:
-  node: { type: node, state: member, help: the current leader; another member takes over }
+  node: { type: node, state: member, leads: true, help: the current leader }
+  to: { type: node, state: member, default: none, help: the next leader; without it belay chooses one }
 
 steps:
   heir:
-    diagnose: Choose a healthy replica as the next leader, a synchronous one if possible
+    diagnose: Choose a replica that Patroni accepts as the next leader
     out:
-      name: '[$cluster.members[] | select(.healthy and .name != $inputs.node.name and .tags.nofailover != true)] | min_by([.role == "replica", .lag]) | .id'
-    expect: '[$cluster.members[] | select(.healthy and .name != $inputs.node.name and .tags.nofailover != true)] | length > 0'
+      # Small differences in lag do not count, so that the plan and the run choose the same member.
+      next: |
+        [$cluster.members[] | select(.leads)][0] as $old
+        | if $old.name != $inputs.node.name then $old else
+          [$cluster.members[] | select(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
+            and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)]
+          | min_by([-.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
+        | {name, id}
+    expect: |
+      [$cluster.members[] | select(.leads)][0] as $old | $old != null and ($old.name != $inputs.node.name
+        or ($cluster.members | any(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
+          and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)))
+    otherwise: |
+      [$cluster.members[] | select(.leads)][0] as $old
+      | if $old == null then "The cluster has no leader" else "No replica can take over: " + ([
+        $cluster.members[] | select(.name == ($inputs.to.name // .name) and (.name == $inputs.to.name or (.leads | not))) | .name + " " + (
+          if .leads then "is the leader already"
+          elif .healthy | not then "is not healthy (\(.why))"
+          elif .barred != null then .barred
+          elif .synchronous_mode and .role == "replica" then "is not a synchronous replica"
+          else "is \($old.position - .position) bytes behind, more than maximum_lag_on_failover" end)] | join("; ")) end
+    within: 15s                             # a replica that has just started becomes synchronous a moment later
+    every: 1s
 
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
-    act: Move leadership away from ${node}, if it is the leader
+    act: Move leadership away from ${node}
     at: leader
-    effect: { transfer-leadership: "${node}" }
+    effect: { transfer-leadership: "${node}", to: "${steps.heir.next.name}" }
     run: |
-      [ ${leader.name} != ${node.name} ] ||
-        rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.name}'"}'
-    retries: 5                              # a replica that has just started becomes synchronous a moment later
-    every: 5s
+      [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
+      rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}'
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 
-  follows:
-    verify: Another member is the leader, and all others follow it
+  follows:                                  # a member that was down before may stay down
+    verify: Another member is the leader, and the others follow it
     expect: |
-      $cluster.leader != null and $cluster.leader != $inputs.node.name
-      and ($cluster.members | all(.healthy or (.name == $inputs.node.name and .name != $before.leader)))
+      $cluster.leader != null and $cluster.leader != $inputs.node.name and $cluster.leader == ($inputs.to.name // $cluster.leader)
+      and [$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] == []
+    otherwise: '"The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 2m
     every: 1s
     steady: 2

@@ -12,15 +12,23 @@ steps:
   none:
     diagnose: There is no leader
     expect: $before.leader == null
+    otherwise: '"\($before.leader) is the leader, so the cluster needs no recovery"'
+
+  check_lost:
+    use: common/check-lost
+    with: { left: "${left}", lost: "${lost}" }
 
   lost_leader:                              # an election takes a moment, and a paused Patroni only needs to be resumed
     diagnose: Patroni elects no leader by itself, is not paused, and knows no other living member
     at: ${left}
-    run: curl -fsS --max-time 5 -K ${here.curl_config} ${here.api}/cluster
+    run: rest --max-time 5 ${here.api}/cluster
     parse: json
     expect: |
       .pause != true and (.members | all(.role != "leader" and .role != "standby_leader"))
       and ([.members[].name] - [$inputs.left[].member_name] == [])
+    otherwise: |
+      if .pause then "Patroni is paused. Resume it, and it elects a leader"
+      else "Patroni has a leader, or lists a member that you did not name: \([.members[] | "\(.name) (\(.role))"] | join(", "))" end
     within: 40s
     every: 2s
     steady: 8
@@ -28,20 +36,28 @@ steps:
   position:
     diagnose: Read the log position of each node
     at: ${left}
-    run: curl -sS --max-time 5 -K ${here.curl_config} ${here.api}/patroni
+    run: own_state
     parse: json
-    expect: .state == "running" and .timeline != null and .xlog.received_location != null
-    out: { position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]' }
+    expect: .state == "running" and .timeline != null and .xlog.received_location != null and .now - .dcs_last_seen <= 30
+    otherwise: |
+      if .now - .dcs_last_seen > 30 then "Patroni does not reach its store (etcd). Repair that first"
+      else "\($here.name) is not a running replica with a known position: Patroni says \(.role), \(.state)" end
+    out:
+      position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]'
+      allowed: .tags | if .nofailover == null then (.failover_priority // 1 | tonumber) > 0 else .nofailover == false end
 
   first:
     diagnose: Choose the node with the newest data
-    out: { name: '$steps.position.nodes | max_by(.position) | .node' }
+    out: { name: '$steps.position.nodes | max_by([.position, .allowed]) | .node' }
+    expect: $steps.position.nodes | max_by([.position, .allowed]) | .allowed
+    otherwise: '"\($steps.position.nodes | max_by(.position) | .node) has the newest data, but its tags do not let it lead. Change them, and reload Patroni"'
 
   promote:                                  # Patroni itself refuses a replica that is far behind or was not synchronous
     act: Tell Patroni to make it the leader
     at: ${left}
     run: |
-      [ ${here.name} != ${steps.first.name} ] || rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}'
+      [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node has newer data"; exit; }
+      rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}'
     timeout: 2m
     landed: $cluster.leader != null
     rollback: none
@@ -50,6 +66,7 @@ steps:
   healthy:
     verify: It is the leader, and the remaining replicas follow it
     expect: $cluster.leader == $steps.first.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
+    otherwise: '"The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 5m
     every: 1s
     steady: 3

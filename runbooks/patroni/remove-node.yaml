@@ -8,33 +8,75 @@ steps:
   whole:
     diagnose: Another member is healthy
     expect: $cluster.members | any(.healthy and .name != $inputs.node.name)
+    otherwise: '"No other member is healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 1m                              # after a failover they need a moment
 
   slot:                                     # a slot that the configuration names keeps WAL for the member until the disk is full
     diagnose: Check whether Patroni's configuration keeps a replication slot for it
     needs: []
-    at: any(members - ${node})
-    run: curl -fsS --max-time 5 ${here.api}/config
-    parse: json
     out:
-      name: '($inputs.node.member_name | ascii_downcase | gsub("[^a-z0-9_]"; "_")) as $slot | if (.slots // {}) | has($slot) then $slot else "" end'
+      name: '($inputs.node.member_name | ascii_downcase | gsub("[^a-z0-9_]"; "_")) as $slot | if $slot | IN($before.members[].slots[]?) then $slot else "" end'
+
+  data_dir:                                 # the machine may be off
+    diagnose: Compare its data directory with the inventory
+    needs: []
+    at: ${node}
+    max_failures: 100%
+    run: (check_data_dir) 2>&1 || true
+    out: { mismatch: . }
+
+  check_data_dir:
+    diagnose: The inventory has its data directory
+    expect: '[$steps.data_dir.nodes[]?.mismatch | values] | all(. == "")'
+    otherwise: $steps.data_dir.nodes[0].mismatch
+
+  check_etcd:
+    diagnose: Check whether it is also a member of Patroni's etcd
+    needs: []
+    at: any(members - ${node})
+    run: |
+      for url in $(etcd_members); do
+        host=$${url#*://} host=$${host%:*}
+        [ "$host" = ${node.address} ] || getent ahosts "$host" | grep -qwF -- ${node.address} && echo "$url"
+      done
+      true
+    out:
+      todo: |
+        if . == "" then "" else "\($inputs.node.name) is also a member of the etcd of Patroni (\(.)). belay does not change that here. "
+          + "Replace it in etcd before you give up the machine, and update the list of hosts in Patroni's configuration" end
 
   lead:
     use: patroni/move-leader
-    needs: [whole, slot]
+    needs: [whole, slot, check_data_dir, check_etcd]
     when: $before.leader == $inputs.node.name
     with: { node: "${node}" }
 
   stop:
     act: Stop and disable Patroni and PostgreSQL on it
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    effect: { remove: "${node}" }
+    run: systemctl disable --now ${node.service}
+    timeout: 10m
+    idempotent: true
+    rollback:
+      effect: { join: "${node}" }
+      run: systemctl enable --now ${node.service}
+      verify: $here.member.healthy
+      within: 5m
+
+  disable:                                  # the undo starts Patroni only if it ran
+    act: Stop and disable Patroni on it; it does not serve
+    when: $before.members | all(.name != $inputs.node.name or (.healthy | not))
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
-    service: { name: patroni, state: stopped, enabled: false }
+    service: { name: "${node.service}", state: stopped, enabled: false }
 
   forgotten:                                # its entry expires after Patroni's ttl
     verify: Patroni no longer lists it
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    otherwise: '"Patroni still lists \($inputs.node.name), or has no leader"'
     within: 90s
     every: 1s
 
@@ -43,11 +85,11 @@ steps:
     when: $steps.slot.name != ""
     at: leader
     run: |
-      rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": null}}'
+      rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": null}}' >/dev/null
     idempotent: true
     rollback:
       run: |
-        rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": {"type": "physical"}}}'
+        rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": {"type": "physical"}}}' >/dev/null
 
   aside:
     act: Set its data aside
@@ -58,6 +100,7 @@ steps:
   well:
     verify: The cluster works without it
     expect: $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name) and any(.healthy))
+    otherwise: '"The cluster has no healthy leader, or lists \($inputs.node.name) again. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 1m
     every: 1s
     steady: 3

@@ -6,10 +6,6 @@ inputs:
   patience: { type: duration, default: 5m, help: how long it may take to stream again }
 
 steps:
-  whole:
-    diagnose: All others are healthy
-    expect: $cluster.members | all(.healthy or .name == $inputs.node.name)
-
   lead:
     use: patroni/move-leader
     with: { node: "${node}" }
@@ -22,14 +18,15 @@ steps:
     act: Restart Patroni and PostgreSQL on ${node}
     at: ${node}
     effect: { restart: "${node}" }
-    service: { name: patroni, state: restarted }
+    service: { name: "${node.service}", state: restarted }
     timeout: ${patience}
 
   serves:
     verify: It has restarted, and all replicas stream again
     expect: |
-      ($cluster.members | all(.healthy))
+      [$before.members[] | select(.healthy) | .name] + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
       and ($cluster.members | any(.name == $inputs.node.name and .started != null and .started != $steps.since.started))
+    otherwise: '"PostgreSQL has not restarted, or a member is not healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: ${patience}
     every: 1s
     steady: 3

@@ -10,6 +10,7 @@ steps:
   whole:
     diagnose: Every member is healthy, so belay can stop one at a time
     expect: $before.healthy
+    otherwise: '"A member is missing or not healthy. `belay status` shows which"'
 
   rolling:
     for: { member: ["followers - ${skip}", "leader - ${skip}"] }

@@ -15,7 +15,6 @@ steps:
 
 rolling:
   nodes: members - ${skip}
-  service: patroni
   within: ${patience}
   steps:
     upgrade:

@@ -1,15 +1,19 @@
 system: patroni
 summary: PostgreSQL under Patroni 3 and 4, with curl and psql on every node and systemd to start it.
-votes: false                  # etcd, Consul or ZooKeeper holds the leader lock
+quorum: external              # etcd, Consul or ZooKeeper holds the leader lock
+leader: movable
+standard_guards: [same_node, not_the_leader, keep_a_replica, one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   scope: main                 # Patroni's name of the cluster
   member_name: ${name}        # `name` in the node's configuration of Patroni
   version: "15"
+  service: patroni
   port: 5432
+  scheme: http                # of Patroni's REST API: http or https
   api_port: 8008
-  api: http://${address}:${api_port}
-  curl_config: /dev/null      # a file on the node for curl, such as one with: user = "NAME:PASSWORD"
+  api: ${scheme}://${address}:${api_port}
+  curl_config: /dev/null      # a file on the node for curl, with lines such as: cacert = /etc/tls/ca.crt
   config_file: /etc/patroni/config.yml
   data_dir: /var/lib/postgresql/${version}/${scope}
   bin_dir: /usr/lib/postgresql/${version}/bin
@@ -17,73 +21,185 @@ node:                         # defaults for every node; the inventory can overr
 
 data_programs: [rest]
 before_run: |
+  fail() { echo "$*" >&2; exit 1; }
   rest() {                    # curl's own --fail hides what Patroni says
-    answer=$(curl -sS --max-time 50 -K ${here.curl_config} -w '\n%{http_code}' "$@") || return
-    case $(echo "$answer" | tail -n 1) in 2??) ;; *) echo "$answer" >&2; return 1 ;; esac
+    answer=$(curl -sS --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
+      fail "$(printf '%s\n' "$answer" | head -n 1)"
+    case $answer in *' '2??) printf '%s\n' "$${answer% *}" ;; *) fail "Patroni answered $${answer##* }: $${answer% *}" ;; esac
+  }
+  own_state() {               # with the node's clock, for the age of dcs_last_seen
+    state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   sql() { runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@"; }
+  setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
+  check_data_dir() {          # for a node on which PostgreSQL does not run
+    configured=$(setting ' +data_dir') || exit
+    [ -n "$configured" ] || fail ${here.config_file} "has no line with data_dir"
+    [ "$(realpath -m -- "$configured")" = "$(realpath -m -- ${here.data_dir})" ] ||
+      fail "Patroni keeps the data in $configured, but data_dir in the inventory is" ${here.data_dir}
+  }
+  etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does
+    section=$(sed -nE 's/#.*//; /^etcd3?:/,/^[a-z]/p' ${here.config_file}) || return
+    value() { printf '%s\n' "$section" | sed -nE "s/^ +$1: *[\"']?([^\"' ]+).*/\\1/p"; }
+    protocol=$(value protocol) cacert=$(value cacert) cert=$(value cert) key=$(value key)
+    urls=$(printf '%s\n' "$section" | grep -E '^ +(hosts?:|url:|- )' | grep -oE '(https?://)?[A-Za-z0-9.-]+:[0-9]+' |
+      sed "/:\/\//!s|^|$${protocol:-http}://|")
+    for url in $urls; do
+      # belay: allow write-in-check because etcd lists its members only in answer to a POST
+      list=$(curl -fs --noproxy '*' --max-time 1 $${cacert:+--cacert $cacert} $${cert:+--cert $cert} $${key:+--key $key} --data '{}' "$url/v3/cluster/member/list") || continue
+      urls=$(printf '%s\n' "$list" | grep -oE '"clientURLs":[^]]*' | sed -E 's/"http[^"]*(127\.0\.0\.1|localhost)[^"]*",//' | cut -d '"' -f 4)
+      break
+    done
+    printf '%s\n' $urls
+  }
 
 observe:
   timeout: 8s
   agreement: leader           # the leader's member list is enough
+  service: ${service}
+  port: ${port}
   ask:                        # these run on every member, in parallel
-    self: { run: "curl -sS --max-time 4 ${here.api}/patroni", parse: json }
-    cluster: { run: "curl -fsS --max-time 4 ${here.api}/cluster", parse: json }
-    name: { run: "grep '^name:' ${here.config_file}", parse: { lines: '^name: *["'']?(?<name>[^"''\s]+)' } }
-    receiver:                 # Patroni 3.0 calls a replica `running` whether it streams or not
-      run: sql -c "select 'status=' || coalesce((select status from pg_stat_wal_receiver), 'none')"
+    self: { run: own_state, parse: json }
+    cluster:
+      run: |
+        members=$(rest --max-time 4 ${here.api}/cluster) && config=$(rest --max-time 3 ${here.api}/config) &&
+          printf '{"config": %s, %s\n' "$config" "$${members#?}"
+      parse: json
+    file:
+      run: |
+        name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
+          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})"
+      parse: keys
+    postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
+      run: |
+        facts=$(sql -c "
+          select 'recovery=' || pg_is_in_recovery()
+          union all select 'read_only=' || current_setting('transaction_read_only')
+          union all select 'receiver=' || coalesce((select status from pg_stat_wal_receiver), 'none')
+          union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
+            and not exists (select from pg_stat_replication where sync_state in ('sync', 'quorum')))
+          union all select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots
+            where slot_type = 'logical' and not temporary
+          union all select 'data_dir=' || current_setting('data_directory')") || exit
+        printf '%s\ndata_dir=%s\n' "$facts" "$(realpath -m -- "$${facts##*data_dir=}")"
       parse: keys
   view: |
-    (.name[0].name // $node.member_name) as $name | .self as $self | .receiver.status as $receiver | .cluster.members as $members
-    | [$members[] | select(.role == "leader" or .role == "standby_leader")][0] as $leader
-    | ([$members[] | select(.name == $name)][0].lag // 0) as $unsent
+    .self as $self | .postgres as $postgres | .file as $file | .cluster.config as $config | .cluster.members as $members
+    | ($self.patroni.name // $file.name) as $name
+    | (if $self.dcs_last_seen == null then null else $self.now - $self.dcs_last_seen end) as $store_age
+    | ($store_age > ($config.ttl // 30) or $self.failsafe_mode_is_active == true) as $store_lost
+    | if $self == null or $file == null then null
+    elif $name == "" then error("\($node.config_file) has no name. Set config_file in the inventory to the file of Patroni")
+    elif $members == null then
+      (if $postgres.recovery == "true" and ($store_lost or $self.cluster_unlocked == true)
+       then {down: "it is read-only, and Patroni has not reached its store (etcd) for \($store_age) s"} else null end)
+    else [$members[] | select(.role == "leader" or .role == "standby_leader")][0] as $holder
+    | [$members[] | select(.name == $name)][0] as $listed | ($listed.tags // {}) as $tags
+    # The list can be old. The holder of the lock leads only if it says so itself.
+    | ($holder.name == $name and ($self.role == "standby_leader" or ($self.role | IN("master", "primary")) and $postgres.recovery != "true")) as $leads
+    | (if $leads or $holder.name != $name and $self.cluster_unlocked != true then $holder else null end) as $leader
     | ($self.xlog | if .received_location == null then 0 else .received_location - .replayed_location end) as $unapplied
-    | (if $unsent | type == "number" then $unsent + $unapplied else null end) as $lag
+    | ($listed.lag // 0 | if type == "number" then . + $unapplied else null end) as $lag
+    | (if $self.state == "unknown" then null
+      elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
+      elif $postgres == null then null
+      elif $leads then
+        (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only"
+         elif $postgres.waits == "true" then "writes wait for a synchronous replica" else "" end)
+      elif $postgres.recovery != "true" then null
+      elif $leader == null then "it is read-only, and has no leader"
+      elif $postgres.receiver != "streaming" then "it gets no changes from the leader"
+      elif $self.timeline != $leader.timeline then "it is on timeline \($self.timeline), and the leader on \($leader.timeline)"
+      elif $lag == null then "Patroni does not know its position yet"
+      elif $lag > ($node.max_lag | tonumber) then "it is \($lag) bytes behind the leader"
+      else "" end) as $down
     | {
         cluster: $self.database_system_identifier, self: $name,
         leader: $leader.name, term: ($leader.timeline // 0),
-        healthy: ($self.state == "running" and $leader != null
-          and ($leader.name == $name
-            or ($receiver == "streaming" and $self.timeline == $leader.timeline and $lag != null and $lag <= ($node.max_lag | tonumber)))),
+        healthy: (if $down == null then null else $down == "" end), down: (if $down == "" then null else $down end),
         own: {
-          node: $node.name, mixed_up: ($name != $node.member_name), lag: $lag, receiver: $receiver,
+          node: $node.name, mixed_up: ($name != $node.member_name), lag: $lag, receiver: $postgres.receiver,
+          position: ($self.xlog | .location // ([.received_location, .replayed_location] | max)),
+          running: ($self.state == "running"), store_lost: $store_lost,
+          wrong_data_dir: (if $postgres != null and $postgres.data_dir != $file.data_dir
+            then "\($node.name) keeps its data in \($postgres.data_dir), not in \($node.data_dir)" else null end),
+          # Patroni's rules for the next leader
+          priority: ($tags.failover_priority // 1 | tonumber),
+          barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
+            elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0" else null end),
+          synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
+          strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
+          failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
+          can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
+          slots: ($config.slots // {} | keys), local_slots: (($postgres.slots // "" | split(" ")) - ($config.slots // {} | keys)),
+          standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
+          scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
           started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
         members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags}]
-      }
+      } end
   identify: $member.name == $node.member_name
-  compare: '{paused}'
+  compare: '{paused, slots, synchronous_mode}'
+
+unsupported:
+  standby_cluster:
+    found: .standby
+    means: This is a standby cluster, whose leader takes no writes. Use patronictl for it
+  citus:
+    found: .citus
+    means: Patroni manages a Citus cluster, and belay does not know its groups. Use patronictl for it
+  raft:
+    found: .raft
+    means: Patroni keeps its leader lock in its own Raft, and belay does not count these votes. Use etcd, Consul or ZooKeeper
+  scheduled_switchover:
+    found: .scheduled
+    means: A switchover is scheduled, and could happen during the run. Cancel it with `patronictl flush SCOPE switchover`
 
 guards:                       # `stop` includes `restart`
-  same_node:
-    on: [stop, remove, wipe, transfer-leadership, add-voter]
-    require: $cluster.members | all(.mixed_up != true)
-    because: '`member_name` in the inventory is not the name in the configuration of Patroni'
-    evidence: '[$cluster.members[] | select(.mixed_up == true) | "\(.node) is \(.id)"] | join(", ")'
+  store:
+    on: [stop, remove, wipe, transfer-leadership, join]
+    require: $cluster.members | all(.store_lost != true or .name == $target.name and (.leads | not))
+    because: Patroni does not reach its store (etcd). Repair that first
+    evidence: '[$cluster.members[] | select(.store_lost == true) | .name] | join(", ")'
+  data_dir:
+    on: [remove, wipe, join]
+    require: $cluster.members | all(.wrong_data_dir == null)
+    because: '`data_dir` in the inventory is not the data directory of PostgreSQL'
+    evidence: '[$cluster.members[].wrong_data_dir | values] | join(", ")'
     overridable: false
-  leader:
-    on: [stop, remove, wipe]
-    require: $target.member.leader != true
-    because: 'it is the leader: move leadership away first (belay move-leader ${target})'
-  last_replica:
-    on: [stop, remove, wipe]
-    require: |
-      $effect == "restart" or $target.member.healthy != true
-      or ($after.members | any(.healthy and (.leader | not) and .name != $target.name))
-    because: no healthy replica would be left to take over
-    evidence: '[$cluster.members[] | "\(.name) is \(.health)"] | join(", ")'
-  short_of_replicas:
-    on: restart
-    severity: warning
-    require: $cluster.members | any(.healthy and (.leader | not) and .name != $target.name)
-    because: no other member can take over while ${target} restarts
-  heir:
-    on: transfer-leadership
-    require: $cluster.members | any(.healthy and .name != $target.name)
-    because: no healthy replica can take over
   paused:
-    on: [stop, remove, wipe, transfer-leadership, add-voter]
+    on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | any(.paused == true) | not
     because: 'Patroni is paused: it will not replace a dead leader, and a stopped Patroni leaves PostgreSQL running'
     evidence: '[$cluster.members[] | select(.paused == true) | .name] | join(", ")'
+  heir:
+    on: transfer-leadership
+    require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and .barred == null))
+    because: no healthy replica can take over
+    evidence: '[$cluster.members[] | select(.name != $target.name) | "\(.name) \(.barred // "is \(.health)")"] | join(", ")'
+  keep_an_heir:               # keep_a_replica does not know the tags
+    on: [remove, wipe]
+    require: |
+      [$cluster.members[] | select(.healthy and (.leads | not) and .name != $target.name)] as $others
+      | $target.member.healthy != true or $target.member.barred != null or $target.member.joining
+      or $others == [] or ($others | any(.barred == null))
+    because: the tags of the other replicas do not let them take over
+    evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"] | join(", ")'
+  short_of_replicas:
+    on: restart
+    severity: warning
+    require: $cluster.members | any(.healthy and (.leads | not) and .name != $target.name and .barred == null)
+    because: no other member can take over while ${target} restarts
+  synchronous:
+    on: [stop, remove, wipe]
+    require: |
+      $cluster.members | all((.synchronous_mode and .strict) | not) or $target.member.joining
+      or ($target.member | . == null or .health == "unhealthy" and .role != "sync_standby" and .role != "quorum_standby")
+      or any(.healthy and (.leads | not) and .name != $target.name and .can_be_synchronous != false)
+    because: with synchronous_mode_strict, writes would wait. No other replica can be synchronous
+  logical_slots:
+    on: transfer-leadership
+    require: $target.member | .leads != true or (.local_slots // []) == []
+    because: the next leader would not have the logical replication slots of ${target}. Add them to `slots` in the configuration of Patroni
+    evidence: $target.member.local_slots // [] | join(", ")

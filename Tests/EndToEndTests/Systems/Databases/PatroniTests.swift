@@ -97,7 +97,7 @@ extension EndToEndTests.Databases {
       let lab = try StandInLab.lab
       let belay = try lab.belay(variables: ["n1": #"{"member_name":"n2"}"#, "n2": #"{"member_name":"n1"}"#])
       let refused = try await belay.run("restart-node n2 --yes", exits: 4)
-      #expect(refused.says("is not the name in the configuration of Patroni"), "\(refused)")
+      #expect(refused.says("has another name or number than the inventory"), "\(refused)")
     }
 
     @Test(
@@ -159,8 +159,11 @@ extension EndToEndTests.Databases {
     )
     func recover() async throws {
       let lab = try StandInLab.lab
-      let belay = try lab.belay()
+      var belay = try lab.belay()
       try await belay.run("add-node n4 --yes", exits: 0)
+      let inventory = String(decoding: try readFile(lab.files.inventory, limit: 1 << 20), as: UTF8.self)
+      belay.inventory = try belay.scratch.write(
+        inventory.replacing("state: spare", with: "state: member", maxReplacements: 1), to: "four.yaml")
       let leader = try await lab.leader(belay)
       let left = ["n1", "n2", "n3"].filter { $0 != leader }
       func configure(_ json: String) async throws {
@@ -175,7 +178,7 @@ extension EndToEndTests.Databases {
       let (survivors, lost) = (left.joined(separator: ","), "\(leader),n4")
       _ = try await lab.whileWriting {
         let second = try await belay.run("plan recover \(survivors) \(lost)", exits: 4)
-        #expect(second.says("$before.leader is"), "\(second)")
+        #expect(second.says("needs no recovery"), "\(second)")
         try await Task.sleep(for: .seconds(10))
         for name in [leader, "n4"] { try await lab.fault(name, "stop-host") }
         let phrase = "go on without \(lost) and lose what only they have"
