@@ -10,12 +10,13 @@ RELEASE = -c release --static-swift-stdlib --disable-local-rpath -Xlinker -L$(ST
 STATIC = .build/static
 BELAY = .build/debug/belay
 
-.PHONY: help build release demo test test-all test-build soak fuzz lint format bench install install-files deb clean
+.PHONY: help build release demo test test-all test-hostile test-build soak fuzz lint format bench install install-files deb clean
 
 help:
 	@echo 'make demo      install what is missing, build, and show belay on a local etcd cluster'
 	@echo 'make test      install what is missing, build, and run all but the long tests'
 	@echo 'make test-all  the same with the long tests'
+	@echo 'make test-hostile  real databases in hostile situations, or CASES=SYSTEM[/CASE]'
 	@echo 'make build     a debug build            make release   a static release build'
 	@echo 'make lint      style and dependencies   make format    apply the style'
 	@echo 'make soak      the campaigns of the tests at their long size, or SUITES=NameCampaign'
@@ -51,6 +52,9 @@ test: test-build
 
 test-all: test-build
 	@scripts/run-tests all
+
+test-hostile: test-build
+	@Tests/Hostile/run $(CASES)
 
 test-build:
 	@scripts/install-dependencies build lab standins databases test deb

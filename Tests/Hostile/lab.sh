@@ -1,0 +1,70 @@
+# shellcheck shell=bash disable=SC2154 # `run` sets program, system and scratch
+# The words that a case is written in. Each one ends the case if it fails.
+
+fail() { echo "failed: $*"; exit 1; }
+
+# lab [MEMBERS [SPARES]]: starts the lab of this case. A system's file may name another lab in `lab_name`.
+lab() {
+  "$program" lab up --system "${lab_name:-$system}" --directory "$scratch/cluster" --members "${1:-3}" --spares "${2:-1}"
+  export BELAY_INVENTORY=$scratch/cluster/inventory.yaml BELAY_HOME=$scratch/home
+}
+
+lab_down() {
+  "$program" lab down --directory "$scratch/cluster" >/dev/null 2>&1 && rm -rf "$scratch"
+}
+
+# fault NODE stop-host|start-host|link-down|drop-from NODE|…
+fault() { "$program" lab fault --directory "$scratch/cluster" "$@"; }
+
+address() { jq -er --arg name "$1" '.nodes[] | select(.name == $name) | .address' "$scratch/cluster/lab.json"; }
+
+# on NODE COMMAND: as root and without SSH, so that it also works on a node that belay cannot reach.
+on() {
+  local group process
+  group=$(jq -r '.control_groups[0]' "$scratch/cluster/lab.json")/$1
+  for process in $(find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null); do
+    grep -Eqs '^NSpid:\s+[0-9]+\s+1$' "/proc/$process/status" || continue
+    timeout 300 nsenter --target "$process" --mount --uts --ipc --net --pid -- \
+      env -i -C / HOME=/root LANG=C.UTF-8 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2"
+    return
+  done
+  echo "$1 is switched off" >&2
+  return 1
+}
+
+# belay EXIT_CODES WORDS…, as in `belay 5,7 add-node n4 --yes`. Sets `code` and `said`.
+belay() {
+  local expected=$1
+  shift
+  echo "\$ belay $*"
+  code=0
+  said=$(timeout 900 "$program" "$@" 2>&1) || code=$?
+  echo "$said"
+  # A plan wraps its lines.
+  said=$(tr -s ' \n' ' ' <<<"$said")
+  case ,$expected, in *,$code,*) ;; *) fail "belay $* ended with $code, not with $expected" ;; esac
+}
+
+says() { grep -qF -- "$1" <<<"$said" || fail "belay did not say: $1"; }
+never_says() { ! grep -qF -- "$1" <<<"$said" || fail "belay said: $1"; }
+
+# eventually SECONDS COMMAND…
+eventually() {
+  local end=$((SECONDS + $1))
+  shift
+  until "$@"; do
+    [ $SECONDS -lt $end ] || fail "never true: $*"
+    sleep 1
+  done
+}
+
+# prints TEXT COMMAND…
+prints() {
+  local found
+  found=$("${@:2}") && [ "$found" = "$1" ] && return
+  echo "${*:2} printed \"$found\", not \"$1\""
+  return 1
+}
+
+# inventory_says NODE member|spare
+inventory_says() { sed -i -E "/^ +$1: /s/state: [a-z]+/state: $2/" "$BELAY_INVENTORY"; }

@@ -1,0 +1,127 @@
+# shellcheck shell=bash disable=SC2154 # the system's file sets its variables, and `belay` sets `code`
+# The situations that every system meets. `systems/SYSTEM.sh` adds cases of its own, and defines:
+#
+#   service               the unit of the database
+#   last_act              the last act of `replace-node` for a living member
+#   start SPARES          starts the lab; n1, n2 and n3 are members, and `spares` names the spare nodes
+#   write_data            writes data with the database's real features, and waits for the acknowledgement
+#   data_is_whole         succeeds if all that data can be read
+#   takes_writes          succeeds if the cluster acknowledges a write
+#   member_count          prints how many members serve, as the database says
+#   leader                prints the leader; in a system without one, any member
+#   follower              prints a member other than that one, with data on it
+#   hold_back NODE        keeps new data from this member while it runs; `let_go NODE` ends that
+#   break_questions NODE  makes belay's questions fail there, while the database works on
+#   lose_quorum           breaks the store below the database, or else the majority of its members
+#   recover_all           sets `words` to a `belay recover` that would start the cluster anew, with its phrase
+
+start() { lab 3 "$1" && spares=(n4 n5 n6); }
+
+members() { sed -nE 's/^ +(n[0-9]+): .*state: member.*/\1/p' "$BELAY_INVENTORY"; }
+
+# is_whole COUNT: this many members serve, the cluster takes writes, and no data is lost.
+is_whole() {
+  eventually 90 prints "$1" member_count
+  eventually 60 takes_writes
+  eventually 30 data_is_whole
+}
+
+case_member_down_with_data() {
+  start 1
+  local count node
+  count=$(member_count) node=$(follower)
+  write_data
+  on "$node" "systemctl stop $service"
+  eventually 60 takes_writes
+  belay 0,4 replace-node "$node" --with "${spares[0]}" --yes
+  # Only data that no other member has is a reason to refuse.
+  [ "$code" = 0 ] || { says "--confirm 'discard" && on "$node" "systemctl start $service"; }
+  is_whole "$count"
+}
+
+case_member_far_behind() {
+  start 0
+  local count first node
+  count=$(member_count) first=$(leader) node=$(follower)
+  hold_back "$node"
+  write_data
+  belay 0,4 restart-node "$first" --yes
+  let_go "$node"
+  is_whole "$count"
+}
+
+case_failing_question() {
+  start 0
+  local count node
+  count=$(member_count)
+  write_data
+  for node in $(members); do break_questions "$node"; done
+  belay 4,10 status
+  says 'could not check'
+  belay 10 diagnose lab
+  says 'could not check'
+  never_says critical
+  never_says 'Nothing found'
+  belay 4 remove-node n3 --yes
+  belay 4 restart-node n3 --yes
+  recover_all
+  belay 4 "${words[@]}" --yes
+  is_whole "$count"
+}
+
+case_ssh_down_while_it_runs() {
+  start 1
+  local count node
+  count=$(member_count) node=$(follower)
+  write_data
+  on "$node" 'systemctl stop ssh'
+  belay 4,10 status
+  says 'could not check'
+  belay 10 diagnose lab
+  never_says critical
+  belay 4 replace-node "$node" --with "${spares[0]}" --yes
+  belay 4 remove-node "$node" --yes
+  recover_all
+  belay 4 "${words[@]}" --yes
+  is_whole "$count"
+}
+
+case_no_quorum() {
+  start 1
+  write_data
+  lose_quorum
+  eventually 90 eval '! takes_writes'
+  belay 4 status
+  says 'not healthy'
+  belay 4 diagnose lab
+  says critical
+  belay 4 restart-node n1 --yes
+  belay 4 add-node "${spares[0]}" --yes
+}
+
+case_every_member_replaced() {
+  start "$(original_count)"
+  local count node next=0
+  count=$(member_count)
+  write_data
+  for node in $(members); do
+    belay 0 replace-node "$node" --with "${spares[next]}" --yes
+    inventory_says "$node" spare
+    inventory_says "${spares[next]}" member
+    next=$((next + 1))
+  done
+  belay 0 rolling-restart --yes
+  is_whole "$count"
+}
+
+original_count() { echo 3; }
+
+case_failure_in_the_last_step() {
+  start 1
+  local count node
+  count=$(member_count) node=$(follower)
+  write_data
+  belay 5,7 replace-node "$node" --with "${spares[0]}" --yes --rehearse-failure "$last_act:before"
+  is_whole "$count"
+  [ "$code" = 5 ] || { belay 0 resume last && is_whole "$count"; }
+}

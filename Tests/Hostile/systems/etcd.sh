@@ -1,0 +1,134 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh uses these names, and sets others
+lab_name=etcd-tls service=etcd last_act=living.aside
+
+# etcd NODE WORDS…: asks only the member on this node.
+etcd() {
+  local pki=/etc/etcd/pki
+  on "$1" "ETCDCTL_API=3 etcdctl --endpoints=https://$(address "$1"):2379 --cacert=$pki/ca.crt --cert=$pki/client.crt \
+    --key=$pki/client.key --dial-timeout=2s --command-timeout=3s ${login:-} ${*:2}"
+}
+running() { for node in n1 n2 n3 n4 n5 n6; do ! on "$node" 'systemctl is-active -q etcd' 2>/dev/null || echo "$node"; done; }
+any() {
+  local node
+  for node in $(running); do etcd "$node" "$@" 2>/dev/null && return; done
+  return 1
+}
+
+write_data() { for key in $(seq 20); do any put "data/$key" "$key" >/dev/null; done; }
+data_is_whole() { [ "$(any get --prefix --keys-only data/ | grep -c data/)" = 20 ]; }
+takes_writes() { any put probe 1 >/dev/null; }
+member_count() { for node in $(running); do etcd "$node" get probe >/dev/null 2>&1 && echo "$node"; done | wc -l; }
+voters() { any member list | grep -c ', false$'; }
+leader() { for node in $(running); do ! etcd "$node" endpoint status | grep -q ', true, false, ' || echo "$node"; done; }
+follower() { running | grep -vx "$(leader)" | tail -n 1; }
+hold_back() { for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+let_go() { fault "$1" accept-all; }
+break_questions() { sed -i 's|/client.key|/missing.key|' "$BELAY_INVENTORY"; }
+lose_quorum() { on n2 'systemctl stop etcd' && on n3 'systemctl stop etcd'; }
+recover_all() { words=(recover n1 'n2,n3' --confirm 'start anew from n1 and lose what only n2,n3 have'); }
+
+case_rollback_stops_at_the_line() {
+  start 1
+  write_data
+  belay 7 replace-node n2 --with n4 --yes --rehearse-failure living.quiet:before
+  says 'does not roll back across living.remove'
+  prints 3 voters
+  belay 0 locks lab
+  says free
+  belay 4 rollback last --yes
+  says "--confirm 'roll back across living.remove'"
+  belay 0 resume last
+  prints inactive on n2 'systemctl is-active etcd || true'
+  is_whole 3
+}
+
+case_failed_join_after_the_line() {
+  start 2
+  write_data
+  local dead
+  dead=$(follower)
+  on "$dead" 'systemctl stop etcd'
+  belay 7 replace-node "$dead" --with n4 --yes --rehearse-failure join.start:at
+  prints 2 eval 'any member list | wc -l'
+  belay 0 add-node n5 --yes
+  belay 0 resume "$(basename -s .jsonl "$(find "$BELAY_HOME/runs" -name '*.jsonl' | sort | head -n 1)")" --skip n4 --because 'n5 took its place'
+  prints 3 voters
+  is_whole 3
+}
+
+case_spare_that_cannot_start() {
+  start 1
+  local dead settings
+  dead=$(follower)
+  on "$dead" 'systemctl stop etcd'
+  on n4 'sed -i /ETCD_PEER_KEY_FILE/d /etc/default/etcd'
+  settings=$(on n4 'cat /etc/default/etcd')
+  belay 5 replace-node "$dead" --with n4 --yes
+  prints 3 voters
+  prints "$settings" on n4 'cat /etc/default/etcd'
+  on n4 'mkdir -p /etc/systemd/system/etcd.service.d && printf "[Service]\nEnvironmentFile=\n" > /etc/systemd/system/etcd.service.d/other.conf'
+  on n4 'systemctl daemon-reload'
+  belay 4 replace-node "$dead" --with n4 --yes
+  says 'does not read /etc/default/etcd'
+}
+
+case_wrong_data_directory() {
+  start 0
+  sed -i 's|vars: {"|vars: {"data_dir":"/var/lib/other","|' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes
+  says 'keeps its data in /var/lib/etcd/default'
+  prints 3 voters
+  belay 10 diagnose lab
+  says 'could not check disk'
+}
+
+case_values_in_the_inventory() {
+  start 0
+  for node in n1 n2 n3; do on "$node" "cp /etc/etcd/pki/client.crt /etc/etcd/pki/admin-$node.crt"; done
+  # shellcheck disable=SC2016 # belay expands it
+  sed -i 's|/client.crt|/admin-${name}.crt|' "$BELAY_INVENTORY"
+  belay 0 status
+}
+
+case_authentication() {
+  start 0
+  write_data
+  etcd n1 user add root:secret && etcd n1 user grant-role root root && etcd n1 auth enable
+  login='--user root:secret'
+  belay 0,10 diagnose lab
+  never_says critical
+  recover_all
+  belay 4 "${words[@]}" --yes
+  is_whole 3
+}
+
+case_alarm_blocks_writes() {
+  start 0
+  for node in n1 n2 n3; do on "$node" 'echo ETCD_QUOTA_BACKEND_BYTES=1 >> /etc/default/etcd && systemctl restart etcd'; done
+  eventually 30 eval '! takes_writes && any alarm list | grep -q NOSPACE'
+  belay 4 status
+  belay 4 diagnose lab
+  says 'critical alarm'
+  never_says 'restart etcd'
+}
+
+case_move_leader() {
+  start 0
+  local other
+  other=$(follower)
+  belay 4 move-leader "$other" --yes
+  says 'does not lead'
+  belay 0 move-leader --to "$other" --yes
+  says "new leader: $other"
+  prints "$other" leader
+}
+
+case_recover_while_a_majority_has_data() {
+  start 0
+  write_data
+  lose_quorum
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'still has its data'
+}

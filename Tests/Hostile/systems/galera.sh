@@ -1,0 +1,175 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+service=mariadb
+last_act=leave.stop
+config=/etc/mysql/mariadb.conf.d/60-galera.cnf
+
+# sql NODE TEXT: as a client, so that it also works when root has a password.
+sql() { on "$1" "timeout 10 mariadb -h $(address "$1") -uapp -plab -NBe \"$2\" lab"; }
+as_root() { on "$1" "mariadb -e \"$2\""; }
+wsrep() { sql "$1" "show status like 'wsrep_$2'" | cut -f 2; }
+
+serving() {
+  local node
+  for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do
+    [ "$(wsrep "$node" ready 2>/dev/null)" != ON ] || echo "$node"
+  done
+}
+
+leader() { echo n1; }
+follower() { echo n2; }
+write_data() { sql "${1:-n1}" 'insert into writes select seq from seq_1_to_100'; }
+takes_writes() { sql "$(serving | sed -n 1p)" 'replace into writes values (0)'; }
+
+data_is_whole() {
+  local node
+  for node in $(serving); do prints 100 sql "$node" 'select count(*) from writes where number > 0' || return; done
+}
+
+member_count() {
+  local node count
+  count=$(serving | wc -l)
+  for node in $(serving); do [ "$(wsrep "$node" cluster_size)" -ge "$count" ] || count='two clusters'; done
+  echo "$count"
+}
+
+hold_back() { on "$1" "systemd-run -u hold mariadb -e 'flush tables with read lock; do sleep(600)'" && eventually 20 prints 1 wsrep "$1" desync_count; }
+let_go() { as_root "$1" 'kill user root@localhost' || true; }
+
+break_questions() { as_root "$1" "set wsrep_on = off; alter user root@localhost identified by 'secret'"; }
+
+crash() { on "$1" 'systemctl kill -s KILL mariadb; systemctl stop mariadb'; }
+lose_quorum() { on n2 'systemctl kill -s STOP mariadb' && crash n3 && crash n2; }
+
+recover() { words=(recover "$@" --confirm "start from the newest of $1 and lose what only other nodes have"); }
+recover_all() { recover n1,n2,n3; }
+
+weigh() { as_root "$1" "set global wsrep_provider_options = 'pc.weight=$2'"; }
+
+# start_arbitrator NODE WEIGHT
+start_arbitrator() {
+  on "$1" "systemd-run -u arbitrator -p KillSignal=SIGINT garbd -g orders -a gcomm://$(address n1):4567 -o pc.weight=$2"
+  eventually 30 prints 3 wsrep n1 cluster_size
+}
+
+case_recover_beside_a_hidden_member() {
+  start 0
+  on n1 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  write_data n3
+  on n3 'systemctl stop ssh'
+  recover n1,n2
+  belay 4 "${words[@]}" --yes --set patience=20s
+  recover n1,n2 n3
+  belay 4 "${words[@]}" --yes
+  # The inventory does not know n3 either.
+  sed -i '/^ *n3: /d' "$BELAY_INVENTORY"
+  recover n1,n2
+  belay 4 "${words[@]}" --yes
+  prints n3 serving
+  is_whole 1
+}
+
+case_recover_with_lost_machines() {
+  start 0
+  write_data
+  on n2 'systemctl kill -s STOP mariadb'
+  on n3 'systemctl kill -s STOP mariadb'
+  crash n2 && crash n3
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 60 prints non-Primary wsrep n1 cluster_status
+  recover n1 n2,n3
+  belay 0 "${words[@]}" --yes
+  is_whole 1
+}
+
+case_recover_keeps_the_newest_data() {
+  start 0
+  on n1 'systemctl stop mariadb'
+  on n3 'systemctl stop mariadb'
+  write_data n2
+  crash n2
+  # With this address, n1 would start a cluster of its own.
+  on n1 "sed -i 's|gcomm://.*|gcomm://|' $config"
+  recover_all
+  belay 0 "${words[@]}" --yes
+  is_whole 3
+}
+
+case_one_member_has_all_weight() {
+  start 0
+  write_data
+  weigh n2 0
+  weigh n3 0
+  eventually 20 prints 1 wsrep n1 cluster_weight
+  belay 4 restart-node n1 --yes --set patience=25s
+  says weight
+  belay 4 remove-node n1 --yes
+  belay 0 restart-node n2 --yes
+  is_whole 3
+}
+
+case_arbitrator() {
+  lab 2 2
+  write_data
+  start_arbitrator n4 1
+  belay 0 diagnose lab
+  belay 0 rolling-restart --yes
+  belay 0 replace-node n2 --with n3 --yes
+  inventory_says n2 spare
+  inventory_says n3 member
+  is_whole 2
+  # The arbitrator has a vote, but no data.
+  on n3 'systemctl stop mariadb'
+  belay 4 restart-node n1 --yes --set patience=25s
+  is_whole 1
+}
+
+case_arbitrator_without_weight() {
+  lab 2 1
+  write_data
+  start_arbitrator n3 0
+  weigh n2 0
+  eventually 20 prints 1 wsrep n1 cluster_weight
+  belay 4 restart-node n1 --yes --set patience=25s
+  says arbitrator_weight
+  is_whole 2
+}
+
+case_stale_cluster_address() {
+  start 0
+  write_data
+  on n3 "sed -i 's|gcomm://.*|gcomm://192.0.2.1,$(address n3)|' $config"
+  belay 4 restart-node n3 --yes --set patience=25s
+  says wsrep_cluster_address
+  belay 4 diagnose lab
+  says wsrep_cluster_address
+  belay 0 run galera/write-addresses n3 --yes
+  belay 0 restart-node n3 --yes
+  is_whole 3
+}
+
+case_rollback_restores_cluster_address() {
+  start 1
+  local member spare
+  member=$(on n1 "cat $config") spare=$(on n4 "cat $config")
+  belay 5 add-node n4 --yes --rehearse-failure start:at
+  prints "$member" on n1 "cat $config"
+  prints "$spare" on n4 "cat $config"
+}
+
+case_features_and_settings() {
+  start 1
+  write_data
+  sed -i '/^ *n4: /s|vars: {}|vars: { data_dir: /srv/mysql }|' "$BELAY_INVENTORY"
+  belay 4 add-node n4 --yes
+  says /var/lib/mysql
+  sed -i 's|data_dir: /srv/mysql||' "$BELAY_INVENTORY"
+  sql n3 'create table notes (number int) engine = MyISAM; insert into notes values (1)'
+  belay 4 replace-node n3 --with n4 --yes
+  says lab/notes
+  as_root n2 "set global wsrep_provider_options = 'pc.ignore_sb=true'"
+  belay 4 restart-node n3 --yes
+  says pc.ignore_sb
+  is_whole 3
+}

@@ -1,0 +1,216 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+service=patroni
+last_act=leave.aside
+config=/etc/patroni/config.yml
+
+nodes() { jq -r '.nodes[].name' "$scratch/cluster/lab.json"; }
+sql() { on "$1" "timeout 20 runuser -u postgres -- psql -XAtqv ON_ERROR_STOP=1 -c \"$2\""; }
+
+leader() {
+  local node
+  for node in $(nodes); do
+    [ "$(sql "$node" 'select pg_is_in_recovery()' 2>/dev/null)" != f ] || { echo "$node" && return; }
+  done
+  return 1
+}
+
+followers() { members | grep -vx "$(leader)"; }
+follower() { followers | sed -n 1p; }
+member_count() { sql "$(leader)" "select count(*) + 1 from pg_stat_replication where state = 'streaming'"; }
+takes_writes() { local node && node=$(leader) && sql "$node" 'create table if not exists pings (); insert into pings default values'; }
+data_is_whole() { prints 30000 sql "$(leader)" 'select count(*) from orders'; }
+
+# It writes more than `max_lag`. The members report their positions every 2 seconds.
+write_data() { sql "$(leader)" "create table orders as select repeat('x', 800) from generate_series(1, 30000)" && sleep 6; }
+
+signal_receiver() { on "$1" "kill -$2 $(sql "$1" 'select pid from pg_stat_wal_receiver')"; }
+hold_back() { signal_receiver "$1" STOP; }
+let_go() { signal_receiver "$1" CONT; }
+
+break_questions() { on "$1" 'echo proxy = 127.0.0.1:1 > /root/.curlrc'; }
+lose_quorum() { on n2 'systemctl stop etcd' && on n3 'systemctl stop etcd'; }
+recover_all() { words=(recover 'n1,n3' n2 --confirm 'go on without n2 and lose what only they have'); }
+
+api() { on n1 "curl -fsS http://$(address n1):8008/$1"; }
+configure() { api "config -X PATCH -d '$1'"; }
+listed() { api cluster | jq -r ".members[] | select($1) | .name"; }
+set_variable() { sed -i "/^ *$1: /s|vars: {|vars: {$2, |" "$BELAY_INVENTORY"; }
+
+# tag NODE NAME VALUE
+tag() {
+  on "$1" "sed -i '/^tags:/d' $config; echo 'tags: { $2: $3 }' >> $config; systemctl reload patroni"
+  eventually 30 prints "$1" listed ".name == \"$1\" and .tags.$2 == $3"
+}
+
+case_store_without_quorum() {
+  start 0
+  lose_quorum
+  eventually 60 eval '! takes_writes'
+  # Patroni still answers with its old list of members.
+  sleep 20
+  belay 4 status
+  says 'not healthy'
+  belay 4 diagnose lab
+  says etcd
+  belay 2,4 plan move-leader n1
+}
+
+case_store_without_quorum_in_failsafe_mode() {
+  start 0
+  configure '{"failsafe_mode": true}'
+  eventually 30 eval 'api failsafe | grep n3'
+  local node
+  node=$(follower)
+  lose_quorum
+  sleep 35
+  takes_writes
+  belay 4 diagnose lab
+  says etcd
+  never_says 'writes fail'
+  belay 4 restart-node "$node" --yes
+  takes_writes
+}
+
+case_tls_with_a_password() {
+  start 0
+  local node first
+  on n1 "cd /srv/standin && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=lab -keyout api.key -out api.crt \
+    -addext subjectAltName=IP:$(address n1),IP:$(address n2),IP:$(address n3) 2>&1 && chmod 644 api.key"
+  for node in $(members); do
+    on "$node" "cp /srv/standin/api.* /etc/patroni && printf 'cacert = /etc/patroni/api.crt\nuser = admin:lab\n' > /etc/patroni/curl
+      sed -i '/^restapi:/a\  certfile: /etc/patroni/api.crt\n  keyfile: /etc/patroni/api.key\n  cafile: /etc/patroni/api.crt\n  authentication: { username: admin, password: lab }' $config
+      systemctl reload patroni"
+    set_variable "$node" 'scheme: https'
+  done
+  eventually 30 on n3 "curl -fsS -K /etc/patroni/curl https://$(address n3):8008/patroni"
+  belay 4,10 status
+  says 'SSL certificate problem'
+  for node in $(members); do set_variable "$node" 'curl_config: /etc/patroni/curl'; done
+  write_data
+  first=$(leader)
+  belay 0 diagnose lab
+  belay 0 remove-node "$first" --yes
+  is_whole 2
+}
+
+case_wrong_paths() {
+  start 1
+  local node
+  node=$(follower)
+  cp "$BELAY_INVENTORY" right.yaml
+  set_variable "$node" 'data_dir: /srv/none'
+  set_variable n4 'data_dir: /srv/none'
+  belay 4 remove-node "$node" --yes
+  says /srv/none
+  belay 4 diagnose lab
+  says data_dir
+  on "$node" 'systemctl stop patroni'
+  belay 4 remove-node "$node" --yes
+  says /srv/none
+  belay 4 add-node n4 --yes
+  says /srv/none
+  on "$node" 'systemctl start patroni'
+  eventually 60 prints 3 member_count
+  cp right.yaml "$BELAY_INVENTORY"
+  set_variable "$node" 'config_file: /etc/none.yml'
+  belay 4,10 status
+  says /etc/none.yml
+}
+
+case_successor_by_tags() {
+  start 0
+  local first others
+  first=$(leader)
+  mapfile -t others < <(followers)
+  tag "${others[1]}" failover_priority 5
+  belay 0 move-leader --yes
+  prints "${others[1]}" leader
+  belay 2,4 move-leader "$first" --yes
+  tag "$first" nofailover true
+  tag "${others[0]}" failover_priority 0
+  belay 4 move-leader --to "$first" --yes
+  says nofailover
+  belay 4 rolling-restart --yes
+  tag "${others[0]}" failover_priority 1
+  # The only other member that can take over must stay.
+  belay 4 remove-node "${others[0]}" --yes
+  on "$first" 'systemctl stop patroni'
+  belay 0 move-leader --to "${others[0]}" --yes
+  prints "${others[0]}" leader
+}
+
+case_successor_is_synchronous() {
+  start 0
+  local others
+  mapfile -t others < <(followers)
+  tag "${others[0]}" nosync true
+  configure '{"synchronous_mode": true, "synchronous_mode_strict": true}'
+  eventually 30 prints "${others[1]}" listed '.role == "sync_standby"'
+  write_data
+  # Writes would wait for it.
+  belay 4 restart-node "${others[1]}" --yes
+  says synchronous_mode_strict
+  belay 4 move-leader --to "${others[0]}" --yes
+  says synchronous
+  belay 0 move-leader --yes
+  prints "${others[1]}" leader
+  is_whole 3
+}
+
+case_successor_has_caught_up() {
+  start 0
+  local others
+  mapfile -t others < <(followers)
+  tag "${others[0]}" failover_priority 5
+  hold_back "${others[0]}"
+  sql "$(leader)" "create table some_more as select repeat('x', 800) from generate_series(1, 5000)"
+  belay 4 move-leader --to "${others[0]}" --yes
+  says maximum_lag_on_failover
+  belay 0 plan move-leader
+  says "new leader: ${others[1]}"
+}
+
+case_refusal_is_shown_once() {
+  start 0
+  local first node
+  first=$(leader)
+  for node in $(members); do
+    on "$node" "sed -i '/^restapi:/a\  authentication: { username: admin, password: lab }' $config; systemctl reload patroni"
+  done
+  sleep 4
+  SECONDS=0
+  belay 5 move-leader "$first" --yes
+  says 'no auth header received'
+  [ $SECONDS -lt 20 ] || fail 'belay repeated the request'
+  prints "$first" leader
+}
+
+case_logical_slot_on_the_leader() {
+  start 0
+  local first
+  first=$(leader)
+  configure '{"ignore_slots": [{"name": "billing"}], "postgresql": {"parameters": {"wal_level": "logical"}}}'
+  eventually 30 prints "$first" listed '.role == "leader" and .pending_restart'
+  on "$first" "curl -fsS -d {} http://$(address "$first"):8008/restart"
+  sql "$first" "select pg_create_logical_replication_slot('billing', 'pgoutput')"
+  eventually 60 prints 3 member_count
+  belay 4 move-leader "$first" --yes
+  says billing
+  prints "$first" leader
+}
+
+case_dead_machine_is_an_etcd_member() {
+  start 1
+  local node
+  node=$(follower)
+  write_data
+  fault "$node" stop-host
+  eventually 60 takes_writes
+  belay 7 replace-node "$node" --with n4 --yes
+  says 'is also a member of the etcd'
+  inventory_says "$node" spare
+  inventory_says n4 member
+  belay 4 diagnose lab
+  says "$(address "$node"):2379"
+  is_whole 3
+}

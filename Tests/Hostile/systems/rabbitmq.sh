@@ -1,0 +1,147 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh reads the variables, and `belay` sets `code`
+service=rabbitmq-server
+last_act=leave.aside
+
+# RabbitMQ declares no queue while a member hangs, so the queues exist before any fault.
+start() {
+  lab 3 "$1" && spares=(n4 n5 n6)
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"all\",\"ha-promote-on-shutdown\":\"always\"}'"
+  client n1 "[c.queue_declare(name, durable=True, arguments={'x-queue-type': kind}) for name, kind in
+    (('orders', 'quorum'), ('probe', 'quorum'), ('events', 'stream'), ('mirrored', 'classic'))]"
+}
+
+ctl='/usr/sbin/rabbitmqctl -q'
+
+# client NODE PYTHON: `c` is a channel with confirmations.
+client() {
+  on "$1" "timeout 20 python3 -u - <<'END'
+import os, pika
+c = pika.BlockingConnection(pika.ConnectionParameters('127.0.0.1')).channel()
+c.confirm_delivery()
+def publish(queue, count):
+    for number in range(count):
+        c.basic_publish('', queue, b'%d' % number, pika.BasicProperties(delivery_mode=2), mandatory=True)
+def count(queue, **arguments):
+    reader, seen = c.connection.channel(), set()
+    reader.basic_qos(prefetch_count=1000)
+    for _, _, body in reader.consume(queue, arguments=arguments, inactivity_timeout=3):
+        if body is None or seen.add(body) or len(seen) == 100:
+            break
+    return len(seen)
+$2
+# A clean end would reject the unread messages, and streams do not allow that.
+os._exit(0)
+END"
+}
+
+serving() {
+  local node
+  for node in n2 n1 n3 n4 n5 n6; do on $node 'nc -z 127.0.0.1 5672' 2>/dev/null && echo $node && return; done
+}
+
+write_data() { client n1 "[publish(queue, 100) for queue in ('orders', 'events', 'mirrored')]"; }
+data_is_whole() {
+  prints '100 100 100' client "$(serving)" "print(count('orders'), count('events', **{'x-stream-offset': 'first'}), count('mirrored'))"
+}
+takes_writes() { client "$(serving)" "publish('probe', 1)"; }
+member_count() { on "$(serving)" "$ctl eval 'length(rabbit_nodes:all_running()).'"; }
+leader() { echo n1; }
+follower() { echo n3; }
+copy_of_orders() { on "$2" "$ctl eval 'sys:$1(list_to_atom(\"%2F_orders\")).'"; }
+hold_back() { copy_of_orders suspend "$1"; }
+let_go() { copy_of_orders resume "$1"; }
+break_questions() { on "$1" 'ln -s /bin/false /usr/local/bin/erl_call && ln -s /bin/false /usr/local/bin/rabbitmqctl'; }
+lose_quorum() { on n3 "systemctl stop $service" && on n2 "systemctl stop $service"; }
+recover_all() { words=(recover n1 'n2,n3' --confirm 'go on with n1 alone and lose what only n2,n3 have'); }
+
+write_invoices() { client "$1" "c.queue_declare('invoices', durable=True); publish('invoices', 100)"; }
+has_invoices() { eventually 30 prints 100 client n1 "print(count('invoices'))"; }
+copies() { on "$(serving)" "$ctl -s list_queues name members" | grep "^$1" | grep -o 'n[0-9]' | sort | xargs; }
+
+case_queue_on_a_stopped_node() {
+  start 1
+  write_data
+  write_invoices n3
+  on n3 "systemctl stop $service"
+  belay 4 remove-node n3 --yes
+  says 'queue invoices'
+  on n3 "systemctl start $service"
+  has_invoices
+  client n3 "c.queue_declare('single', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1})"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'queue invoices'
+  on n3 "systemctl stop $service"
+  belay 4 remove-node n3 --yes
+  belay 0 remove-node n3 --yes --confirm "$(grep -o "confirm 'discard[^']*" <<<"$said" | head -n 1 | cut -d "'" -f 2)"
+  is_whole 2
+  prints 'events mirrored orders probe' eval "on n1 '$ctl -s list_queues name' | sort | xargs"
+}
+
+case_stream_follows_replacements() {
+  start 2
+  client n1 "c.queue_declare('empty', durable=True, arguments={'x-queue-type': 'stream'})"
+  write_data
+  belay 0 replace-node n1 --with n4 --yes
+  inventory_says n1 spare
+  inventory_says n4 member
+  # RabbitMQ adds no copy to a stream with a copy that is 10 s behind.
+  fault n2 stop-host
+  eventually 120 prints 2 eval "on n3 \"$ctl eval 'length(nodes()) + 1.'\""
+  client n3 "publish('events', 1)"
+  belay 7 replace-node n2 --with n5 --yes
+  is_whole 3
+  prints 'n3 n4 n5' copies events
+  prints 'n3 n4 n5' copies empty
+  prints 'n3 n4 n5' copies orders
+}
+
+case_rollback_of_a_node_with_a_queue() {
+  start 1
+  write_data
+  belay 0 add-node n4 --yes
+  write_invoices n4
+  belay 0,4,6 rollback last --yes
+  has_invoices
+  says 'queue invoices'
+  prints 'n1 n2 n3 n4' copies orders
+  client n4 "c.queue_delete('invoices')"
+  belay 0 rollback last --yes
+  is_whole 3
+  prints 'n1 n2 n3' copies events
+}
+
+case_mirrors_in_a_rolling_restart() {
+  start 0
+  client n1 "c.queue_declare('empty', durable=True, arguments={'x-queue-type': 'stream'})"
+  write_data
+  belay 0 rolling-restart --yes
+  is_whole 3
+  # The master is the only copy with the messages.
+  on n1 "$ctl set_policy late ^late '{\"ha-mode\":\"exactly\",\"ha-params\":1}'"
+  client n1 "c.queue_declare('late', durable=True); publish('late', 100)"
+  on n1 "$ctl set_policy late ^late '{\"ha-mode\":\"all\",\"ha-promote-on-shutdown\":\"always\"}'"
+  belay 4 restart-node n1 --yes
+  says 'queue late'
+  prints 100 client n1 "print(count('late'))"
+}
+
+case_wrong_data_dir() {
+  start 0
+  sed -i 's|^    vars: {}|    vars: { data_dir: /srv/rabbitmq }|' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes
+  says /var/lib/rabbitmq/mnesia
+  prints 3 member_count
+}
+
+case_recover_needs_the_function_of_the_vendor() {
+  start 0
+  client n1 "c.queue_delete('events')"
+  client n1 "publish('mirrored', 100)"
+  lose_quorum
+  on n2 'rm -r /var/lib/rabbitmq/mnesia'
+  on n3 'rm -r /var/lib/rabbitmq/mnesia'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says force_shrink_member_to_current_member
+  prints 'n1 n2 n3' eval "on n1 \"$ctl eval 'mnesia:system_info(db_nodes).'\" | grep -o 'n[0-9]' | sort | xargs"
+}

@@ -1,0 +1,128 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh reads and sets these variables
+# Redis Cluster with the shards n1 and n4, n2 and n5, n3 and n6.
+service=redis-server
+last_act=leave.aside
+
+start() { lab 6 "$1" && spares=(n7 n8 n9 n10 n11 n12); }
+original_count() { echo 6; }
+
+redis() { on "$1" "${login-REDISCLI_AUTH=lab} timeout 60 redis-cli -e -c ${*:2}" | tr -d '\r'; return "${PIPESTATUS[0]}"; }
+role() { redis "$1" role | sed -n 1p; }
+knows_a_replica() { redis "$1" cluster nodes | grep -F "$(address "$2"):" | grep slave; }
+serving() {
+  local node
+  for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do
+    redis "$node" cluster info 2>/dev/null | grep -qx cluster_state:ok && echo "$node" && return
+  done
+  return 1
+}
+
+leader() { echo n1; }
+follower() { echo n4; }
+member_count() { redis "$(serving)" cluster nodes | grep -v fail | grep -cw connected; }
+# The keys b, c and a are in one shard each.
+write_data() { local key && for key in b c a; do prints 1000 redis n1 "sadd $key $(seq -s ' ' 1000)" || return; done; }
+data_is_whole() { local key && for key in b c a; do prints 1000 redis "$(serving)" scard "$key" || return; done; }
+takes_writes() { local node && node=$(serving) && prints OK redis "$node" set '{b}probe' 1; }
+hold_back() { redis "$1" config set masterauth outdated && redis "$1" client kill type master; }
+let_go() { redis "$1" config set masterauth lab; }
+break_questions() { on "$1" 'echo requirepass outdated >> /etc/redis/redis.conf'; }
+lose_quorum() { local node && for node in n4 n5 n1 n2; do on "$node" 'systemctl stop redis-server'; done; }
+recover_all() { words=(recover 'n2,n3,n5,n6' 'n1,n4' --set empty_slots=16384 --confirm 'go on without n1,n4 and lose what only they have'); }
+
+# n2 runs out of memory while it takes slot 0, which has the keys {06S}….
+stop_a_reshard_half_way() {
+  local used
+  redis n1 "eval 'for i = 1, 20000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 200)) end' 1 '{06S}'"
+  used=$(redis n2 info memory | sed -n 's/^used_memory://p')
+  redis n2 config set maxmemory $((used + 1200000))
+  belay "$1" reshard n1 n2 --set slots=1 --yes
+  redis n2 config set maxmemory 0
+  [ "$(redis n2 cluster countkeysinslot 0)" -gt 0 ]
+}
+
+case_reshard_stops_half_way() {
+  lab 3 0
+  stop_a_reshard_half_way 6
+  says OOM
+  says '--cluster fix'
+  never_says 'as it was before'
+}
+
+case_move_leader_with_a_half_moved_slot() {
+  lab 5 0
+  stop_a_reshard_half_way 5,6
+  belay 4 move-leader n1 --yes
+  says 'half moved'
+  belay 4 move-leader n2 --yes
+  prints master role n1
+  prints master role n2
+}
+
+case_rollback_of_a_join_that_leads() {
+  lab 3 1
+  write_data
+  belay 0 add-node n4 --set beside=n2 --yes
+  redis n4 cluster failover
+  local node
+  for node in n1 n2 n3 n4; do eventually 30 knows_a_replica "$node" n2; done
+  eventually 30 eval 'redis n2 info replication | grep link_status:up'
+  belay 4,6 rollback last --yes
+  never_says "forget my master"
+  for node in n1 n2 n3; do redis "$node" cluster nodes | grep -F "$(address n4):"; done
+  is_whole 4
+}
+
+case_master_without_a_replica() {
+  lab 3 1
+  write_data
+  belay 4 remove-node n2 --yes
+  belay 0 replace-node n2 --with n4 --yes
+  prints master role n4
+  is_whole 3
+}
+
+case_move_to_a_named_replica() {
+  lab 7 0
+  write_data
+  belay 4 move-leader n1 --to n5 --yes
+  belay 2,3,4 move-leader n4 --yes
+  belay 0 move-leader n1 --to n7 --yes
+  prints master role n7
+  is_whole 7
+}
+
+case_reshard_without_a_password() {
+  lab 3 0
+  write_data
+  local node
+  for node in n1 n2 n3; do
+    redis "$node" "config set requirepass ''"
+    on "$node" "sed -i '/^requirepass/d' /etc/redis/redis.conf"
+    login='' redis "$node" config set protected-mode no
+  done
+  local login=''
+  redis n1 set '{06S}' moved
+  belay 4 reshard n1 n2 --set slots=6000 --yes
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  prints 1 redis n2 cluster countkeysinslot 0
+  is_whole 3
+}
+
+case_wrong_data_dir() {
+  lab 4 0
+  sed -i -E '/^ +n4: /s|vars: \{\}|vars: { data_dir: /srv }|' "$BELAY_INVENTORY"
+  belay 4 remove-node n4 --yes
+  says 'Set data_dir'
+  prints 4 member_count
+}
+
+case_two_dead_replicas() {
+  start 0
+  write_data
+  on n4 'systemctl stop redis-server'
+  on n5 'systemctl stop redis-server'
+  eventually 30 prints 4 member_count
+  belay 0 remove-node n4 --yes
+  is_whole 4
+}

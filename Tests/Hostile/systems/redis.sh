@@ -1,0 +1,181 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh reads and sets these variables
+# Redis with Sentinel. The sentinels call the master `orders`.
+service=redis-server
+last_act=leave.forget
+
+redis() { on "$1" "REDISCLI_AUTH=lab timeout 20 /usr/bin/redis-cli -e ${*:2}" | tr -d '\r'; return "${PIPESTATUS[0]}"; }
+sentinel() { on "$1" "${sentinel_login:-} redis-cli -e -p 26379 sentinel ${*:2}"; }
+nodes() { jq -r '.nodes[].name' "$scratch/cluster/lab.json"; }
+role() { redis "$1" role 2>/dev/null | sed -n 1p; }
+watched() { sentinel "$1" master "$2" | grep -A 1 -x "$3" | sed -n 2p; }
+
+leader() {
+  local node
+  for node in $(nodes); do [ "$(role "$node")" != master ] || { echo "$node" && return; }; done
+  return 1
+}
+follower() { members | grep -vx "$(leader)" | sed -n 1p; }
+member_count() { echo $(($(redis "$(leader)" info replication | grep -c state=online) + 1)); }
+write_data() { redis "$(leader)" "sadd orders $(seq -s ' ' 1000)" && sleep 1; }
+data_is_whole() { prints 1000 redis "$(leader)" scard orders; }
+takes_writes() { local node && node=$(leader) && redis "$node" set probe 1; }
+hold_back() { redis "$1" config set masterauth outdated && redis "$1" client kill type master; }
+let_go() { redis "$1" config set masterauth lab; }
+break_questions() { on "$1" 'echo requirepass outdated >> /etc/redis/redis.conf'; }
+lose_quorum() { on n2 'systemctl stop redis-sentinel redis-server' && on n1 'systemctl stop redis-sentinel redis-server'; }
+recover_words() { words=(recover "$1" "$2" --confirm "go on without $2 and lose what only they have"); }
+recover_all() { recover_words n3 n1,n2; }
+
+sees_priority() { sentinel "$1" replicas orders | grep -A 1 -x slave-priority | grep -qx "$2"; }
+
+case_replica_cut_off() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 30000; done
+  redis n3 config set replica-priority 0
+  eventually 20 sees_priority n1 0
+  hold_back n2
+  write_data
+  belay 4 restart-node n1 --yes
+  belay 4 remove-node n1 --yes
+  # Now a healthy replica could take over, but Sentinel prefers the other one.
+  redis n3 config set replica-priority 200
+  belay 4 move-leader n1 --yes
+  says 'does not follow the master'
+  prints n1 leader
+  let_go n2
+  is_whole 3
+}
+
+# Its link is up, but it applies no writes.
+case_replica_stalled() {
+  start 0
+  redis n2 config set replica-priority 10
+  redis n2 client pause 600000 write
+  write_data
+  belay 4,5 move-leader n1 --yes
+  redis n2 client unpause
+  is_whole 3
+}
+
+case_move_to_a_named_replica() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 30000; done
+  redis n2 config set replica-priority 1
+  write_data
+  belay 0 move-leader --to n3 --yes
+  prints n3 leader
+  prints $'replica-priority\n1' redis n2 config get replica-priority
+  prints $'replica-priority\n100' redis n3 config get replica-priority
+  on n3 '! grep -x "replica-priority 1" /etc/redis/redis.conf'
+  belay 2,3,4 move-leader n1 --yes
+  redis n1 config set replica-priority 0
+  belay 4 move-leader --to n1 --yes
+  belay 0 move-leader --yes
+  prints n2 leader
+  is_whole 3
+}
+
+# recover_from_four QUORUM: n3 has the best priority, and only n4 has the data.
+recover_from_four() {
+  lab 4 0
+  local node
+  for node in n1 n2 n3 n4; do sentinel "$node" set orders quorum "$1"; done
+  redis n3 config set replica-priority 10
+  eventually 20 sees_priority n4 10
+  hold_back n3
+  write_data
+  fault n2 stop-host
+  fault n1 stop-host
+  let_go n3
+  recover_words n4,n3 n1,n2
+  belay 0 "${words[@]}" --yes
+  prints n4 leader
+  prints $'replica-priority\n10' redis n3 config get replica-priority
+  is_whole 2
+}
+case_recover_keeps_the_newest() { recover_from_four 3; }
+case_recover_during_elections() { recover_from_four 2; }
+
+case_second_master() {
+  start 2
+  local node
+  on n3 'redis-server --port 6380 --requirepass other --dir /tmp --daemonize yes'
+  for node in n1 n2 n3; do
+    sentinel "$node" monitor sessions "$(address n3)" 6380 2
+    sentinel "$node" set sessions auth-pass other down-after-milliseconds 20000
+  done
+  for node in n1 n2 n3; do eventually 30 prints 2 watched "$node" sessions num-other-sentinels; done
+  belay 4 replace-node n2 --with n4 --yes
+  says 'sentinel auth-pass sessions'
+  for node in n4 n5; do on "$node" 'echo sentinel auth-pass sessions other >> /etc/redis/sentinel.conf'; done
+  belay 0 replace-node n2 --with n4 --yes
+  inventory_says n2 spare && inventory_says n4 member
+  belay 0 replace-node n1 --with n5 --yes
+  inventory_says n1 spare && inventory_says n5 member
+  for node in n3 n4 n5; do
+    sentinel "$node" ckquorum sessions
+    prints 2 watched "$node" sessions num-other-sentinels
+    prints 20000 watched "$node" sessions down-after-milliseconds
+    sentinel "$node" set sessions quorum 3
+  done
+  belay 4 remove-node n4 --yes
+  says 'sessions: 3 sentinels, quorum 3'
+}
+
+case_passwords() {
+  start 1
+  local node sentinel_login="REDISCLI_AUTH='a b\"c'"
+  for node in n1 n2 n3 n4; do
+    on "$node" "cd /etc/redis && sed -i '/^requirepass/d' redis.conf && echo \"requirepass 'lab'\" > login.conf &&
+      echo 'include /etc/redis/login*.conf' >> redis.conf && printf '%s\n' 'requirepass \"a b\\\"c\"' >> sentinel.conf &&
+      systemctl try-restart redis-sentinel"
+  done
+  for node in n1 n2 n3; do eventually 30 sentinel "$node" ckquorum orders; done
+  write_data
+  belay 0 replace-node n1 --with n4 --yes
+  is_whole 3
+  sed -i 's/"master":"orders"/"master":"mymaster"/' "$BELAY_INVENTORY"
+  belay 4,10 status
+  says 'does not watch mymaster'
+}
+
+case_node_without_a_sentinel() {
+  lab 4 0
+  local node
+  on n1 'systemctl disable --now redis-sentinel && rm /etc/redis/sentinel.conf'
+  for node in n2 n3 n4; do
+    sentinel "$node" reset orders
+    eventually 30 prints 3 watched "$node" orders num-slaves
+  done
+  write_data
+  belay 0 status
+  belay 0 restart-node n1 --yes
+  belay 0 remove-node n1 --yes
+  is_whole 3
+}
+
+case_dead_node_returns() {
+  start 1
+  local node
+  fault n3 stop-host
+  belay 7 replace-node n3 --with n4 --yes
+  fault n3 start-host
+  eventually 60 prints 3 watched n1 orders num-other-sentinels
+  belay 0 resume last
+  for node in n1 n2 n4; do prints 2 watched "$node" orders num-other-sentinels; done
+}
+
+case_settings_that_matter() {
+  start 1
+  redis n1 config set min-replicas-to-write 2
+  belay 4 restart-node n2 --yes
+  says min-replicas-to-write
+  on n4 'echo dir /srv >> /etc/redis/redis.conf'
+  belay 4 add-node n4 --yes
+  says 'Set data_dir'
+  on n2 'systemctl stop redis-server'
+  belay 4 status
+  says 'refuses writes'
+}

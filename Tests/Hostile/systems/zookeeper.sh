@@ -1,0 +1,167 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh reads the variables, and `belay` sets `said`
+service=zookeeper
+last_act=leave.aside
+config=/etc/zookeeper/conf/zoo.cfg
+
+mode() { on "$1" 'printf srvr | nc -w 2 127.0.0.1 2181' 2>/dev/null | sed -n 's/^Mode: //p'; }
+# in_mode PATTERN: the nodes whose mode matches.
+in_mode() { for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do [[ ! $(mode "$node") =~ $1 ]] || echo "$node"; done; }
+leader() { in_mode leader; }
+follower() { in_mode follower | tail -n 1; }
+
+# client PYTHON: `z` is a session with the leader.
+client() {
+  local node
+  node=$(leader) && [ -n "$node" ] || return
+  on "$node" "timeout 20 python3 - <<'END'
+from kazoo.client import KazooClient
+z = KazooClient('127.0.0.1:2181')
+z.start(timeout=5)
+$1
+z.stop()
+END"
+}
+
+write_data() { client "[z.create('/orders/%d' % number, makepath=True) for number in range(100)]"; }
+data_is_whole() { prints 100 client "print(len(z.get_children('/orders')))"; }
+takes_writes() { client "z.create('/probe', sequence=True)"; }
+servers() { client "print(z.get('/zookeeper/config')[0].decode())" | sed -nE 's/^server\.([0-9]+)=.*:(participant|observer).*/n\1 \2/p' | sort; }
+# A removed server serves until it is stopped.
+member_count() { servers | grep -cFf <(in_mode . && echo none); }
+
+hold_back() { for node in $(members); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+let_go() { fault "$1" accept-all; }
+# The default of ZooKeeper. `restart_with` keeps the majority.
+break_questions() { restart_with "$1" "sed -i /^4lw/d $config"; }
+lose_quorum() { on n3 "systemctl stop $service" && on n2 "systemctl stop $service"; }
+recover_words() { words=(recover "$1" "$2" --confirm "start anew from $1 and lose what only $2 have"); }
+recover_all() { recover_words n1 n2,n3; }
+
+serves() { [ -n "$(mode "$1")" ]; }
+restart_with() { on "$1" "$2 && systemctl restart $service" && eventually 60 serves "$1"; }
+
+# reboot_with COMMAND: runs it on all nodes while the members are stopped.
+reboot_with() {
+  local node
+  for node in $(members); do on "$node" "systemctl stop $service"; done
+  for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do on "$node" "$1"; done
+  for node in $(members); do on "$node" "systemctl start $service"; done
+  for node in $(members); do eventually 60 serves "$node"; done
+}
+
+case_whitelist() {
+  start 0
+  break_questions n2
+  belay 4,10 status
+  says 4lw.commands.whitelist
+}
+
+case_static_configuration() {
+  start 1
+  reboot_with "sed -i -e /^reconfigEnabled/d -e /^dynamicConfigFile/d $config && { [ ! -e $config.dynamic ] || cat $config.dynamic >> $config; }"
+  belay 4 plan remove-node n3
+  says reconfigEnabled
+  belay 4 plan add-node n4
+  says reconfigEnabled
+  belay 0 restart-node n3 --yes
+  eventually 60 prints 3 eval 'in_mode . | wc -l'
+}
+
+case_superuser() {
+  start 1
+  local digest
+  digest=$(printf super:secret | openssl dgst -sha1 -binary | base64)
+  reboot_with "sed -i /^skipACL/d $config && echo DigestAuthenticationProvider.superDigest=super:$digest >> $config && echo super:secret > /root/login"
+  belay 4 plan remove-node n3
+  says login_file
+  belay 4 plan add-node n4
+  says login_file
+  sed -i 's|^    vars: {}|    vars: { login_file: /root/login }|' "$BELAY_INVENTORY"
+  belay 0 replace-node n3 --with n4 --yes
+  never_says secret
+  prints 'n1 participant n2 participant n4 participant' eval 'servers | xargs'
+}
+
+case_log_directory() {
+  start 0
+  reboot_with "echo dataLogDir=/var/lib/zklog >> $config && install -d -o zookeeper /var/lib/zklog /var/lib/zklog/version-2 &&
+    find /var/lib/zookeeper -name 'log.*' -exec mv {} /var/lib/zklog/version-2 ';'"
+  write_data
+  sed -i 's|^    vars: {}|    vars: { data_dir: /srv }|' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes
+  says /var/lib/zookeeper
+  sed -i 's|^    vars: { data_dir.*|    vars: {}|' "$BELAY_INVENTORY"
+  belay 0 remove-node n3 --yes
+  on n3 'test ! -e /var/lib/zklog/version-2 && test ! -e /var/lib/zookeeper/version-2'
+  inventory_says n3 spare
+  belay 0 add-node n3 --yes
+  is_whole 3
+}
+
+# n1 alone is a majority.
+case_weights() {
+  start 0
+  reboot_with "printf '%s\n' '' group.1=1:2:3 weight.1=3 weight.2=1 weight.3=1 >> \$(sed -n 's/^dynamicConfigFile=//p' $config)"
+  belay 4 restart-node n1 --yes
+  says weight
+  belay 4 remove-node n1 --yes
+  takes_writes
+}
+
+case_two_dead_of_five() {
+  lab 5 0
+  write_data
+  on n1 "systemctl stop $service"
+  on n2 "systemctl stop $service"
+  eventually 60 takes_writes
+  belay 4 restart-node n3 --yes
+  belay 0 remove-node n1 --yes
+  belay 0 remove-node n2 --yes
+  is_whole 3
+  prints 3 eval 'servers | wc -l'
+}
+
+case_observers() {
+  start 2
+  write_data
+  belay 0 add-node n4 --set role=observer --yes
+  inventory_says n4 member
+  belay 0 diagnose lab
+  belay 0 replace-node n4 --with n5 --yes
+  inventory_says n4 spare
+  inventory_says n5 member
+  belay 0 replace-node n3 --with n4 --yes
+  inventory_says n3 spare
+  inventory_says n4 member
+  prints 'n1 participant n2 participant n4 participant n5 observer' eval 'servers | xargs'
+  belay 0 rolling-restart --yes
+  # Three of four members run, but only two of three voters.
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  belay 4 restart-node n2 --yes --override one_at_a_time --because test
+  belay 4 remove-node n2 --yes
+  is_whole 3
+}
+
+# Three of five members have data, but only one voter has. The observer n5 has the newest data.
+case_recover_with_observers() {
+  start 2
+  belay 0 add-node n4 --set role=observer --yes
+  inventory_says n4 member
+  belay 0 add-node n5 --set role=observer --yes
+  inventory_says n5 member
+  on n4 "systemctl stop $service"
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  write_data
+  eventually 30 on n5 "/usr/share/zookeeper/bin/zkCli.sh -server 127.0.0.1:2181 stat /orders/99"
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 60 eval '! serves n5'
+  recover_words n1 n2,n3,n4,n5
+  belay 4 "${words[@]}" --yes
+  says 'n5 has newer data than n1'
+  recover_words n5 n1,n2,n3,n4
+  belay 7 "${words[@]}" --yes
+  is_whole 1
+}
