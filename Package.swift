@@ -68,7 +68,7 @@ let package = Package(
       "NodeScripts", ["Model"],
       texts: [
         "checkup", "file", "limit", "lock", "measured", "move", "path", "port", "receipt", "record",
-        "service", "state", "user", "wipe",
+        "service", "state", "unused", "user", "wipe",
       ].map { "\($0).sh" }),
     module("Acts", ["Model", "Expressions", "Hashing", "YAML", "Editing", "NodeScripts"]),
     module("Lint", ["Model", "Expressions", "YAML", "Acts"]),

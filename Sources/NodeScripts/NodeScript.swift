@@ -33,6 +33,7 @@ package struct NodeScript: Sendable {
       case ". ./measured.sh": lines(PackageResources.measured_sh)
       case ". ./record.sh": lines(PackageResources.record_sh)
       case ". ./state.sh": lines(PackageResources.state_sh)
+      case ". ./unused.sh": lines(PackageResources.unused_sh)
       default: line.drop { $0 == " " }.hasPrefix("#") ? [] : [line]
       }
     }

@@ -7,6 +7,7 @@
 set -eu
 p=$2 aside=$3 since=$4
 . ./measured.sh
+. ./unused.sh
 refuse() { echo "$1" >&2; exit 1; }
 there() { [ -e "$1" ] || [ -L "$1" ]; }
 mounted() { [ -d "$p" ] && mountpoint -q "$p" 2>/dev/null; }
@@ -15,6 +16,7 @@ if [ "$1" = act ]; then
   [ ! -L "$p" ] || refuse "$p is a symbolic link, and is not moved"
   ! there "$aside" || refuse "$aside is there already"
   [ -e "$p" ] || { [ "$5" = ok ] || refuse "$p is not there"; echo "not needed: $p is not there"; exit 0; }
+  unused "$p"
   if mounted; then
     rm -rf -- "$aside.part"
     # The copy may be on a smaller disk, such as the system's.

@@ -7,6 +7,7 @@ set -eu
 umask 077
 p=$2 u=$3 keep=$4 tar=$4/belay-$5-$6.tar
 . ./measured.sh
+. ./unused.sh
 refuse() { echo "$1" >&2; exit 1; }
 idle() {
   case $(systemctl show -p LoadState -p ActiveState -- "$u") in
@@ -19,6 +20,7 @@ check() {
   [ "$(realpath "$p")" = "$p" ] || refuse "$p is or leads through a symbolic link"
   [ -d "$p" ] || refuse "$p is not a directory"
   idle
+  unused "$p"
 }
 empty() {
   # shellcheck disable=SC2035 # `--` stands before them

@@ -22,7 +22,13 @@ extension Plan {
       {
         seen.members[position].health = .unknown
       }
-      let phrases = seen.phrases(for: effect)
+      var phrases = seen.phrases(for: effect)
+      // A node that the cluster no longer lists may still serve clients.
+      if effect.kind.givesUpAMember, observed.member(of: effect.node) == nil,
+        before?.unchecked.contains(where: { $0.node == effect.node }) == true
+      {
+        phrases.append(effect.node.lostPhrase)
+      }
       if !phrases.isEmpty { steps[index].danger = (step.danger ?? []) + phrases }
       let verdict = membership.judge(effect.kind, on: effect.node, learnerCaughtUp: true)
       if let verdict, verdict.decision != .allow {

@@ -40,7 +40,7 @@ struct PaperCluster {
         record: records[name] ?? [:])
     }
     var seen = agree(
-      (voters + learners).map { name in
+      (voters + learners + missing.filter(unreachable.contains)).map { name in
         if unreachable.contains(name) {
           return NodeReport(node: NodeName(name), answer: .unreachable(why: "no route", help: nil))
         }

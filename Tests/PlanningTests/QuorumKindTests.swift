@@ -109,6 +109,8 @@ import Testing
     let steps = Self.act("stop", "n3") + Self.act("remove", "n3")
     #expect(try PaperCluster(down: ["n3"]).plan(steps).dangerPhrases == [])
     #expect(try PaperCluster(unreachable: ["n3"]).plan(steps).dangerPhrases == ["n3 is lost"])
+    let unlisted = PaperCluster(voters: ["n1", "n2"], unreachable: ["n3"], missing: ["n3"])
+    #expect(try unlisted.plan(Self.act("remove", "n3")).dangerPhrases == ["n3 is lost"])
   }
 
   @Test("guarantee 6: a plan whose rollback leaves the cluster worse off than a stop is refused")

@@ -156,6 +156,11 @@ extension Plan {
   }
 }
 
+extension NodeName {
+  /// What the operator types to give up a node whose state is unknown.
+  var lostPhrase: String { "\(self) is lost" }
+}
+
 extension Membership {
   /// One sentence for each member whose health is unknown.
   var uncheckedTexts: [String] {
@@ -169,7 +174,7 @@ extension Membership {
     guard effect.kind.givesUpAMember, let target = member(of: effect.node), !target.isJoining else {
       return []
     }
-    let lost = target.health == .unknown ? "\(effect.node) is lost" : nil
+    let lost = target.health == .unknown ? effect.node.lostPhrase : nil
     return [lost, groups?.loss(by: effect, on: self)?.phrase].compactMap(\.self)
   }
 }

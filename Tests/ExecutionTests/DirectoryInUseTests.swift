@@ -1,0 +1,22 @@
+import Model
+import NodeScripts
+import Platform
+import TestSupport
+import Testing
+
+/// A database can outlive its unit. Its data is then neither moved nor wiped.
+@Suite struct DirectoryInUseTests {
+  @Test(arguments: [
+    NodeScript.move.command(["act", "data", "data.aside", "since", "ok"]),
+    NodeScript.wipe.command(["act"]) + #" "$(pwd -P)/data" db "" run task"#,
+  ])
+  func anOpenFileStopsTheAct(command: String) async throws {
+    let machine = try LocalShell()
+    try machine.installSystemd()
+    try await machine.unit("db", active: "inactive", enabled: "enabled")
+    let refused = try await machine.run("mkdir data; echo x > data/x; exec 3< data/x; \(command)")
+    #expect(refused.stderr.text.contains("has files open in"), "\(refused)")
+    #expect(try await machine.run("cat data/x").stdout.text == "x\n")
+    #expect(try await machine.run("\(command); ls data/x").stdout.text.isEmpty)
+  }
+}
