@@ -90,6 +90,7 @@ extension Command {
     return try await workspace.closingAfter {
       try await workspace.holdingNodes(again: replay) { hold in
         try await workspace.refuseReplacedNodes(of: replay.machine, besides: skipped)
+        try await workspace.refuseNeedlessRecovery(of: replay.machine, run: hold.run)
         if replay.machine.reopening == nil { try store.refuseOutage() }
         let approvals = try Approvals(arguments, plan, session)
         let confirmed = try session.confirmDanger(replay.machine.unconfirmed, arguments)

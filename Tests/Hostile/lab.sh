@@ -45,6 +45,17 @@ belay() {
   case ,$expected, in *,$code,*) ;; *) fail "belay $* ended with $code, not with $expected" ;; esac
 }
 
+# killed_after PATTERN WORDS…: kills belay as soon as it prints a line that matches.
+killed_after() {
+  local pattern=$1 process
+  shift
+  "$program" "$@" >"$scratch/killed" 2>&1 &
+  process=$!
+  timeout 300 grep -q -- "$pattern" <(tail -n +1 -f --pid=$process "$scratch/killed") || fail "belay did not say: $pattern"
+  kill -9 $process
+  wait $process || true
+}
+
 says() { grep -qF -- "$1" <<<"$said" || fail "belay did not say: $1"; }
 never_says() { ! grep -qF -- "$1" <<<"$said" || fail "belay said: $1"; }
 

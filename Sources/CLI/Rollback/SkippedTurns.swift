@@ -27,6 +27,19 @@ extension Arguments {
 }
 
 extension Workspace {
+  /// `resume` does not repeat the checks of a run. A recovery must not go on against a cluster that works again.
+  func refuseNeedlessRecovery(of machine: RunMachine, run: RunID) async throws {
+    guard machine.phase == .forward, machine.reopening == nil, machine.firstFinalAct == nil,
+      machine.plan.steps.contains(where: { $0.isFinal == true }),
+      let before = machine.plan.before, !before.works, let now = await observer?.observeSettled()
+    else { return }
+    let back = now.returned(since: before)
+    guard now.works, !back.isEmpty else { return }
+    throw Stop(
+      .changed, "the cluster works again, with \(back.commaList); nothing was changed",
+      help: "this run was planned for a cluster that was down. End it: belay rollback \(run)")
+  }
+
   /// Another run may have replaced a node while this one was paused.
   func refuseReplacedNodes(of machine: RunMachine, besides skipped: [PlannedTurn]) async throws {
     guard machine.rollingPause != nil, let now = await observer?.observeSettled().membership else { return }

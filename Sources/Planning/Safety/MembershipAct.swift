@@ -1,4 +1,4 @@
-import Model
+package import Model
 
 /// The membership part of an act.
 struct MembershipAct {
@@ -59,6 +59,17 @@ extension Observation {
   package var spareVotes: Int {
     guard let membership, !membership.wantsLeader || membership.leader != nil else { return -1 }
     return membership.hasVotes ? membership.tolerance : 1
+  }
+
+  /// Whether the cluster has a quorum, a leader if it needs one, and a healthy member.
+  package var works: Bool {
+    spareVotes >= 0 && membership?.members.contains { $0.health == .healthy } == true
+  }
+
+  /// The healthy members that gave no view in an earlier observation.
+  package func returned(since earlier: Observation) -> [NodeName] {
+    (membership?.members ?? []).filter { $0.health == .healthy }.compactMap(\.node)
+      .filter { earlier.report(of: $0)?.view == nil }
   }
 }
 
