@@ -114,7 +114,8 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.empty", "trial.start", "dead.paths.data_dir", "dead.heir", "dead.remove", "dead.quiet",
+        "trial.reach", "trial.empty", "trial.start", "dead.paths.data_dir", "dead.heir", "dead.remove",
+        "dead.quiet",
         "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",

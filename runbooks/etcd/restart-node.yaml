@@ -19,8 +19,8 @@ steps:
 
   serves:
     verify: It serves again, and so do all others
-    expect: $cluster.healthy
-    otherwise: '[$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
+    expect: $cluster.healthy and [$before.members[].id] - [$cluster.members[].id] == []
+    otherwise: '[([$before.members[].name] - [$cluster.members[].name])[] | "\(.) is no longer a member"] + [$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}
     every: 1s
     steady: 2

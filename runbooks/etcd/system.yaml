@@ -33,7 +33,10 @@ observe:
   timeout: 8s
   ask:                      # these run on every member, in parallel
     facts:                  # the member's own state, the leader and the cluster's alarms
-      run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields
+      run: |
+        etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields || exit
+        if { cat -- ${here.env_file}; systemctl show -p Environment -p ExecStart etcd; } 2>/dev/null |
+          grep -qiE '^[^#]*force.new.cluster( |=.?(1|t))'; then echo '"ForceNew" : true'; fi
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
       run: |
@@ -67,10 +70,16 @@ observe:
         down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: $alarms}
+        own: {version: $facts.Version, alarms: $alarms, force_new: ($facts.ForceNew == "true")}
       }
   lists_dead: true          # only `member remove` takes a member from the list
   service: etcd
   port: ${peer_port}
   compare: '{status, version, alarms}'
   identify: $member.peer_url | split(",") | any(. == $node.peer_url)
+
+guards:
+  force_new_cluster:        # often left over from a recovery by hand
+    on: [stop, restart]
+    require: $target.member.force_new != true
+    because: its next start would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings

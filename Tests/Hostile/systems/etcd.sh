@@ -72,6 +72,17 @@ case_spare_that_cannot_start() {
   says 'does not read /etc/default/etcd'
 }
 
+case_leftover_force_new_cluster() {
+  start 0
+  on n2 'echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd'
+  belay 4 restart-node n2 --yes
+  says 'would remove all other members'
+  belay 4 rolling-restart --yes
+  prints 3 voters
+  on n2 'sed -i s/CLUSTER=true/CLUSTER=false/ /etc/default/etcd'
+  belay 0 restart-node n2 --yes
+}
+
 case_wrong_data_directory() {
   start 0
   sed -i 's|vars: {"|vars: {"data_dir":"/var/lib/other","|' "$BELAY_INVENTORY"
@@ -121,6 +132,23 @@ case_move_leader() {
   belay 0 move-leader --to "$other" --yes
   says "new leader: $other"
   prints "$other" leader
+}
+
+case_resume_of_recover_when_the_lost_are_back() {
+  start 0
+  write_data
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  killed_after 'LATER *stop_others' "${words[@]}" --yes
+  fault n2 start-host
+  fault n3 start-host
+  eventually 60 takes_writes
+  eventually 60 eval 'belay 0,4,10 status; [[ $said == *"3 of 3 voters"* ]]'
+  belay 9 resume last
+  says 'the cluster works again'
+  prints 3 voters
+  takes_writes
 }
 
 case_recover_while_a_majority_has_data() {
