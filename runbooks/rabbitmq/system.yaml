@@ -132,6 +132,7 @@ observe:
             alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
+            deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
               {pause_if_all_down, is_tuple(application:get_env(rabbit, cluster_partition_handling, ignore))},
@@ -144,7 +145,8 @@ observe:
       parse: json
   view: |
     .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
-      ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)")][0]) as $why
+      ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)"),
+        (select(.deaf and (.drained or .suspended | not)) | "it has no listener for clients")][0]) as $why
       | {
         cluster: "rabbitmq", self, healthy: ($why == null), down: $why,
         members: [.members[] | {id: ., name: (split("@")[1])}],

@@ -125,6 +125,16 @@ case_mirrors_in_a_rolling_restart() {
   prints 100 client n1 "print(count('late'))"
 }
 
+case_no_listener() {
+  start 0
+  belay 0 status
+  on n2 "rabbitmqctl -q eval 'rabbit_networking:stop_tcp_listener(5672).'"
+  belay 4 status
+  says 'no listener for clients'
+  on n2 'systemctl restart rabbitmq-server'
+  belay 0 restart-node n3 --yes
+}
+
 case_wrong_data_dir() {
   start 0
   sed -i 's|^    vars: {}|    vars: { data_dir: /srv/rabbitmq }|' "$BELAY_INVENTORY"
