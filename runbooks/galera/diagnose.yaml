@@ -37,6 +37,11 @@ findings:
     when: '[$cluster.members[] | select(.health == "unhealthy")]'
     means: ${it.name} does not serve
     evidence: $it.why
+  read_only:                                # it is normal that only one member takes writes
+    severity: critical
+    when: '[$cluster.members[] | select(.arbitrator != true)] | length > 0 and all(.read_only == true)'
+    means: every member has read_only, so the writes of ordinary users fail
+    evidence: '[$cluster.members[] | select(.read_only == true) | .name] | join(", ")'
   single_failure:                           # after a crash, the others need more than half of the weight
     when: |
       [$cluster.members | select(length > 1 and all(.weight != null)) | (map(.weight) | add) as $sum | .[] | select(.weight * 2 >= $sum)]
@@ -54,7 +59,7 @@ findings:
     mend: belay run galera/write-addresses ${it.name}
   local_tables:
     when: '[$cluster.members[] | select(.local_tables // [] | length > 0)]'
-    means: ${it.name} has MyISAM or Aria tables, which Galera does not replicate
+    means: ${it.name} has tables of other engines than InnoDB, which Galera does not replicate
     evidence: $it.local_tables | join(", ")
   disk_full:
     severity: critical

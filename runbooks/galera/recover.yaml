@@ -21,6 +21,23 @@ steps:
       else "These nodes may still serve: \([$cluster.nodes[] | select(.state != "down") | "\(.name) (\(.why // .state))"] | join(", "))" end
     out: { addresses: '[$inputs.nodes[].address] | join(",")' }
 
+  lost_data:                                # the machines may be off
+    diagnose: Check whether the lost nodes have their data
+    when: $inputs.lost // [] | length > 0
+    at: ${lost}
+    max_failures: 100%
+    run: check_data_dir && if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
+    out: { data: . }
+
+  really_lost:
+    diagnose: No lost node that belay reaches has its data
+    expect: |
+      [$inputs.lost[]?.name] - [$cluster.nodes[] | select(.state == "unreachable") | .name] - [$steps.lost_data.nodes[]? | select(.data == "no") | .node] == []
+    otherwise: |
+      [$steps.lost_data.nodes[]? | select(.data == "yes") | .node] as $names
+      | if $names == [] then "belay could not check the data of a lost node. Compare data_dir in the inventory with its configuration"
+      else "The data of \($names | join(", ")) is still there, and may be the newest. Name such a node as remaining. If its data is damaged, move it away first" end
+
   check_peers:                              # the inventory may not know every member
     diagnose: Galera runs on no other address of wsrep_cluster_address
     at: ${nodes}
@@ -54,7 +71,9 @@ steps:
   stop:
     act: Stop MariaDB on all of them
     at: ${nodes}
-    run: systemctl stop ${here.service}
+    run: |                                  # a resumed run does not repeat the checks above
+      if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
+      systemctl stop ${here.service}
     timeout: 10m
     idempotent: true
     rollback: none
@@ -66,7 +85,7 @@ steps:
     run: runuser -u mysql -- galera_recovery
     parse: { lines: '--wsrep_start_position=(?<cluster>[0-9a-f-]+):(?<position>-?\d+)' }
     expect: length == 1 and (.[0].position | tonumber) >= 0
-    otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, name it as lost"'
+    otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, move its data away and name it as lost"'
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
@@ -75,6 +94,39 @@ steps:
     out: { name: '$steps.position.nodes | max_by(.position) | .node' }
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+
+  # Lost nodes that return together can restore a Primary component of their own.
+  # belay: allow stop-without-effect because it stops no member of the new cluster
+  stop_lost:
+    act: Stop and disable MariaDB on the lost nodes, unless they have joined the new cluster
+    when: $inputs.lost // [] | length > 0
+    at: ${lost}
+    unreachable: later
+    # belay: allow text-may-run because only grep gets the value
+    run: |
+      if state=$(galera) && printf '%s\n' "$state" | grep -qx WSREP_CLUSTER_STATUS=Primary; then
+        printf '%s\n' "$state" | grep -qxF WSREP_CLUSTER_STATE_UUID=${steps.position.cluster} ||
+          { echo "not needed: it has joined the new cluster"; exit; }
+      fi
+      systemctl disable --now ${here.service}
+    timeout: 10m
+    idempotent: true
+    rollback: none
+    because: they must not start with their old data
+
+  # A lost node may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
+  renew:
+    act: Give the cluster a new identifier, so that every other node needs a full copy
+    when: $inputs.lost // [] | length > 0
+    at: ${nodes}
+    # belay: allow text-may-run because sed gets no value
+    run: |
+      [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
+      sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno: -1/' ${here.data_dir}/grastate.dat &&
+        rm -f -- ${here.data_dir}/gvwstate.dat
+    idempotent: true
+    rollback: none
+    because: the data still holds the position, so `belay recover` can run again
 
   start:                                    # it makes a new cluster, which the others join
     act: Start that node as a new cluster

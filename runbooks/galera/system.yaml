@@ -51,8 +51,10 @@ observe:
         printf '%s\n' "$answer"
         hosts=$(peers) || exit
         echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
-        cd -- "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" || exit
-        echo LOCAL_TABLES=$(find . -maxdepth 2 \( -name mysql -o -name sys -o -name lost+found \) -prune -o -name '*.M[AY]D' -printf '%P\n')
+        # Without wsrep_on, this session may read in every state of the node.
+        tables=$(mariadb -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
+          from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
+        printf 'LOCAL_TABLES=%s\n' "$(printf %s "$tables" | tr '\n' ' ')"
       parse: keys
   view: |
     .status | . as $status | (.WSREP_INCOMING_ADDRESSES // "" | split(",")) as $all    # an arbitrator has no address
@@ -74,7 +76,7 @@ observe:
           peers: (.PEERS | split(" ") | unique),
           replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
-            | select(if endswith(".MYD") then "REPLICATE_MYISAM" else "REPLICATE_ARIA" end | inside($status.WSREP_MODE // "") | not) | .[:-4]]
+            | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" | IN($status.WSREP_MODE // "" | split(",")[]) | not)]
         },
         # if two nodes join at the same moment, their lists may be incomplete
         members: (if "\($all | length)" != .WSREP_CLUSTER_SIZE then null
@@ -123,7 +125,7 @@ guards:                       # `stop` includes `restart`
   local_tables:
     on: [join, remove]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
-    because: Galera does not replicate MyISAM and Aria tables, so each member has its own rows. Convert them to InnoDB
+    because: Galera does not replicate tables of other engines than InnoDB, so each member has its own rows. Convert them to InnoDB
     evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
   replication:
     on: remove

@@ -79,8 +79,58 @@ case_recover_with_lost_machines() {
   fault n3 stop-host
   eventually 60 prints non-Primary wsrep n1 cluster_status
   recover n1 n2,n3
-  belay 0 "${words[@]}" --yes
+  belay 7 "${words[@]}" --yes
   is_whole 1
+}
+
+case_lost_node_returns_with_other_rows() {
+  start 0
+  write_data
+  on n1 'systemctl stop mariadb'
+  local number
+  for number in 1 2 3; do sql n2 "insert into writes values (-$number)"; done
+  on n3 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  recover n1 n2,n3
+  belay 4 "${words[@]}" --yes
+  says 'The data of n2, n3 is still there'
+  fault n2 stop-host
+  fault n3 stop-host
+  belay 7 "${words[@]}" --yes
+  for number in {11..22}; do sql n1 "insert into writes values (-$number)"; done
+  fault n3 start-host
+  eventually 120 prints Synced wsrep n3 local_state_comment
+  prints '12 -11' sql n3 "select concat(count(*), ' ', max(number)) from writes where number < 0"
+  # n3 is a member again, and must not be stopped.
+  belay 7 resume last
+  says 'it has joined the new cluster'
+  is_whole 2
+}
+
+case_recover_with_a_wiped_node() {
+  start 0
+  write_data
+  local node
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  on n3 'mv /var/lib/mysql /var/lib/mysql.damaged'
+  recover n1,n2 n3
+  belay 0 "${words[@]}" --yes
+  prints disabled on n3 'systemctl is-enabled mariadb || true'
+  is_whole 2
+}
+
+case_other_engines_and_read_only() {
+  start 0
+  local node
+  sql n2 'create table notes (number int not null) engine = CSV; insert into notes values (1)'
+  belay 4 remove-node n2 --yes
+  says lab/notes
+  sql n2 'drop table notes'
+  as_root n1 'set global read_only = on'
+  belay 0 diagnose lab
+  for node in n2 n3; do as_root $node 'set global read_only = on'; done
+  belay 4 diagnose lab
+  says read_only
 }
 
 case_recover_keeps_the_newest_data() {
