@@ -123,6 +123,11 @@ findings:
     when: '[$cluster.members[] | select(.pending_restart == true)]'
     means: ${it.name} has settings that need a restart
     mend: belay rolling-restart --set only=pending
+  unlogged_tables:
+    severity: info
+    when: '[$cluster.members[] | select((.unlogged // "") != "")]'
+    means: ${it.name} has UNLOGGED tables, which are empty after a change of the leader
+    evidence: '"in the databases \($it.unlogged)"'
   slot_keeps_wal:
     severity: critical
     when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.bytes != null and .bytes > $inputs.wal_limit)]'

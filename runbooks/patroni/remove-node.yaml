@@ -11,6 +11,14 @@ steps:
     otherwise: '"No other member is healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 1m                              # after a failover they need a moment
 
+  gone:                                     # PostgreSQL outlives a Patroni that is killed, also as a primary
+    diagnose: Patroni lists it, or PostgreSQL does not run there
+    needs: []
+    expect: |
+      ($cluster.members | any(.name == $inputs.node.name))
+      or ($cluster.nodes | all(.name != $inputs.node.name or .state == "down" or .state == "unreachable" and .listens != true))
+    otherwise: '"Patroni does not list \($inputs.node.name), but PostgreSQL may still run there, even as a second primary with writes of its own. Check that, and stop it there first"'
+
   slot:                                     # a slot that the configuration names keeps WAL for the member until the disk is full
     diagnose: Check whether Patroni's configuration keeps a replication slot for it
     needs: []
@@ -47,7 +55,7 @@ steps:
 
   lead:
     use: patroni/move-leader
-    needs: [whole, slot, check_data_dir, check_etcd]
+    needs: [whole, gone, slot, check_data_dir, check_etcd]
     when: $before.leader == $inputs.node.name
     with: { node: "${node}" }
 
@@ -72,6 +80,19 @@ steps:
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
     service: { name: "${node.service}", state: stopped, enabled: false }
+
+  postgres:
+    act: Stop PostgreSQL on it, if that runs without Patroni
+    when: $before.members | all(.name != $inputs.node.name or (.healthy | not))
+    at: ${node}
+    unreachable: later
+    run: |
+      sockets=$(ss -Hltn "sport = :${node.port}") || exit
+      [ -n "$sockets" ] || { echo "not needed: it does not run"; exit; }
+      runuser -u postgres -- ${node.bin_dir}/pg_ctl -D ${node.data_dir} stop -m fast -t 540
+    timeout: 10m
+    idempotent: true
+    rollback: { covered-by: disable }       # only Patroni may start it again
 
   forgotten:                                # its entry expires after Patroni's ttl
     verify: Patroni no longer lists it

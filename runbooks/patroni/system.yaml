@@ -78,8 +78,13 @@ observe:
           union all select 'receiver=' || coalesce((select status from pg_stat_wal_receiver), 'none')
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and not exists (select from pg_stat_replication where sync_state in ('sync', 'quorum')))
+          union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots
             where slot_type = 'logical' and not temporary
+          union all select 'unlogged=' || coalesce(string_agg(datname, ', '), '') from pg_database d where not pg_is_in_recovery() and exists (
+            select from (select 'base' union all select 'pg_tblspc/' || space || '/' || version
+              from pg_ls_dir('pg_tblspc') space, pg_ls_dir('pg_tblspc/' || space, true, false) version
+              where version like 'PG%') places (place), pg_ls_dir(place || '/' || d.oid, true, false) file where right(file, 5) = '_init')
           union all select 'data_dir=' || current_setting('data_directory')") || exit
         printf '%s\ndata_dir=%s\n' "$facts" "$(realpath -m -- "$${facts##*data_dir=}")"
       parse: keys
@@ -132,6 +137,8 @@ observe:
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), local_slots: (($postgres.slots // "" | split(" ")) - ($config.slots // {} | keys)),
+          unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
+          has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
@@ -198,6 +205,16 @@ guards:                       # `stop` includes `restart`
       or ($target.member | . == null or .health == "unhealthy" and .role != "sync_standby" and .role != "quorum_standby")
       or any(.healthy and (.leads | not) and .name != $target.name and .can_be_synchronous != false)
     because: with synchronous_mode_strict, writes would wait. No other replica can be synchronous
+  standby_names:              # also `join`, because its undo is a removal
+    on: [stop, remove, wipe, transfer-leadership, join]
+    require: $cluster.members | all(.has_standby_names != true or .synchronous_mode)
+    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Use Patroni's synchronous_mode
+    evidence: '[$cluster.members[] | select(.has_standby_names == true) | .name] | join(", ")'
+  unlogged_tables:
+    on: transfer-leadership
+    require: $target.member | .leads != true or (.unlogged // "") == ""
+    because: replicas do not have the rows of UNLOGGED tables, so these tables would be empty on the next leader. Change them with ALTER TABLE … SET LOGGED
+    evidence: '"databases with such tables: \($target.member.unlogged // "")"'
   logical_slots:
     on: transfer-leadership
     require: $target.member | .leads != true or (.local_slots // []) == []

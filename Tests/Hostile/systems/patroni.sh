@@ -214,3 +214,58 @@ case_dead_machine_is_an_etcd_member() {
   says "$(address "$node"):2379"
   is_whole 3
 }
+
+case_primary_outlives_patroni() {
+  start 0
+  local first
+  first=$(leader)
+  write_data
+  on "$first" 'systemctl kill --kill-who=main -s KILL patroni; systemctl stop patroni'
+  eventually 90 eval "on $first 'patronictl -c $config list -f tsv' | grep -vw $first | grep -w Leader"
+  prints f sql "$first" 'select pg_is_in_recovery()'
+  belay 4 remove-node "$first" --yes
+  says 'second primary'
+  on "$first" 'runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D /var/lib/postgresql/15/orders stop -m fast'
+  belay 0 remove-node "$first" --yes
+  is_whole 2
+}
+
+case_replica_outlives_patroni() {
+  start 0
+  local node
+  write_data
+  # Patroni lists the member for this long.
+  configure '{"ttl": 60}'
+  sleep 6
+  node=$(follower)
+  on "$node" 'systemctl kill --kill-who=main -s KILL patroni; systemctl stop patroni'
+  belay 0 remove-node "$node" --yes --confirm "$node is lost"
+  prints '' on "$node" "ss -Hltn 'sport = :5432'"
+  is_whole 2
+}
+
+case_standby_names_set_by_hand() {
+  start 0
+  local node
+  node=$(follower)
+  configure '{"postgresql": {"parameters": {"synchronous_standby_names": "'"$node"'"}}}'
+  eventually 30 prints "$node" sql "$(leader)" 'show synchronous_standby_names'
+  belay 4 remove-node "$node" --yes
+  says synchronous_standby_names
+  takes_writes
+}
+
+case_unlogged_table() {
+  start 0
+  local first
+  first=$(leader)
+  sql "$first" 'create unlogged table cache as select generate_series(1, 1000)'
+  belay 4 restart-node "$first" --yes
+  says UNLOGGED
+  belay 4 rolling-restart --yes
+  says UNLOGGED
+  sql "$first" 'alter table cache set logged'
+  sql "$first" checkpoint
+  belay 0 move-leader --yes
+  prints 1000 sql "$(leader)" 'select count(*) from cache'
+}
