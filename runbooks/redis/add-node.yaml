@@ -51,9 +51,22 @@ steps:
           fail "a sentinel runs there, and does not watch $name at $place. Stop it first"
       done
 
+  room:                                     # as a master, it would drop keys or refuse writes
+    diagnose: Its maxmemory is enough for the data
+    needs: [vacant]
+    at: ${node}
+    run: |
+      limit=$(setting ${node.config_file} maxmemory) || exit
+      echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
+        printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+    expect: |
+      tonumber as $limit | $limit == 0
+      or ([$before.members[] | select(.leader)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
+    otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
+
   aside:                                    # otherwise it serves its old data until the copy is complete
     act: Set its data directory aside
-    needs: [reach, watch]
+    needs: [reach, watch, room]
     at: ${node}
     move-aside: { path: "${node.data_dir}", missing: ok }
     timeout: ${patience}                    # a mount point is copied

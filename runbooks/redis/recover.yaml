@@ -39,7 +39,7 @@ steps:
   copies:
     diagnose: Read how much data each remaining node has
     at: ${left}
-    run: redis info replication && redis info keyspace
+    run: redis info
     parse: keys
     out:
       history: .master_replid
@@ -48,6 +48,7 @@ steps:
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       master: .role == "master"
       has_keys: keys | any(test("^db[0-9]"))
+      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
 
   newest:                                   # offsets can be compared only within one history of replication
     diagnose: One node has all data that the others have
@@ -63,7 +64,14 @@ steps:
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
         | max_by([.has_keys, .master, .offset]).node
 
-  promote:                                  # a forced failover needs no votes. Its new epoch makes the old master a replica if it returns
+  room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
+    diagnose: No new master has more data than its maxmemory
+    expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and .node == $steps.newest.name)] == []'
+    otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
+
+  # A forced failover needs no votes. When lost sentinels return, the highest epoch decides who is the master, and the other server loses its data.
+  # They may have had any number of failovers that this node has missed. So the new epoch is the time in seconds.
+  promote:
     act: Tell Sentinel to make the newest replica the master
     at: ${left}
     # belay: allow text-may-run because the value is the name of a node
@@ -71,7 +79,16 @@ steps:
       [ ${here.name} = ${steps.newest.name} ] || { echo "not needed:" ${steps.newest.name} "has the newest data"; exit; }
       self=${here.address}:${here.port}
       now=$(current_master) && known=$(table 'ip place flags' replicas ${here.master}) || exit
-      [ "$now" != "$self" ] || { echo "not needed: it is the master"; exit; }
+      old=$(table config-epoch master ${here.master}) && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
+      epoch=$(date +%s)
+      [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))
+      # No command sets an epoch, but a sentinel takes it from the hello message of another one. `forget` removes a sender that is made up.
+      sender=$(echo "$${peers:-127.0.0.1 1 $(printf %040d 0)}" | sed -n '1s/ /,/gp')
+      [ "$now" = "$self" ] && claim=$epoch || claim=0
+      sentinel_login
+      ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
+        "$sender,$epoch,"${here.master},${here.address},${here.port}",$claim" >/dev/null && sentinel flushconfig >/dev/null || exit
+      [ "$now" != "$self" ] || exit 0
       for replica in $(running "$known" ""); do
         rank=$(at "$replica" config get replica-priority) || exit
         rank=$(echo "$rank" | sed 1d)
@@ -84,7 +101,13 @@ steps:
         case $problem in *INPROG*) [ $((tries += 1)) -lt 60 ] || fail "$problem" ;; *) fail "$problem" ;; esac
         sleep 0.5
       done
-      for _ in $(seq 120); do [ "$(current_master)" != "$self" ] || exit 0; sleep 0.5; done
+      for turn in $(seq 120); do
+        now=$(current_master) || now=
+        [ "$now" != "$self" ] || exit 0
+        # A slow sentinel gives up after failover-timeout. While it still tries, it refuses this command.
+        [ -z "$now" ] || [ $((turn % 30)) != 0 ] || sentinel failover ${here.master} >&2 || true
+        sleep 0.5
+      done
       fail "Sentinel did not make $self the master. Its log says why"
     timeout: 3m
     idempotent: true
@@ -99,6 +122,17 @@ steps:
     otherwise: '"The sentinel on \($here.name) sees \(.), not \($steps.newest.name)"'
     within: 4m                              # longer than the default of failover-timeout
     every: 1s
+
+  outranks:
+    verify: Their epoch is higher than that of any lost sentinel
+    at: ${left}
+    run: table config-epoch master ${here.master}
+    expect: tonumber > 1000000000
+    otherwise: '"The sentinel on \($here.name) has only epoch \(.). Keep the lost nodes switched off: they could overwrite the new master"'
+    within: 30s
+    every: 1s
+    out:
+      todo: '"Start a lost node only while the sentinel on \($steps.newest.name) runs, and keep clients away from it until it is a replica."'
 
   forget:                                   # the dead sentinels count in every vote
     act: Make the remaining sentinels forget the lost ones

@@ -190,7 +190,7 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-replication)" != yes ] || fail "belay does not support Redis with TLS (tls-replication yes)"
-        redis info replication && redis info persistence
+        redis info
       parse: keys
     settings:
       run: |
@@ -237,6 +237,10 @@ observe:
     | [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),.*offset=(?<offset>[0-9]+)")
        | {id: "\(.ip):\(.port)", name: "\(.ip):\(.port)", behind: (($info.master_repl_offset | tonumber) - (.offset | tonumber))}] as $replicas
     | ($settings["min-replicas-to-write"] // "0" | tonumber) as $needed
+    | ($info.maxmemory // "0" | tonumber) as $limit
+    | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
+    | ($info.maxmemory_policy // "" | startswith("allkeys") or (startswith("volatile")
+        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
     | (if $info.loading == "1" then "it loads its data"
        elif $info.role != "master" then
          if $info.master_link_status != "up" then "its link to the master is down"
@@ -247,6 +251,7 @@ observe:
        elif $info.aof_last_write_status == "err"
          or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")
        then "it refuses writes: it cannot save its data"
+       elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
        else null end) as $down
     | ($down // (if $info.role == "master" and $master != null and $master != $self then "it is a master, but Sentinel names \($master)" else null end)) as $down
     | {
@@ -255,6 +260,7 @@ observe:
         own: {
           role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
+          memory: $memory, maxmemory: $limit,
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
           sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
@@ -293,6 +299,13 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or [$cluster.members[].electable[]?] - [$cluster.members[].id] == []
     because: Sentinel could elect a replica that does not follow the master. Repair it, stop it, or set its replica-priority to 0
     evidence: '[$cluster.members[].electable[]?] - [$cluster.members[].id] | unique | join(", ")'
+  room:                       # a replica ignores its maxmemory until it is the master
+    on: transfer-leadership
+    require: |
+      $target.member as $old | $old.leads != true or ($cluster.members | all(.priority == 0 or (.maxmemory // 0) == 0
+        or .maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory)))
+    because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
+    evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
   min_replicas:
     on: [stop, remove, wipe]
     require: |

@@ -98,6 +98,57 @@ recover_from_four() {
 case_recover_keeps_the_newest() { recover_from_four 3; }
 case_recover_during_elections() { recover_from_four 2; }
 
+# recover_after_missed_failovers NODE LOST LOST: the lost sentinels have a higher epoch than that of NODE, and return.
+recover_after_missed_failovers() {
+  start 0
+  local node
+  write_data
+  fault "$1" stop-host
+  # As after seven failovers, of which the last one made $2 the master.
+  for node in "$2" "$3"; do on "$node" 'systemctl stop redis-sentinel'; done
+  redis "$2" replicaof no one
+  redis "$3" replicaof "$(address "$2")" 6379
+  for node in "$2" "$3"; do
+    redis "$node" config rewrite
+    on "$node" "sed -i -E '/^sentinel (known-replica|current-epoch|config-epoch) /d; s/^(sentinel monitor orders) \S+/\1 $(address "$2")/' /etc/redis/sentinel.conf &&
+      printf 'sentinel %s\n' 'current-epoch 7' 'config-epoch orders 7' 'known-replica orders $(address "$1") 6379' \
+        'known-replica orders $(address "$3") 6379' >> /etc/redis/sentinel.conf"
+    fault "$node" stop-host
+  done
+  fault "$1" start-host
+  eventually 60 sentinel "$1" myid
+  recover_words "$1" "$2,$3"
+  belay 0 "${words[@]}" --yes
+  prints OK redis "$1" set after recovery
+  for node in "$2" "$3"; do fault "$node" start-host; done
+  for node in "$2" "$3"; do eventually 90 prints recovery redis "$node" get after; done
+  prints master role "$1"
+  is_whole 3
+}
+case_recover_a_replica_that_missed_failovers() { recover_after_missed_failovers n3 n1 n2; }
+case_recover_a_master_that_missed_failovers() { recover_after_missed_failovers n1 n2 n3; }
+
+case_too_little_memory() {
+  start 1
+  redis n1 setrange large 8000000 x
+  on n4 'echo maxmemory 5MB >> /etc/redis/redis.conf'
+  belay 4 replace-node n1 --with n4 --yes
+  says '5242880 bytes'
+  redis n2 config set maxmemory 5mb maxmemory-policy allkeys-lru
+  belay 4 move-leader --to n2 --yes
+  says 'too little maxmemory'
+  prints 8000001 redis n1 strlen large
+  redis n1 config set maxmemory 5mb
+  belay 4 status
+  says 'reached maxmemory'
+  lose_quorum
+  redis n3 config set maxmemory 5mb maxmemory-policy allkeys-lru
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'Raise maxmemory on n3'
+  prints 8000001 redis n3 strlen large
+}
+
 case_second_master() {
   start 2
   local node
