@@ -26,7 +26,7 @@ steps:
 
   shard:                                    # after a failover, a dead master no longer tells which shard it had
     diagnose: Choose its master
-    expect: $before.members | any(.healthy and .leads)
+    expect: $before.members | any((.healthy or .lacks_replicas) and .leads)
     otherwise: '"No master is healthy"'
     out:
       id: |
@@ -37,8 +37,21 @@ steps:
   source:
     diagnose: That master is healthy
     when: $inputs.role == "replica"
-    expect: $before.members | any(.id == $steps.shard.id and .healthy)
+    expect: $before.members | any(.id == $steps.shard.id and (.healthy or .lacks_replicas))
     otherwise: '"\($before.members[] | select(.id == $steps.shard.id) | .name) is the master of the shard, and is not healthy. Start it, wait for a failover, or use belay recover"'
+
+  room:                                     # as a master, it would drop keys or refuse writes
+    diagnose: Its maxmemory is enough for the data
+    when: $inputs.role == "replica"
+    at: ${node}
+    run: |
+      limit=$(setting ${node.config_file} maxmemory) || exit
+      echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
+        printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+    expect: |
+      tonumber as $limit | $limit == 0
+      or ([$before.members[] | select(.id == $steps.shard.id)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
+    otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
 
   start:
     act: Start and enable Redis on it

@@ -43,7 +43,7 @@ steps:
     diagnose: Read the shard and replication offset of each remaining node
     at: ${left}
     run: |
-      nodes=$(redis cluster nodes) && redis info replication keyspace || exit
+      nodes=$(redis cluster nodes) && redis info replication keyspace memory || exit
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
@@ -55,6 +55,7 @@ steps:
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       restarted: .master_link_down_since_seconds == "-1" and .db0 != null
+      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
 
   newest:                                   # a replica that has restarted since may have keys, and no offset
     diagnose: For each shard, choose its master or else its newest replica
@@ -65,6 +66,11 @@ steps:
     out:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
+
+  room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
+    diagnose: No new master has more data than its maxmemory
+    expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and (.node | IN($steps.newest.masters | split(",")[])))] == []'
+    otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
 
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
@@ -134,7 +140,7 @@ steps:
   healthy:
     verify: The remaining nodes are a healthy cluster
     expect: $cluster.agreed and ($cluster.members | all(.healthy)) and ([$cluster.members[].name] | sort) == ([$inputs.left[].name] | sort)
-    otherwise: '"A remaining node is not healthy, or still knows a lost one. See belay status"'
+    otherwise: '"A remaining node is not healthy, or still knows a lost one. See belay status. A master without replicas needs min-replicas-to-write 0"'
     within: 10m
     steady: 3
 

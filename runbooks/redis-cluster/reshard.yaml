@@ -5,14 +5,15 @@ inputs:
   from: { type: node, state: member, help: a node of the shard that gives slots }
   to: { type: node, state: member, help: a node of the shard that takes them }
   slots: { type: int, min: 1, max: 16384, help: how many of the 16384 slots move }
+  evict: { type: bool, default: false, help: whether the shard that takes the slots may drop keys to make room }
   patience: { type: duration, default: 2h, help: how long moving may take }
 
 steps:
-  whole:
+  whole:                                    # a master that is full may give slots away
     diagnose: All nodes are healthy, and no slot is half moved
-    expect: $before.healthy and ($before.members | all(.moving | not))
+    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and (.moving | not)))
     otherwise: |
-      if $before.healthy then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
+      if $before.members | any(.moving) then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
 
   shards:
     diagnose: The nodes belong to different shards
@@ -24,6 +25,29 @@ steps:
     diagnose: The first shard has that many slots
     expect: $steps.shards.owned >= $inputs.slots
     otherwise: '"The shard of \($inputs.from.name) has only \($steps.shards.owned) slots"'
+
+  # One slot may have nearly all data. A server that drops keys needs room for that. The others stop with an error, so an estimate is enough.
+  space:
+    diagnose: Compare the data with the maxmemory of the second shard
+    out:
+      short: |
+        [$before.members[] | select(.id == $inputs.from.member.shard) | .memory][0] as $data
+        | [$before.members[] | select(.shard == $inputs.to.member.shard and .maxmemory > 0)
+           | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor else $data end)) as $needed
+           | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
+           | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
+
+  room:
+    diagnose: The second shard has room for the keys
+    expect: $steps.space.short == ""
+    otherwise: |
+      "\($steps.space.short). Raise maxmemory"
+      + if $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
+
+  writable:                                 # a master without slots is healthy without them
+    diagnose: The second shard has the replicas that min-replicas-to-write needs
+    expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
+    otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
   move:
     act: Move ${slots} slots

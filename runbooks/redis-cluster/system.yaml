@@ -113,7 +113,12 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
-        redis cluster info && redis info replication && redis info persistence
+        redis cluster info && info=$(redis info replication persistence memory keyspace) || exit
+        echo "$info"
+        case $info in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*)
+          lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save) || exit
+          echo "$lines" | paste -d : - -
+        esac
       parse: keys
     nodes:
       run: redis cluster nodes
@@ -125,16 +130,28 @@ observe:
     if .info == null or .nodes == null then null else
     .info as $info | [.nodes[] | select(.flags | test("handshake") | not)] as $nodes
     | [$nodes[] | select(.flags | test("myself"))][0] as $self | [$nodes[] | select(owned != "")] as $masters
+    | ($info.maxmemory // "0" | tonumber) as $limit
+    | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
+    | ($info.maxmemory_policy // "" | startswith("allkeys") or (startswith("volatile")
+        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
+    | ($info["min-replicas-to-write"] // "0" | tonumber) as $needed
     | (if $info.loading == "1" then "it loads its data"
        elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
-       elif $info.role == "master" and $info.aof_last_write_status == "err" then "it refuses writes: it cannot save its data"
+       elif $info.role != "master" then null
+       elif $info.aof_last_write_status == "err"
+         or ($info.rdb_last_bgsave_status == "err" and $info["stop-writes-on-bgsave-error"] == "yes" and ($info.save // "") != "")
+       then "it refuses writes: it cannot save its data"
+       elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
+       elif ($self | owned != "") and ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
        else null end) as $down
     | if $masters == [] then {down: "it has not met the cluster"} else {
         cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
         own: {
           role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
-          shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber)
+          shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
+          memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },
         members: [$nodes[] | {id, name, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
         groups: ([{name: "the masters", members: [$masters[].id]}] + [$masters[] | .id as $master | [$nodes[] | select(shard == $master)] as $copies
@@ -161,6 +178,20 @@ guards:                       # `stop` includes `restart`
       $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
     because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
     overridable: false
+  room:                       # a replica ignores its maxmemory until it is the master
+    on: transfer-leadership
+    require: |
+      $target.member as $old | $old.leads != true or ($cluster.members | all(.shard != $old.shard or (.maxmemory // 0) == 0
+        or .maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory)))
+    because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
+    evidence: '[$cluster.members[] | select(.shard == $target.member.shard and .maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
+  min_replicas:
+    on: [stop, remove, wipe]
+    require: |
+      $target.member as $own | ([$cluster.members[] | select(.shard == $own.shard) | .needs_replicas // 0] | max // 0) as $needed
+      | $needed == 0 or $own.healthy != true or $own.shard_slots == ""
+      or ([$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .shard == $own.shard))] | length) > $needed
+    because: without ${target}, its shard would have fewer replicas than min-replicas-to-write, and refuse writes. Add one first (belay add-node SPARE --set beside=${target})
   no_followers:               # a replica cannot forget its own master
     on: remove
     require: $target.member.slots != "" or ($cluster.members | all(.shard != $target.member.id or .name == $target.name))

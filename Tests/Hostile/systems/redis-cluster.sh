@@ -109,6 +109,49 @@ case_reshard_without_a_password() {
   is_whole 3
 }
 
+case_too_little_memory() {
+  lab 4 1
+  redis n1 "eval 'for i = 1, 3000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 2000)) end' 1 '{06S}'"
+  redis n2 config set maxmemory 6mb maxmemory-policy allkeys-lru
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'evict=true'
+  belay 0 plan reshard n1 n2 --set slots=1 --set evict=true
+  on n5 'echo maxmemory 5mb >> /etc/redis/redis.conf'
+  belay 4 replace-node n1 --with n5 --yes
+  says '5242880 bytes'
+  redis n4 config set maxmemory 5mb maxmemory-policy allkeys-lru
+  belay 4 move-leader n1 --yes
+  says 'too little maxmemory'
+  redis n1 config set maxmemory 5mb
+  belay 4 status
+  says 'reached maxmemory'
+  redis n2 config set maxmemory 50mb
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  prints 3000 redis n2 dbsize
+}
+
+case_master_refuses_writes() {
+  lab 4 1
+  local node
+  for node in n1 n4; do redis "$node" config set min-replicas-to-write 1; done
+  belay 4 remove-node n4 --yes
+  says min-replicas-to-write
+  belay 4 restart-node n1 --yes
+  says min-replicas-to-write
+  belay 0 plan replace-node n4 --with n5
+  on n4 'systemctl stop redis-server'
+  eventually 30 eval '! takes_writes'
+  belay 4 status
+  says 'min-replicas-to-write is 1'
+  belay 0 add-node n5 --set beside=n1 --yes
+  eventually 30 takes_writes
+  on n2 'rm -f /var/lib/redis/dump.rdb && mkdir /var/lib/redis/dump.rdb'
+  redis n2 bgsave
+  eventually 30 eval '! redis n2 set c 1'
+  belay 4 diagnose lab
+  says 'cannot save its data'
+}
+
 case_wrong_data_dir() {
   lab 4 0
   sed -i -E '/^ +n4: /s|vars: \{\}|vars: { data_dir: /srv }|' "$BELAY_INVENTORY"
