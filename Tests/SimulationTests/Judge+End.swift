@@ -33,7 +33,7 @@ extension Judge {
   }
 
   /// belay cannot always tell that a final act which failed had no effect.
-  private var mayHaveCrossedALine: Bool { begun.contains(where: \.isFinal) }
+  var mayHaveCrossedALine: Bool { begun.contains(where: \.isFinal) }
 
   var hasBegunIrreversibleAct: Bool {
     begun.contains { $0.isAct && $0.undo == .none && !$0.movesLeadership }
@@ -48,7 +48,7 @@ extension Judge {
   /// The operator has asked for the rollback, so it may cross the line.
   private var isAskedFor: Bool { events.contains { if case .reopened = $0 { true } else { false } } }
 
-  private var hasBegunToUndo: Bool { events.contains { if case .rollingBack = $0 { true } else { false } } }
+  var hasBegunToUndo: Bool { events.contains { if case .rollingBack = $0 { true } else { false } } }
 
   /// After a final act, no act that it was built on is undone.
   private func checkLine() {

@@ -84,9 +84,9 @@ final class Judge {
       object("guarantee 1: \(order.name) starts \(started) times, with \(intents) durable intents")
     }
     let step = runbook.step(order.step)
-    // Each resume tries deferred acts and unfinished turns once more.
+    // Each resume tries deferred acts, unfinished turns, and what a pause after the line has left, once more.
     let resumes =
-      step?.mayWait == true || step?.turn != nil
+      step?.mayWait == true || step?.turn != nil || mayHaveCrossedALine && hasBegunToUndo
       ? events.count { if case .resumed = $0 { true } else { false } } : 0
     if !act.isUndo, started > 1 + (step?.retries ?? 0) + resumes {
       object("guarantee 3: \(order.name) starts \(started) times")

@@ -144,7 +144,7 @@ case_resume_of_recover_when_the_lost_are_back() {
   fault n2 start-host
   fault n3 start-host
   eventually 60 takes_writes
-  eventually 60 eval 'belay 0,4,10 status; [[ $said == *"3 of 3 voters"* ]]'
+  eventually 60 "$program" status
   belay 9 resume last
   says 'the cluster works again'
   prints 3 voters

@@ -111,7 +111,7 @@ extension EndToEndTests.Databases {
         try await lab.waitForWrites()
         for name in dead { try await lab.fault(name, "stop-host") }
         try await refuses("\(old) \(keep),\(others)", "\(keep) has newer data than \(old)")
-        try await refuses("\(keep) \(others)", "\(keep) knows the servers")
+        try await refuses("\(keep) \(others)", "name \(old) too, as left or as lost")
         // The oldest log by its hexadecimal number, but the last one by its name.
         _ = try await lab.output(keep, "touch /var/lib/zookeeper/version-2/log.f")
         try await lab.waitUntil(belay, "plan recover \(keep) \(old),\(others)", says: "ready to apply")
