@@ -85,7 +85,7 @@ extension RunMachine {
     return "\(acts) \(acts == 1 ? "act" : "acts")"
   }
 
-  /// What the steps leave to the operator, and corrections for the inventory. belay reports a missing member only if the inventory says that it is a member.
+  /// The tasks that the steps leave to the operator, and corrections for the inventory. belay reports a missing member only if the inventory says that it is a member.
   private var inventoryTodo: [String] {
     let own = plan.steps.flatMap { outputs[$0.id].map(toDos) ?? [] }.withoutRepetitions
     guard let now = lastMembership else { return own }

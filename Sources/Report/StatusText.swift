@@ -106,7 +106,7 @@ package struct StatusText {
 
   private func problem(of node: NodeName) -> String { observation.report(of: node)?.why ?? "" }
 
-  /// For a node whose cluster has no agreed members. What it says of itself does not prove that it serves.
+  /// For a node whose cluster has no agreed members. Its own report does not prove that it serves.
   private func health(of node: NodeName) -> String {
     (observation.report(of: node)?.state == .down ? Health.unhealthy : .unknown).rawValue
   }

@@ -157,7 +157,7 @@ extension Plan {
 }
 
 extension NodeName {
-  /// What the operator types to give up a node whose state is unknown.
+  /// The phrase that gives up a node whose state is unknown.
   var lostPhrase: String { "\(self) is lost" }
 }
 
