@@ -86,7 +86,7 @@ extension EndToEndTests.OnOneLab {
           useradd --create-home --password '*' ops && install -d -o ops -m 700 ~ops/.ssh &&
             echo '\(only)\(key.split(separator: "\n")[0])' | install -o ops -m 600 /dev/stdin ~ops/.ssh/authorized_keys &&
             echo 'ops ALL=(root) NOPASSWD: ALL' >/etc/sudoers.d/ops &&
-            sed -i 's/^AllowUsers root$/& ops/' /etc/ssh/sshd_config && systemctl reload ssh
+            sed -i 's/^AllowUsers root$/& ops/' /etc/ssh/sshd_config && systemctl restart ssh
           """)
       }
       let config = try belay.scratch.write(
@@ -170,7 +170,7 @@ extension EndToEndTests.OnOneLab {
       for node in lab.nodes {
         _ = try await lab.output(
           node.name,
-          "sed -i 's/^AllowUsers root ops$/AllowUsers root/' /etc/ssh/sshd_config; systemctl reload ssh; pkill -u ops; userdel --remove ops 2>/dev/null"
+          "sed -i 's/^AllowUsers root ops$/AllowUsers root/' /etc/ssh/sshd_config; systemctl restart ssh; pkill -u ops; userdel --remove ops 2>/dev/null"
         )
       }
     }

@@ -36,7 +36,7 @@ extension EndToEndTests.OnOneLab {
             echo 'echo Welcome' > ~ann/.config/fish/config.fish &&
             echo '\(try FixtureFiles.read(lab.files.identity + ".pub"))' > ~ann/.ssh/authorized_keys &&
             echo 'ann ALL=(root) ALL' > /etc/sudoers.d/ann &&
-            sed -i 's/^AllowUsers root$/& ann/' /etc/ssh/sshd_config && systemctl reload ssh
+            sed -i 's/^AllowUsers root$/& ann/' /etc/ssh/sshd_config && systemctl restart ssh
           """)
       }
       belay.inventory = try belay.scratch.write(
@@ -83,7 +83,7 @@ extension EndToEndTests.OnOneLab {
         _ = try await lab.output(
           node.name,
           """
-          sed -i 's/^AllowUsers root ann$/AllowUsers root/' /etc/ssh/sshd_config; systemctl reload ssh
+          sed -i 's/^AllowUsers root ann$/AllowUsers root/' /etc/ssh/sshd_config; systemctl restart ssh
           rm \(rules); pkill -u ann; userdel --force --remove ann 2>/dev/null
           """)
       }

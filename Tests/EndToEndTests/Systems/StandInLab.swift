@@ -56,6 +56,7 @@ struct StandInCall: CustomStringConvertible {
 
 extension LabDescription {
   /// From now on belay logs in as a user who may only use sudo. The lab of etcd tests logins as root.
+  /// sshd is restarted, because `reload` returns while it does not listen yet.
   fileprivate func useSudo() async throws {
     let key = try FixtureFiles.read(files.identity + ".pub")
     for node in nodes {
@@ -64,7 +65,7 @@ extension LabDescription {
         """
         useradd --create-home --password '*' ops && install -d ~ops/.ssh && echo '\(key)' > ~ops/.ssh/authorized_keys &&
           echo 'ops ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/ops &&
-          sed -i 's/^AllowUsers root$/& ops/' /etc/ssh/sshd_config && systemctl reload ssh
+          sed -i 's/^AllowUsers root$/& ops/' /etc/ssh/sshd_config && systemctl restart ssh
         """)
     }
     let inventory = try FixtureFiles.read(files.inventory)
