@@ -11,7 +11,7 @@ package struct LinePause: Hashable, Sendable {
   package var joining: NodeName?
 }
 
-/// Irreversible acts. An automatic rollback never goes back across a final one: the run pauses instead.
+/// Irreversible acts. An automatic rollback never crosses a final one: the run pauses instead.
 extension RunMachine {
   private func mayHaveRun(_ step: PlannedStep) -> Bool { step.taskKeys.contains(where: mayBeUndone) }
 
@@ -32,6 +32,12 @@ extension RunMachine {
   /// Irreversible acts that failed, and may have changed something.
   var failedIrreversibly: [TaskKey] {
     plan.irreversibleActs.flatMap(\.step.taskKeys).filter { failure(of: $0) != nil && mayBeUndone($0) }
+  }
+
+  /// Whether a resume would repeat this act after a failure, although it can be neither undone nor repeated safely.
+  /// So a timeout is not a failure of it: the act may have done its work.
+  func mustKnowOutcome(of step: PlannedStep) -> Bool {
+    step.isIrreversible && !step.isIdempotent && lastFinalAct != nil && reopening == nil
   }
 
   /// The steps that a failure undoes now, besides the failed one; nil if the run has not crossed a line.

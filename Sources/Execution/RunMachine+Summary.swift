@@ -95,7 +95,15 @@ extension RunMachine {
     let new = plan.nodes.filter { $0.state == .spare && now.member(of: $0.name) != nil }.map {
       "write `state: member` for \($0.name) in the inventory"
     }
-    return now.absenceTexts + gone + new + own
+    let failed = expectation.failures(in: now).map { "\($0). See belay diagnose" }
+    return failed + now.absenceTexts + gone + new + own
+  }
+
+  var expectation: Expectation {
+    let done = plan.steps.filter { step in
+      decisions[step.id] != false && step.taskKeys.contains { isDone($0) && undos[$0] == nil }
+    }
+    return Expectation(before: plan.before?.membership, effects: done.compactMap(\.effect))
   }
 }
 

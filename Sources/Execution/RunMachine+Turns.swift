@@ -116,7 +116,7 @@ extension RunMachine {
 
   /// The task gets new receipts. belay must not confuse its next undo with the earlier one.
   private mutating func startOver(_ task: TaskKey) {
-    // What a failed irreversible act may have done stays done, whatever its next attempt does.
+    // A failed irreversible act may have done a part of its work. This part stays done.
     if failedIrreversibly.contains(task) { deferred.doubtful.insert(task) }
     ineffective.remove(task)
     tasks[task] = .pending

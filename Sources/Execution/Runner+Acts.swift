@@ -21,6 +21,13 @@ extension Runner {
     let isRefusedOnMembers = task.act?.isRefusedOnMembers == true
     // Starting a member cannot cost the quorum, so it needs no guard and no observation.
     let mustObserve = plan.isJudged(step.effect) || task.isBoundLate || isRefusedOnMembers
+    // An act that seemed to fail before a pause may have done its work after all.
+    if step.effect == nil, step.landed != nil, machine.restarts[key] != nil, machine.actedBefore(key),
+      await hasLanded(key, step, purpose: "before trying \(key) again", checkingTwice: false) == true
+    {
+      guard isStillToStart(key) else { return }
+      return finish(key, .unnecessary(why: "the cluster shows the effect of its first attempt"))
+    }
     // If the observation gets too old while the members confirm the lock, everything is checked again.
     for _ in 0..<3 {
       let context = mustObserve ? await observe(purpose: "before \(step.id)") : unobserved
@@ -68,13 +75,15 @@ extension Runner {
     _ key: TaskKey, of step: PlannedStep, with sent: Sent, from node: NodeName, _ context: ActContext
   ) async {
     switch sent.state {
+    case .done(exit: 124) where machine.mustKnowOutcome(of: step):
+      finish(key, .unknown(reason: timeout(of: step)), sent.output)
     case .done(exit: 124): finish(key, .failed(reason: timeout(of: step)), sent.output)
     case .done(let exit):
       var judged = checker.judge(step, step.tasks[key.index], sent.ended(exit), in: context.scope)
       if let reason = rehearsed(step, .at), judged.outcome == .done {
         judged.outcome = .failed(reason: reason)
       }
-      if exit != 0, let effect = step.effect, [.start, .restart, .join, .addVoter].contains(effect.kind),
+      if exit != 0, let effect = step.effect, effect.kind.startsAServer,
         effect.node == node, let log = await observer?.liveness.lastLog(on: node)
       {
         judged.outcome = .failed(reason: "\(judged.reason)\n\(log)")
@@ -174,6 +183,10 @@ extension Runner {
     let settlement: Settlement =
       switch (answer?.state, landed) {
       case (.done(exit: 0)?, _): judged(answer, step, key, &output)
+      case (.done(exit: 124)?, nil) where machine.mustKnowOutcome(of: step):
+        .undecidable(reason: timeout(of: step))
+      case (.done(exit: 124)?, true?) where machine.mustKnowOutcome(of: step):
+        .done(how: "the cluster shows its effect")
       case (.done(exit: 124)?, _): .failed(reason: timeout(of: step))
       case (.done(let exit)?, _): .failed(reason: "its receipt says exit status \(exit)")
       case (.never?, _): neverStarted(key)

@@ -57,10 +57,25 @@ extension Runner {
       exit == ExitCode.done.rawValue || machine.isOnlyWaiting && machine.stopReason == nil
       || machine.isBetweenTurns
     guard isFinished, machine.hasActed, let observer else { return }
-    let start = world.clock.now
-    let observation = if let freshObservation { freshObservation } else { await observer.observe() }
-    remember(observation, from: start)
-    record(.observed(purpose: "at the end", observation: observation))
+    // Other runs may have changed the members while this one waited.
+    let isJudged =
+      (exit == ExitCode.done.rawValue || machine.isOnlyWaiting) && !machine.deferred.isCatchingUp
+      && !machine.deferred.hadOtherRuns
+    var deadline = AwakeDeadline(world.comparing, clock: world.clock)
+    var fresh = freshObservation
+    while canAct {
+      let start = world.clock.now
+      let observation = if let fresh { fresh } else { await observer.observe() }
+      let unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
+      if unmet.isEmpty || deadline.isOver || isStopping {
+        remember(observation, from: start)
+        record(.observed(purpose: "at the end", observation: observation))
+        if !unmet.isEmpty { interrupt("every step has passed, but \(unmet.joined(separator: ", and "))") }
+        return
+      }
+      fresh = nil
+      await deadline.pause(.milliseconds(500))
+    }
   }
 
   private func check(_ step: PlannedStep, _ task: PlannedTask, _ key: TaskKey) async {

@@ -16,6 +16,7 @@ package struct Effect: Hashable, Sendable {
 
     package var addsAMember: Bool { [.addLearner, .addVoter, .join].contains(self) }
     package var changesMembers: Bool { addsAMember || self == .promote || self == .remove }
+    package var startsAServer: Bool { [.start, .restart, .join, .addVoter].contains(self) }
     package var givesUpAMember: Bool { self == .remove || self == .wipe }
 
     /// The key that names a second node: the new leader, or the member whose groups a new one joins.

@@ -11,7 +11,7 @@ package struct PlannedJoin: Hashable, Sendable {
   }
 }
 
-/// A final act draws a line. An automatic rollback never goes back across it: belay undoes only half-finished work,
+/// A final act draws a line. An automatic rollback never crosses it: belay undoes only half-finished work,
 /// and the run pauses.
 extension Plan {
   /// An irreversible act is final if it gives up a member or data, or follows a removal. `chosen`: `final:` of the steps.

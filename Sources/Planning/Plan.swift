@@ -124,7 +124,7 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   package var timeoutSeconds: Double
   package var effect: PlannedEffect?
   package var undo: PlannedUndo
-  /// True if an automatic rollback never goes back across this act; nil means false.
+  /// True if an automatic rollback never crosses this act; nil means false.
   package var isFinal: Bool?
   package var undoCheck: UndoCheck?
   /// Nil if the undo has no timeout of its own.

@@ -24,7 +24,7 @@ extension RollbackPlan {
     lines.blank()
     if let line, !undos.isEmpty {
       let left = membershipAtTheEnd.map { "It leaves " + numbers($0) } ?? "belay cannot tell what it leaves"
-      lines.prose([Span("This rollback goes back across \(line.id), which stays done. \(left).", .error)])
+      lines.prose([Span("This rollback crosses \(line.id), which stays done. \(left).", .error)])
     }
     lines.prose([Span(closing)])
     return lines.text

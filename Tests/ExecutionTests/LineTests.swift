@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Transport
 
-/// An automatic rollback never goes back across a final act.
+/// An automatic rollback never crosses a final act.
 @Suite struct LineTests {
   private static func act(_ name: String, _ more: String = "", undo: String = "") -> String {
     """
@@ -81,8 +81,10 @@ import Transport
     #expect(scene.bench.acts() == ["remove", "prepare", "join", "undo-join", "undo-prepare"])
     #expect(try scene.bench.replay().machine.openTurns.map(\.node) == [NodeName("n4")])
     try removeFile(scene.marker("check"))
-    #expect(try await scene.bench.resume(scene.transport) == .done)
-    #expect(scene.bench.acts().dropFirst(5) == ["prepare", "join"])
+    // Now every step passes, but n4 still does not become a member.
+    #expect(try await scene.bench.resume(scene.transport) == .interrupted)
+    #expect(scene.bench.acts().dropFirst(5) == ["prepare", "join", "undo-join", "undo-prepare"])
+    #expect(try scene.bench.replay().machine.interruption == "every step has passed, but n4 is not a member")
   }
 
   @Test("guarantee 6: a node that votes by now stays, whichever step fails", arguments: ["join", "check"])
@@ -92,6 +94,46 @@ import Transport
     try removeFile(scene.marker(failing))
     #expect(try await scene.bench.resume(scene.transport) == .done)
     #expect(scene.bench.acts() == ["remove", "prepare", "join"])
+  }
+
+  @Test("guarantee 4: a resume does not repeat a final act that took too long")
+  func timedOut() async throws {
+    let bench = try Bench(
+      "start: { act: x, at: n1, run: 'echo start >> acts; sleep 20', timeout: 1s, rollback: none, because: x, final: true }"
+    )
+    #expect(try await bench.start(bench.transport()) == .interrupted)
+    #expect(try await bench.resume(bench.transport()) == .interrupted)
+    #expect(bench.acts() == ["start"])
+    #expect(try bench.replay().machine.undecided == [TaskKey(StepID("start"), 0)])
+  }
+
+  @Test("a resume does not repeat a failed act whose effect the cluster shows")
+  func landedAfterAll() async throws {
+    let bench = try Bench(
+      "start: { act: x, at: n1, run: 'echo start >> acts; false', landed: $cluster.agreed, rollback: none, because: x, final: true }"
+    )
+    #expect(try await bench.start(bench.transport()) == .interrupted)
+    #expect(try await bench.resume(bench.transport()) == .done)
+    #expect(bench.acts() == ["start"])
+  }
+
+  @Test("a run whose removal the members contradict does not succeed")
+  func stillAMember() async throws {
+    let bench = try Bench(Self.act("leave", ", effect: { remove: n3 }"))
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(try bench.replay().machine.interruption == "every step has passed, but n3 is still a member")
+  }
+
+  @Test("the summary names a member that has failed during a successful run")
+  func failedMeanwhile() async throws {
+    let bench = try Bench(Self.act("one"))
+    let transport = bench.transport { request in
+      if request.isAct { try? bench.show(on: NodeName("n2"), unhealthy: [NodeName("n2")]) }
+      return .none
+    }
+    #expect(try await bench.start(transport) == .done)
+    let todo = try bench.replay().machine.summary(exit: .done, run: bench.run).todo
+    #expect(todo == ["n2 was healthy, and is unhealthy now. See belay diagnose"])
   }
 
   @Test("a final act that the cluster shows to have had no effect draws no line")

@@ -21,7 +21,7 @@ struct JudgedRunbook {
     var turn: String?
     /// Leadership may move by itself first. Then the act has nothing to do.
     var movesLeadership = false
-    /// An automatic rollback must not go back across it.
+    /// An automatic rollback must not cross it.
     var isFinal = false
   }
 

@@ -158,7 +158,7 @@ struct MembershipProof {
     failOneMore(in: state, since: state)
   }
 
-  /// After a final act, only a join that is not finished is undone.
+  /// After a final act, only a join that is not finished is undone. In a plan, `unknown` means not started yet.
   private func toUndo(_ state: State) -> State {
     guard let line = state.done.filter({ acts[$0].isFinal }).max() else { return state }
     var state = state
