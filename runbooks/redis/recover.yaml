@@ -114,6 +114,25 @@ steps:
     rollback: none
     because: clients write to it from then on
 
+  # While no remaining sentinel runs, the lost ones would make the new master a replica of the old one.
+  # belay: allow stop-without-effect because it stops no member of the new cluster
+  stop_lost:
+    act: Stop and disable Redis and the sentinel on the lost nodes, unless they follow the new master
+    at: ${lost}
+    unreachable: later
+    run: |
+      if epoch=$(table config-epoch master ${here.master} 2>/dev/null) && [ "$epoch" -gt 1000000000 ] &&
+        master=$(current_master) && own=$(redis info replication 2>/dev/null); then
+        case $master in ${here.address}:${here.port} | "$(field master_host "$own"):$(field master_port "$own")")
+          echo "not needed: it has joined the new master"; exit ;;
+        esac
+      fi
+      systemctl disable --now ${here.sentinel_service} && systemctl disable --now ${here.service}
+    timeout: 5m
+    idempotent: true
+    rollback: none
+    because: they must not start with their old data
+
   known:
     verify: All remaining sentinels know the new master
     at: ${left}

@@ -90,7 +90,7 @@ recover_from_four() {
   fault n1 stop-host
   let_go n3
   recover_words n4,n3 n1,n2
-  belay 0 "${words[@]}" --yes
+  belay 7 "${words[@]}" --yes
   prints n4 leader
   prints $'replica-priority\n10' redis n3 config get replica-priority
   is_whole 2
@@ -118,15 +118,34 @@ recover_after_missed_failovers() {
   fault "$1" start-host
   eventually 60 sentinel "$1" myid
   recover_words "$1" "$2,$3"
-  belay 0 "${words[@]}" --yes
+  belay 7 "${words[@]}" --yes
   prints OK redis "$1" set after recovery
   for node in "$2" "$3"; do fault "$node" start-host; done
   for node in "$2" "$3"; do eventually 90 prints recovery redis "$node" get after; done
+  belay 0 resume last
+  says 'it has joined the new master'
   prints master role "$1"
   is_whole 3
 }
 case_recover_a_replica_that_missed_failovers() { recover_after_missed_failovers n3 n1 n2; }
 case_recover_a_master_that_missed_failovers() { recover_after_missed_failovers n1 n2 n3; }
+
+# The lost nodes boot while the remaining sentinel is stopped.
+case_recover_and_boot_the_lost() {
+  start 0
+  local node
+  write_data
+  lose_quorum
+  recover_all
+  belay 0 "${words[@]}" --yes
+  prints OK redis n3 set after recovery
+  on n3 'systemctl stop redis-sentinel'
+  for node in n1 n2; do fault "$node" stop-host; done
+  for node in n1 n2; do fault "$node" start-host; done
+  sleep 30
+  prints master role n3
+  prints recovery redis n3 get after
+}
 
 case_too_little_memory() {
   start 1

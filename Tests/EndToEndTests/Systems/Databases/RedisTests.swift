@@ -141,12 +141,14 @@ extension EndToEndTests.Databases {
       let paused = try await belay.run(recover + ["--rehearse-failure", "promote:before"])
       try #require(paused.exit == 7 && paused.says("does not roll back across promote"), "\(paused)")
       try await lab.kill(belay, ["resume", "last"], during: "promote", dead: lost)
-      try await belay.run("resume last", exits: 0)
+      let waiting = try await belay.run("resume last", exits: 7)
+      #expect(waiting.tells("waiting until belay can reach"), "\(waiting)")
       #expect(try await redis(left, "get survives") == "yes\n")
 
       for name in lost { try await lab.fault(name, "start-host") }
       for name in lost { try await lab.waitForService(on: name) }
       #expect(try await lab.leader(belay) == left)
+      try await belay.run("resume last", exits: 0)
       for name in others + [master] {
         _ = try await lab.output(name, "redis-cli -p 26379 sentinel set orders quorum 2")
       }

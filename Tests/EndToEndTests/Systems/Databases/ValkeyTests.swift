@@ -36,7 +36,7 @@ extension EndToEndTests.Databases {
         let lost = "\(others[1]),\(master)"
         let phrase = "go on without \(lost) and lose what only they have"
         let result = try await belay.run(["recover", others[0], lost, "--yes", "--confirm", phrase])
-        #expect(result.exit == 0, "\(result)")
+        #expect(result.exit == 7 && result.tells("waiting until belay can reach"), "\(result)")
       }
     }
 
