@@ -172,7 +172,9 @@ func expectComplete(_ table: [Procedure], of system: String) async throws {
     let faults = lines.flatMap(\.faults)
     #expect(Set(faults.map(\.what)).count >= 2, "\(name) is shown under fewer than two faults")
     for case .shown(let fault) in lines.map(\.rollback) {
-      #expect(faults.contains { $0.what == fault && $0.exit == 5 && $0.unchanged }, "\(name): \(fault)")
+      // 6 if belay cannot ask the nodes, before and after. `unchanged` compares without belay.
+      let isShown = faults.contains { $0.what == fault && [5, 6].contains($0.exit) && $0.unchanged }
+      #expect(isShown, "\(name): \(fault)")
     }
     for case .irreversible in lines.map(\.rollback) {
       #expect(runbook["irreversible"]?.arrayValue?.isEmpty == false, "\(name) has no irreversible act")

@@ -11,8 +11,8 @@ extension ChainfireTable {
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
           what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")],
-          exit: 5,
-          says: ["FAILED restart @n2", "does not show its leader"]),
+          exit: 6,
+          says: ["FAILED restart @n2", "does not show its leader", "could not check n2"]),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),
       ]),

@@ -85,7 +85,7 @@ extension FlareDBTable {
           says: ["flaredb-node-1.crt is not for"]),
         ProcedureFault(
           what: "a failure once every store has started again",
-          more: ["--approve", "outage", "--rehearse-failure", "stores.n3.start:after"], exit: 5,
+          more: ["--approve", "outage", "--rehearse-failure", "stores.n3.start:after"], exit: 6,
           says: ["a failure was rehearsed"]),
       ]),
     Procedure(
