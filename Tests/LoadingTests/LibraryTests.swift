@@ -34,6 +34,12 @@ import Testing
     _ = try scratch.write(runbook, to: "b/nats/drain.yaml")
   }
 
+  @Test func aFileElsewhereGetsTheSystemThatItNames() throws {
+    try fill()
+    let result = library.loadRunbook(try scratch.write(runbook, to: "mine/gate.yaml"))
+    #expect(result.value?.system?.name == SystemName("etcd"), "\(result.diagnostics)")
+  }
+
   @Test func findsARunbookWithAllItsParts() throws {
     try fill()
     let result = library.loadRunbook("etcd/add-node")

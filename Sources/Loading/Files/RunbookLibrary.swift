@@ -120,7 +120,7 @@ package struct RunbookLibrary: Sendable {
 
   private func locate(_ text: String) throws(FileProblem) -> Place {
     if text.hasSuffix(".yaml") || text.hasSuffix(".yml") || text.hasPrefix("/") || text.hasPrefix(".") {
-      return Place(path: text, name: nameFromPath(text))
+      return Place(path: text, name: nameFromPath(text) ?? declaredName(text))
     }
     let known = entries()
     if let entry = known.first(where: { $0.name.rawValue == text }) {
@@ -152,6 +152,13 @@ package struct RunbookLibrary: Sendable {
       let file = path.split(separator: "/").last, let dot = file.lastIndex(of: ".")
     else { return nil }
     return RunbookName("\(system)/\(file[..<dot])")
+  }
+
+  /// A file elsewhere belongs to a system of the library if its `runbook:` says so.
+  private func declaredName(_ path: String) -> RunbookName? {
+    guard let text = try? YAMLReader.text(of: "runbook", in: readTextFile(path)) else { return nil }
+    let name = RunbookName(text)
+    return name.system.map { systemNames.contains($0.rawValue) } == true ? name : nil
   }
 
   /// The directories that may contain a runbook's system and templates, its own first.
