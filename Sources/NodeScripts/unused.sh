@@ -1,5 +1,5 @@
 #!/bin/sh
-# Fails if a process has a file open in a directory. A database can outlive its unit, as PostgreSQL does under Patroni.
+# Fails if a process has a file open in a directory, or works there. A database can outlive its unit, as PostgreSQL does under Patroni.
 # usage: unused DIRECTORY
 unused() {
   [ -d "$1" ] || return 0
@@ -10,6 +10,16 @@ unused() {
     [ "$fd" -ef "$(readlink "$fd")" ] || continue
     fd=${fd#/proc/} && fd=${fd%%/*}
     echo "process $fd ($(cat "/proc/$fd/comm")) has files open in $1: stop it first" >&2
+    exit 1
+  done
+  # Redis keeps no file open, and saves into its working directory. A person's shell has a terminal, and does not count.
+  # shellcheck disable=SC2044
+  for cwd in $(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$(realpath "$1")" 2>/dev/null); do
+    # shellcheck disable=SC3013
+    [ "$cwd" -ef "$1" ] || continue
+    [ "$(sed 's/.*) //' "${cwd%cwd}stat" | cut -d ' ' -f 5)" = 0 ] || continue
+    cwd=${cwd#/proc/} && cwd=${cwd%%/*}
+    echo "process $cwd ($(cat "/proc/$cwd/comm")) works in $1: stop it first" >&2
     exit 1
   done
 }

@@ -16,6 +16,13 @@ import Testing
     try await machine.unit("db", active: "inactive", enabled: "enabled")
     let refused = try await machine.run("mkdir data; echo x > data/x; exec 3< data/x; \(command)")
     #expect(refused.stderr.text.contains("has files open in"), "\(refused)")
+    let server = try await machine.run(
+      """
+      (cd data && exec setsid sleep 60) >/dev/null 2>&1 &
+      for _ in $(seq 500); do [ "$(cat /proc/$!/comm)" = sleep ] || sleep 0.02; done
+      (\(command)); kill $!; wait
+      """)
+    #expect(server.stderr.text.contains("(sleep) works in"), "\(server)")
     #expect(try await machine.run("cat data/x").stdout.text == "x\n")
     #expect(try await machine.run("\(command); ls data/x").stdout.text.isEmpty)
   }
