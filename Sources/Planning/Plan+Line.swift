@@ -30,6 +30,9 @@ extension Plan {
   /// The first final act.
   package var line: PlannedStep? { steps.first { $0.isFinal == true } }
 
+  /// Whether the plan gives something up for a cluster that does not work.
+  package var isRecovery: Bool { line != nil && before?.works == false }
+
   /// The join between this final act and the next one. It is the whole runbook that adds the node, if one is called.
   package func join(after line: StepID) -> PlannedJoin? {
     let later = steps.drop { $0.id != line }.dropFirst().prefix { $0.isFinal != true }

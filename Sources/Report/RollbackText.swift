@@ -24,7 +24,11 @@ extension RollbackPlan {
     lines.blank()
     if let line, !undos.isEmpty {
       let left = membershipAtTheEnd.map { "It leaves " + numbers($0) } ?? "belay cannot tell what it leaves"
-      lines.prose([Span("This rollback crosses \(line.id), which stays done. \(left).", .error)])
+      let text =
+        line.isIrreversible
+        ? "This rollback crosses \(line.id), which stays done. \(left)."
+        : "This rollback undoes \(line.id). What clients have written since may be lost."
+      lines.prose([Span(text, .error)])
     }
     lines.prose([Span(closing)])
     return lines.text

@@ -63,6 +63,7 @@ extension Workspace {
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
     let observation = await observer?.expecting(replay.machine.changes).observeSettled()
     try observation?.refuseIfUnreachable()
+    try RunStore().refuseNodesThatJoinedAgain(since: replay, now: observation?.membership)
     var files: [TaskKey: ProbeResult] = [:]
     for step in replay.machine.plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {
@@ -169,7 +170,7 @@ extension Session {
     guard let line = plan.line, !plan.phrases.allSatisfy(machine.confirmed.contains) else { return }
     _ = try confirmDanger(
       plan.phrases, arguments,
-      danger: "\(line.id) stays done, so this rollback may leave the cluster worse off")
+      danger: "\(line.id) is final, so this rollback may leave the cluster worse off")
   }
 }
 

@@ -30,8 +30,7 @@ extension Workspace {
   /// `resume` does not repeat the checks of a run. A recovery must not go on against a cluster that works again.
   func refuseNeedlessRecovery(of machine: RunMachine, run: RunID) async throws {
     guard machine.phase == .forward, machine.reopening == nil, machine.firstFinalAct == nil,
-      machine.plan.line != nil,
-      let before = machine.plan.before, !before.works, let now = await observer?.observeSettled()
+      machine.plan.isRecovery, let before = machine.plan.before, let now = await observer?.observeSettled()
     else { return }
     let back = now.returned(since: before)
     guard now.works, !back.isEmpty else { return }

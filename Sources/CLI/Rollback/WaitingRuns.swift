@@ -1,7 +1,9 @@
 import Execution
+import Journal
 import Model
 import Planning
 import Platform
+import Report
 
 extension Plan {
   /// Warns about runs with deferred acts on the cluster, and about paused runs. Refuses to add a node that still needs a
@@ -28,5 +30,27 @@ extension Plan {
       }
     }
     warnings = deferred + paused + warnings
+  }
+}
+
+extension RunStore {
+  /// In some systems a node keeps its id when it joins again. Then only the later runs show that it is a new member.
+  func refuseNodesThatJoinedAgain(since replay: RunLog.Replay, now: Membership?) throws {
+    let machine = replay.machine
+    let nodes = machine.changes.joined.union(machine.changes.gone).filter { node in
+      guard let member = now?.member(of: node) else { return false }
+      return machine.lastMembership?.member(of: node).map { $0.id == member.id } ?? true
+    }
+    guard !nodes.isEmpty, let cluster = machine.plan.cluster else { return }
+    var search = RunSearch()
+    search.since = replay.start.run.rawValue
+    for later in entries(RunFilter(cluster: cluster.rawValue), search).compactMap({ self.replay($0) })
+    where later.start.run != replay.start.run {
+      let changes = later.machine.changes
+      guard let node = changes.joined.subtracting(changes.gone).intersection(nodes).min() else { continue }
+      throw Stop(
+        .changed, "\(node) has joined again since, in run \(later.start.run); nothing was changed",
+        help: "this rollback could harm the new member. To take it out: belay remove-node \(node)")
+    }
   }
 }
