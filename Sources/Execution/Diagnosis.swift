@@ -66,7 +66,7 @@ package struct Diagnosis: Sendable {
     let judge = FindingJudge(planner: planner, observation: observation, steps: steps)
     return Report(
       runbook: planner.runbook.name, cluster: planner.cluster?.name, observation: observation, steps: steps,
-      findings: judge.findings(), unchecked: judge.unchecked)
+      findings: judge.withHealth(judge.findings()), unchecked: judge.unchecked)
   }
 
   private func run(_ step: PlannedStep, in scope: Scope) async -> StepReport {

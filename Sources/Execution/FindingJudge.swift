@@ -26,7 +26,7 @@ struct FindingJudge {
     var hopeful = scope
     hopeful.now?.membership = observation?.membership?.ifUnknownMembersServe
     let ifAllServe = hopeful.now == scope.now ? nil : hopeful.bindings
-    return missingMembers + unsupportedFeatures(shared)
+    return outages + missingMembers + unsupportedFeatures(shared)
       + planner.runbook.findings.filter(canBeJudged).flatMap { finding -> [FoundProblem] in
         do throws(QueryError) {
           // A member that belay could not ask is not a finding about the cluster, and causes none.
@@ -44,6 +44,28 @@ struct FindingJudge {
           ]
         }
       }
+  }
+
+  /// The diagnosis of a whole cluster must not be milder than `belay status`, whatever its findings look for.
+  func withHealth(_ found: [FoundProblem]) -> [FoundProblem] {
+    guard planner.runbook.name.last == "diagnose", let observation,
+      clusterValue(observation)["healthy"] == false
+    else { return found }
+    let down = observation.reports.filter { $0.state == .down && $0.isSpare != true }
+    guard observation.unchecked.isEmpty || !down.isEmpty else { return found }
+    let isCritical = !observation.works && observation.unchecked.isEmpty
+    guard !found.contains(where: { $0.severity == .critical || $0.severity == .warning && !isCritical })
+    else {
+      return found
+    }
+    let isSplit = observation.membership == nil && down.isEmpty
+    let problem = FoundProblem(
+      name: "not_healthy", severity: isCritical ? .critical : .warning,
+      means: isSplit
+        ? "the members do not agree, so there may be two clusters" : "the cluster is not healthy",
+      evidence: observation.disagreements + down.map { "\($0.node): \($0.why ?? "it does not serve")" },
+      mend: "belay status")
+    return [problem] + found
   }
 
   /// Nodes and steps that gave no answer. A node that is known to be down explains its own steps.
@@ -80,6 +102,12 @@ struct FindingJudge {
       return FoundProblem(
         name: feature.name, severity: .info, means: feature.means.text, evidence: seen.compactMap(\.asText),
         mend: nil)
+    }
+  }
+
+  private var outages: [FoundProblem] {
+    (observation?.membership?.outages ?? []).map {
+      FoundProblem(name: "outage", severity: .critical, means: $0, evidence: [], mend: nil)
     }
   }
 

@@ -3,6 +3,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
   case sameNode = "same_node"
   case notTheLeader = "not_the_leader"
   case keepAReplica = "keep_a_replica"
+  case keepAWriter = "keep_a_writer"
   case hasSuccessor = "has_successor"
   case oneAtATime = "one_at_a_time"
 
@@ -33,6 +34,12 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         on: [.stop, .remove, .wipe],
         #"$effect == "restart" or $target.member.healthy != true or (\#(others) | any(.healthy and (.leader | not)))"#,
         because: "no healthy replica would be left to take over", evidence: unwell)
+    case .keepAWriter:
+      return rule(
+        on: [.stop, .remove, .wipe],
+        #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(.closed == null) or any(.healthy and .closed == null and .arbitrator != true))"#,
+        because: "${target} is the last member that takes writes",
+        evidence: others + #" | map("\(.name) is \(.closed // .health)") | join(", ")"#)
     case .hasSuccessor:
       return rule(
         on: [.transferLeadership], "\(others) | any(.healthy)", because: "no healthy replica can take over",

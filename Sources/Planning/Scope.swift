@@ -186,7 +186,7 @@ package func memberValue(_ member: Member) -> Value {
 }
 
 /// `$cluster`. It is healthy if the members agree, all are healthy, and there is a leader (if the system has one).
-/// A missing member makes it unhealthy, unless the system has `lists_dead`.
+/// An outage makes it unhealthy, and so does a missing member, unless the system has `lists_dead`.
 package func clusterValue(_ observation: Observation) -> Value {
   let nodes = observation.reports.map { report -> Value in
     [
@@ -203,8 +203,9 @@ package func clusterValue(_ observation: Observation) -> Value {
       "problems": .array(observation.disagreements.map { .string($0) }),
     ]
   }
+  let outages = membership.outages
   let isHealthy =
-    (membership.leader != nil || !membership.wantsLeader)
+    (membership.leader != nil || !membership.wantsLeader) && outages.isEmpty
     && membership.members.allSatisfy { $0.health == .healthy } && !membership.mayHaveLostAny
   return [
     "healthy": .bool(isHealthy), "agreed": true, "id": .string(membership.cluster),
@@ -216,6 +217,6 @@ package func clusterValue(_ observation: Observation) -> Value {
     "groups": membership.groups?.value(in: membership) ?? [],
     "nodes": .array(nodes), "unknown": .array(unknown),
     "missing": .array(membership.missing.map { .string($0.rawValue) }),
-    "problems": .array(observation.disagreements.map { .string($0) }),
+    "problems": .array((observation.disagreements + outages).map { .string($0) }),
   ]
 }

@@ -22,6 +22,7 @@ package struct StatusText {
       return false
     }
     return !observation.reports.contains { $0.state == .down && $0.isSpare != true }
+      && observation.membership?.outages.isEmpty != false
   }
 
   /// One JSON object on one line: `$cluster`, and whether its lock is free.
@@ -46,7 +47,8 @@ package struct StatusText {
       let line = "  \(cells[0])  \(cells[1])  \(health)  \(visibleLines(row.remark, indent: 4))"
       lines.append(String(line.reversed().drop { $0 == " " }.reversed()))
     }
-    lines += observation.disagreements.map { "  " + paint("problem", .error) + ": \(visible($0))" }
+    let problems = observation.disagreements + (observation.membership?.outages ?? [])
+    lines += problems.map { "  " + paint("problem", .error) + ": \(visible($0))" }
     lines += notes.map { "  \($0.label): \(visible($0.text))" }
     return lines.joined(separator: "\n") + "\n"
   }
@@ -96,7 +98,8 @@ package struct StatusText {
 
   private func remark(on member: Member) -> String {
     if member.health != .healthy, let node = member.node { return problem(of: node) }
-    let version = member.record["version"]?.stringValue ?? ""
+    let version = [member.record["version"]?.stringValue, member.closed].compactMap(\.self)
+      .joined(separator: ", ")
     guard let index = member.index, let newest = observation.membership?.leader?.index, newest > index else {
       return version
     }

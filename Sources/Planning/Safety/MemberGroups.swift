@@ -168,6 +168,7 @@ extension MemberGroups {
         return [
           "name": .string(group.label), "members": names(group.copies.members), "down": names(down),
           "healthy": .bool(down.isEmpty && tolerates >= 0), "tolerates": .integer(tolerates),
+          "count": .integer(group.count),
         ]
       })
   }

@@ -66,6 +66,9 @@ extension StepPlanner {
   private func nodes(_ selector: Selector, at place: SourceLocation) throws(Unknown) -> [NodeName] {
     var inventory: [NodeName] { basis.planner.cluster?.nodes.map(\.name) ?? [] }
     switch selector {
+    // A recovery must be able to look at them: one may be a member by now.
+    case .spares where step.role == .diagnose && (try? membership()) == nil:
+      return basis.planner.cluster?.nodes.filter { $0.state == .spare }.map(\.name) ?? []
     case .members, .spares:
       _ = try membership()
       return inventory.filter { basis.members.contains($0) == (selector == .members) }

@@ -1,0 +1,33 @@
+import Model
+
+extension Member {
+  /// Why clients cannot write to this member, although it is healthy. For example, it is drained.
+  package var closed: String? { record["closed"]?.stringValue }
+}
+
+extension Membership {
+  /// What does not work for clients, although the members may be healthy. One sentence each.
+  package var outages: [String] {
+    let serving = members.filter { $0.health == .healthy && !$0.isArbitrator }
+    let troubles = serving.compactMap { member in
+      member.record["trouble"]?.stringValue.map { "\(member.label): \($0)" }
+    }
+    let closed = serving.compactMap { member in member.closed.map { "\(member.label) is \($0)" } }
+    // An unknown member may take writes, and may have the missing copy.
+    let hopeful = ifUnknownMembersServe
+    let isClosed =
+      !closed.isEmpty
+      && hopeful.members.allSatisfy { $0.closed != nil || $0.health != .healthy || $0.isArbitrator }
+    let stopped = (groups?.list ?? []).compactMap { group -> String? in
+      let (copies, needed) = (group.copies.serving(in: hopeful).count, max(group.copies.needs, 1))
+      let isKnown = group.copies.members.allSatisfy { id in
+        !members.contains { $0.id == id && $0.health == .unknown }
+      }
+      return copies < needed && isKnown
+        ? "\(group.label): \(copies) of \(group.copies.members.count) copies work, and it needs \(needed)"
+        : nil
+    }
+    return (isClosed ? ["no member takes writes: \(closed.joined(separator: ", "))"] : []) + troubles
+      + stopped.prefix(5)
+  }
+}

@@ -1,0 +1,47 @@
+import Model
+import Planning
+import Platform
+import TestSupport
+import Testing
+
+/// All three members are healthy. Clients may still be unable to work.
+@Suite struct OutageTests {
+  private static let stop = "stop: { act: Stop, at: n2, effect: { stop: n2 }, run: 'true', rollback: 'true' }"
+  private static let drained = "'own':{'closed':'drained'}"
+
+  /// `more`: further keys of the view of each node.
+  private func plan(_ more: [String]) async throws -> Plan {
+    let bench = try Bench(Self.stop, system: "standard_guards: [keep_a_writer]")
+    for (name, keys) in zip(Bench.names, more) where !keys.isEmpty {
+      let text = "\(Bench.view(of: name).dropLast()),\(keys)}".replacing("'", with: "\"")
+      try replaceFile("\(bench.machines[name]?.home ?? "")/view.json", with: Array(text.utf8), mode: 0o644)
+    }
+    return try await bench.survey(bench.transport())
+  }
+
+  private static let cases: [([String], String?)] = [
+    ([], nil), ([drained, drained], nil),
+    ([drained, drained, drained], "no member takes writes: n1 is drained, n2 is drained, n3 is drained"),
+    (["", "'own':{'trouble':'it cannot log in'}"], "n2: it cannot log in"),
+    (["'groups':[{'name':'q','members':['n1','n2','n3'],'down':['n3']}]"], nil),
+    (["'groups':[{'name':'q','members':['n1','gone','lost']}]"], "q: 1 of 3 copies work, and it needs 2"),
+    (
+      ["'groups':[{'name':'q','members':['n1'],'down':['n1'],'needs':0}]"],
+      "q: 0 of 1 copies work, and it needs 1"
+    ),
+  ]
+
+  @Test(arguments: cases)
+  func anOutageIsNotHealthy(views: [String], outage: String?) async throws {
+    let cluster = clusterValue(try #require(try await plan(views).before))
+    #expect(cluster["healthy"] == .bool(outage == nil))
+    #expect(cluster["problems"] == .array(outage.map { [.string($0)] } ?? []))
+  }
+
+  @Test func theLastWriterStays() async throws {
+    let refusals = try await plan([Self.drained, "", Self.drained]).refusals.map(\.reason).joined()
+    #expect(refusals.contains("n2 is the last member that takes writes"), "\(refusals)")
+    #expect(try await plan([Self.drained]).refusals.isEmpty)
+    #expect(try await plan([Self.drained, Self.drained, Self.drained]).refusals.isEmpty)
+  }
+}
