@@ -20,7 +20,7 @@ extension EndToEndTests.OnOneLab {
       let findings = report["findings"]?.arrayValue ?? []
       #expect(findings.compactMap { $0["name"]?.stringValue } == ["member_stopped"], "\(found)")
       #expect(findings.first?["means"]?.stringValue?.hasPrefix("n3 is a voter and does not serve") == true)
-      #expect(findings.first?["mend"]?.stringValue?.contains("systemctl restart etcd") == true, "\(found)")
+      #expect(findings.first?["mend"]?.stringValue?.contains("belay restart-node") == true, "\(found)")
       #expect((findings.first?["evidence"]?.arrayValue ?? []).count > 1, "\(found)")
       #expect(belay.journalCount() == 0)
       try await lab.fault("n3", "start-service")

@@ -34,6 +34,7 @@ import Transport
           CommandResult(
             exit: .status(0), stdout: CapturedOutput(bytes: Array(text.utf8), total: text.utf8.count)))
       }
+      if request.command.hasSuffix("echo forces; fi") { return printed("") }
       if stopped.contains(node), request.command.contains("etcdctl") {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }
@@ -112,7 +113,7 @@ import Transport
     let report = try await diagnose(Scenario())
     #expect(report.findings == [])
     #expect(report.steps.allSatisfy { $0.problem == nil }, "\(report.steps.compactMap(\.problem))")
-    #expect(report.steps.map(\.step.id.rawValue) == ["status", "alarms", "disk", "clock"])
+    #expect(report.steps.map(\.step.id.rawValue) == ["status", "alarms", "disk", "clock", "start"])
   }
 
   @Test func aMemberThatIsDownIsFoundWithItsEvidenceAndWhatMendsIt() async throws {
@@ -132,7 +133,7 @@ import Transport
     let report = try await diagnose(Scenario(stopped: ["n2"]))
     #expect(report.findings.map(\.name) == ["member_stopped"])
     let mend = report.findings.first?.mend?.replacing("'", with: "")
-    #expect(mend == "belay exec n2 -- systemctl restart etcd", "\(report.findings)")
+    #expect(mend == "belay restart-node n2", "\(report.findings)")
   }
 
   @Test("a failed question is never a finding", arguments: [["n2"], ["n1", "n2", "n3"]])

@@ -49,11 +49,23 @@ steps:
       now: tonumber
     timeout: 10s
 
+  start:
+    diagnose: The next start of each member keeps the others
+    needs: []
+    at: members
+    run: if forces_new; then echo forces; fi
+    out: { forces: '. != ""' }
+    timeout: 10s
+
 findings:
+  force_new_cluster:
+    severity: critical
+    when: '[$steps.start.nodes[]? | select(.forces == true)]'
+    means: the next start of ${it.node} removes all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings
   no_quorum:
     severity: critical
     when: $cluster.agreed | not
-    means: no majority of the voters agrees on the members, so writes fail
+    means: no majority of the voters agrees on the members, so writes fail, or there are two clusters
     evidence: $cluster.problems
     mend: belay status
   no_leader:
@@ -70,7 +82,7 @@ findings:
     evidence:
       - '"\($it.name) is \($it.health)"'
       - $it.name as $name | [$steps[].nodes[] | select(.node == $name and .problem != null) | .problem] | unique
-    mend: belay exec ${it.name} -- systemctl restart etcd
+    mend: belay restart-node ${it.name}
   member_down:
     severity: critical
     when: |

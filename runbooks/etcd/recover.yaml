@@ -10,6 +10,21 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
+  spares:                                   # a node that joined lately may still be a spare in the inventory
+    diagnose: Check whether a spare has the data of a member
+    at: spares
+    empty: ok
+    max_failures: 100%
+    run: '[ -d ${here.data_dir}/member/wal ] && echo yes || echo no'
+    out: { member: '. == "yes"' }
+
+  only_spares:
+    diagnose: You named each such node
+    expect: '[$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.keep, $inputs.lost[] | .name] == []'
+    otherwise: |
+      "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.keep, $inputs.lost[] | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
+      + "Name it too. If it is no member, move its data away"
+
   lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
     diagnose: ${keep} cannot write, and has its data
     needs: []
@@ -32,7 +47,9 @@ steps:
 
   majority:
     diagnose: The members that still have data are not a majority
-    expect: ([$steps.others.nodes[]? | select(.data == "yes")] | length + 1) * 2 <= ($inputs.lost | length) + 1
+    expect: |
+      [$steps.others.nodes[]? | select(.data == "yes").node] as $kept
+      | ($kept | length + 1) * 2 <= ($kept + [$inputs.lost[] | select(.state == "member").name] | unique | length) + 1
     otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
 
   most:
@@ -55,7 +72,7 @@ steps:
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [gone, lost_quorum, most]
+    needs: [only_spares, lost_quorum, most]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }
@@ -89,7 +106,7 @@ steps:
     file: { path: "${keep.env_file}", format: env, create: true, set: { ETCD_FORCE_NEW_CLUSTER: "true" } }
 
   start:
-    act: Start it as a cluster of its own
+    act: Start it as a cluster of its own; etcd drops the last writes unless it has heard that they are committed
     at: ${keep}
     service: { name: etcd, state: started }
     timeout: 5m

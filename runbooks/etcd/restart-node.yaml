@@ -6,6 +6,11 @@ inputs:
   patience: { type: duration, default: 1m, help: how long it may take to serve again }
 
 steps:
+  check:
+    diagnose: ${node} does not have ETCD_FORCE_NEW_CLUSTER
+    at: ${node}
+    run: check_start
+
   lead:
     use: etcd/move-leader
     with: { node: "${node}" }

@@ -18,13 +18,20 @@ node:                       # defaults for every node; the inventory can overrid
 data_programs: [fail]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
+  [ -n "$ETCDCTL_CACERT" ] || unset ETCDCTL_CACERT    # etcdctl warns of empty ones
+  [ -n "$ETCDCTL_CERT" ] || unset ETCDCTL_CERT ETCDCTL_KEY
   metrics() {
     set -- --silent --show-error --fail --max-time 3 ${here.client_url}/metrics
     [ -z "$ETCDCTL_CACERT" ] || set -- --cacert "$ETCDCTL_CACERT" "$@"
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
+  forces_new() {
+    { cat -- ${here.env_file} $(systemctl show -p EnvironmentFiles etcd | sed 's/^[^=]*=//; s/ (.*//'); systemctl show -p Environment -p ExecStart etcd; } 2>/dev/null |
+      grep -qiE '^[^#]*force.new.cluster( |=.?(1|t))'
+  }
   fail() { echo "$*" >&2; exit 1; }
+  check_start() { if forces_new; then fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings"; fi; }
 
 wipe:
   allow: [/var/lib/etcd]    # acts may wipe only these directories
@@ -35,8 +42,7 @@ observe:
     facts:                  # the member's own state, the leader and the cluster's alarms
       run: |
         etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields || exit
-        if { cat -- ${here.env_file}; systemctl show -p Environment -p ExecStart etcd; } 2>/dev/null |
-          grep -qiE '^[^#]*force.new.cluster( |=.?(1|t))'; then echo '"ForceNew" : true'; fi
+        if forces_new; then echo '"ForceNew" : true'; fi
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
       run: |
@@ -80,6 +86,11 @@ observe:
 
 guards:
   force_new_cluster:        # often left over from a recovery by hand
-    on: [stop, restart]
+    on: [stop, restart]     # a member that is down does not tell: each runbook that starts one calls check_start
     require: $target.member.force_new != true
     because: its next start would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings
+  all_connected:
+    on: [add-learner, add-voter]
+    require: $cluster.voters | all(.health != "unhealthy")
+    because: etcd accepts no new member while a voter is down. Repair or remove each such voter first
+    evidence: '[$cluster.voters[] | select(.health == "unhealthy") | "\(.name) is down"] | join(", ")'

@@ -18,6 +18,7 @@ steps:
       systemctl show -p EnvironmentFiles etcd | grep -qF -- =${node.env_file}" " ||
         fail "the unit etcd does not read" ${node.env_file}": correct env_file in the inventory"
       ! systemctl is-active --quiet etcd || fail "etcd is already running"
+      check_start
       [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
 
   start:                                    # in an environment file, the last line for a variable wins

@@ -160,3 +160,47 @@ case_recover_while_a_majority_has_data() {
   belay 4 "${words[@]}" --yes
   says 'still has its data'
 }
+
+case_force_new_cluster_on_a_stopped_node() {
+  start 1
+  write_data
+  for node in n3 n4; do on $node 'echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd'; done
+  belay 4 add-node n4 --yes
+  says ETCD_FORCE_NEW_CLUSTER
+  on n3 'systemctl stop etcd'
+  belay 4 diagnose lab
+  says force_new_cluster
+  belay 4 restart-node n3 --yes
+  says ETCD_FORCE_NEW_CLUSTER
+  eventually 30 takes_writes
+}
+
+case_late_rollback_of_a_recovery() {
+  start 0
+  write_data
+  for node in n2 n3; do on $node 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'; done
+  eventually 30 eval '! takes_writes'
+  belay 0 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  etcd n1 put after recovery
+  belay 4 rollback last --yes --confirm 'roll back across start'
+  prints recovery etcd n1 get after --print-value-only
+}
+
+case_recover_with_a_member_that_is_a_spare() {
+  start 1
+  belay 0 add-node n4 --yes
+  for node in n2 n3 n4; do on $node 'systemctl stop etcd'; done
+  for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
+  eventually 30 eval '! takes_writes'
+  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  says 'n4 has the data of a member'
+}
+
+case_replace_one_of_two_dead_members() {
+  lab 5 1
+  for node in n4 n5; do on $node 'systemctl stop etcd'; done
+  eventually 30 takes_writes
+  belay 4 replace-node n5 --with n6 --yes
+  says 'n4 is down'
+  prints 5 voters
+}

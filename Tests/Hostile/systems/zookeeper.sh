@@ -165,3 +165,27 @@ case_recover_with_observers() {
   belay 7 "${words[@]}" --yes
   is_whole 1
 }
+
+case_late_rollback_of_a_node_that_joined_again() {
+  start 1
+  local first
+  write_data
+  belay 0 add-node n4 --yes
+  first=$(grep -oE '[0-9]{8}-[0-9]{6}-[0-9a-z]{4}' <<<"$said" | sed -n 1p)
+  belay 0 remove-node n4 --yes
+  belay 0 add-node n4 --yes
+  belay 9 rollback "$first" --yes
+  says 'n4 has joined again'
+  is_whole 4
+}
+
+case_two_ensembles() {
+  start 0
+  for node in n1 n3; do fault $node stop-host; done
+  belay 7 recover n2 n1,n3 --yes --confirm 'start anew from n2 and lose what only n1,n3 have'
+  for node in n1 n3; do fault n2 drop-from $node && fault $node start-host; done
+  has_two_leaders() { belay 0,4,10 status >/dev/null && grep -q '2 leaders' <<<"$said"; }
+  eventually 90 has_two_leaders
+  belay 4 diagnose lab
+  says 'two clusters'
+}
