@@ -76,7 +76,7 @@ steps:
     rollback:
       effect: { remove: "${node}" }
       at: any(members - ${node})
-      run: leave ${node.rabbit_name}
+      run: leave ${node.rabbit_name} 0
       timeout: ${patience}
 
   grow:                                     # RabbitMQ adds no copy to a stream while another copy is down

@@ -34,7 +34,7 @@ findings:
     evidence: $it.directory
   no_majority:
     severity: critical
-    when: ([$cluster.nodes[] | select(.state == "down")] | length) * 2 >= ($cluster.nodes | length) and $cluster.nodes != []
+    when: '[$cluster.nodes[] | select(.name | IN($cluster.missing[]) | not) | .state == "down"] | . != [] and (map(select(.)) | length) * 2 >= length'
     means: no majority of the nodes serves, so quorum queues and streams take no messages
     evidence: '[$cluster.nodes[] | select(.state == "down") | "\(.name): \(.why)"]'
   node_down:

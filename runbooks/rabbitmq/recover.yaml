@@ -48,7 +48,8 @@ steps:
         #{self => node(), members => Members(), directory => Directory(), khepri => true == (catch rabbit_khepri:is_enabled()),
           can_shrink => lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
           shared => [Name(Q) || {Q, quorum, Nodes = [_, _ | _], _} <- Found, lists:member(node(), Nodes)],
-          refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other],
+          refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other]
+            ++ [<<"the stream coordinator, which stays when the last stream is deleted">> || lists:keymember(node(), 2, Coordinators(Raft()))],
           gone => lists:sort([Name(Q) || {Q, Kind, Nodes, _} <- Found,
             not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}' ||
         { echo 'RabbitMQ must run there. If it waits for the others, stop it, type `rabbitmqctl force_boot`, and start it' >&2; exit 1; }
@@ -69,16 +70,16 @@ steps:
     expect: $steps.survey.found.khepri == false
     otherwise: '"belay cannot recover a cluster that keeps its definitions in Khepri"'
 
-  streams:
-    diagnose: There are no streams
-    expect: $steps.survey.found.refused == []
-    otherwise: '"belay cannot recover \($steps.survey.found.refused[:5] | join(", "))"'
-
   version:
     diagnose: This RabbitMQ can shrink its quorum queues by force
     expect: $steps.survey.found | .can_shrink or .shared == []
     otherwise: |
       "This version of RabbitMQ cannot recover \($steps.survey.found.shared[:5] | join(", ")): it has no force_shrink_member_to_current_member"
+
+  streams:
+    diagnose: There are no streams
+    expect: $steps.survey.found.refused == []
+    otherwise: '"belay cannot recover \($steps.survey.found.refused[:5] | join(", "))"'
 
   gone:
     diagnose: ${discard} queues have no copy on ${keep}

@@ -6,11 +6,19 @@ inputs:
   patience: { type: duration, default: 30m, help: how long changing the queues may take }
 
 steps:
+  only:                                     # a client may declare another one after the guard has looked
+    diagnose: Count the queues that have no other copy
+    expect: $before.agreed
+    otherwise: $before.problems | join("; ")
+    out:
+      count: '[$before.groups[] | select((.members | index($inputs.node.name)) and .members - .down - [$inputs.node.name] == []).count] | add // 0'
+
   forget:
     act: Take its copies out of the queues, and remove it from the cluster
     at: any(members - ${node})
     effect: { remove: "${node}" }
-    run: leave ${node.rabbit_name}
+    # belay: allow text-may-run because the value is a number
+    run: leave ${node.rabbit_name} ${steps.only.count}
     timeout: ${patience}
     idempotent: true
     retries: 2

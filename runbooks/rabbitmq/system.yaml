@@ -2,7 +2,7 @@ system: rabbitmq
 summary: RabbitMQ 3.10 and later with quorum queues, streams and classic queues, and systemd to start it.
 quorum: majority              # each queue also has a quorum of its own: see `groups`
 leader: none
-standard_guards: [same_node, one_at_a_time]
+standard_guards: [same_node, one_at_a_time, keep_a_writer]
 
 node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
@@ -90,11 +90,12 @@ before_run: |
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
-  leave() {
+  leave() {                   # $2: how many queues the operator has given up
     rabbit '
       Old = binary_to_atom(_1, utf8),
       Held = fun() -> [Found || Found = {_, _, Nodes, _} <- Now(), lists:member(Old, Nodes)] end,
       Given = [{Name(Q), Kind, Q} || {Q, Kind, Nodes, Down} <- Held(), Nodes == [Old] orelse (Kind == mirrored andalso Nodes -- [Old | Down] == [])],
+      length(Given) =< binary_to_integer(_2) orelse throw([_1, " has the only copy of a queue that the plan does not name. Plan again"]),
       Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
       Shrink = fun() ->
         [Must(Q, case rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), Old) of {ok, Reply, _} -> Reply; Error -> Error end)
@@ -106,7 +107,7 @@ before_run: |
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
       [ok = rpc:call(Old, rabbit, stop, []) || Ran],
       try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
-      [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" || return
+      [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return
     case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
     rabbit 'Resize(fun(Nodes) -> not lists:member(binary_to_atom(_1, utf8), Nodes) end), Sync()' "$1"
@@ -133,6 +134,7 @@ observe:
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
+            stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
               {pause_if_all_down, is_tuple(application:get_env(rabbit, cluster_partition_handling, ignore))},
@@ -146,6 +148,7 @@ observe:
   view: |
     .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
       ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)"),
+        (.stopped_hosts[]? | "its virtual host \(.) is stopped. See its log, then run `rabbitmqctl restart_vhost`"),
         (select(.deaf and (.drained or .suspended | not)) | "it has no listener for clients")][0]) as $why
       | {
         cluster: "rabbitmq", self, healthy: ($why == null), down: $why,
@@ -156,7 +159,7 @@ observe:
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
                # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
-               drained: (.drained or .suspended) }
+               drained: (.drained or .suspended), closed: (if .drained or .suspended then "drained" else null end) }
       } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name

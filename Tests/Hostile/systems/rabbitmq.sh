@@ -155,3 +155,51 @@ case_recover_needs_the_function_of_the_vendor() {
   says force_shrink_member_to_current_member
   prints 'n1 n2 n3' eval "on n1 \"$ctl eval 'mnesia:system_info(db_nodes).'\" | grep -o 'n[0-9]' | sort | xargs"
 }
+
+case_recover_after_a_deleted_stream() {
+  lab 3 0
+  client n1 "c.queue_declare('events', durable=True, arguments={'x-queue-type': 'stream'}); c.queue_delete('events')"
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  lose_quorum
+  for node in n2 n3; do on $node 'rm -r /var/lib/rabbitmq/mnesia'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'the stream coordinator'
+}
+
+case_drain_them_all() {
+  lab 3 0
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  belay 0 run rabbitmq/drain-node n1 --yes
+  belay 0 run rabbitmq/drain-node n2 --yes
+  belay 4 run rabbitmq/drain-node n3 --yes
+  says 'last member that takes writes'
+  on n3 'nc -z 127.0.0.1 5672'
+  on n3 '/usr/sbin/rabbitmq-upgrade drain'
+  belay 4 status
+  says 'no member takes writes'
+}
+
+case_virtual_host_fails_at_the_next_start() {
+  lab 3 0
+  on n1 "$ctl add_vhost app"
+  # shellcheck disable=SC2016 # the node expands it
+  on n1 'cd "$(dirname "$(grep -lx app /var/lib/rabbitmq/mnesia/*/msg_stores/vhosts/*/.vhost)")" && chown -R root: . && chmod 700 .'
+  belay 6,7 rolling-restart --yes --set patience=40s
+  belay 4 status
+  says 'virtual host app is stopped'
+  on n2 '/usr/sbin/rabbitmq-diagnostics -q check_virtual_hosts'
+}
+
+# The queue comes after the guard has looked: rabbitmqctl declares it just before the removal.
+case_queue_during_a_removal() {
+  lab 4 0
+  on n1 "cat > /usr/local/bin/rabbitmqctl <<'END' && chmod +x /usr/local/bin/rabbitmqctl
+#!/bin/sh
+case \$* in *Given*) /usr/sbin/rabbitmqctl -n rabbit@n4 eval 'rabbit_amqqueue:declare(rabbit_misc:r(<<\"/\">>, queue, <<\"late\">>), true, false, [], none, <<\"x\">>).' >/dev/null ;; esac
+exec /usr/sbin/rabbitmqctl \"\$@\"
+END"
+  belay 7 remove-node n4 --yes
+  says 'a queue that the plan does not name'
+  on n1 "$ctl list_queues name" | grep -x late
+}
