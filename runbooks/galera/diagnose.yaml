@@ -37,11 +37,6 @@ findings:
     when: '[$cluster.members[] | select(.health == "unhealthy")]'
     means: ${it.name} does not serve
     evidence: $it.why
-  read_only:                                # it is normal that only one member takes writes
-    severity: critical
-    when: '[$cluster.members[] | select(.arbitrator != true)] | length > 0 and all(.read_only == true)'
-    means: every member has read_only, so the writes of ordinary users fail
-    evidence: '[$cluster.members[] | select(.read_only == true) | .name] | join(", ")'
   single_failure:                           # after a crash, the others need more than half of the weight
     when: |
       [$cluster.members | select(length > 1 and all(.weight != null)) | (map(.weight) | add) as $sum | .[] | select(.weight * 2 >= $sum)]

@@ -21,6 +21,21 @@ steps:
       else "These nodes may still serve: \([$cluster.nodes[] | select(.state != "down") | "\(.name) (\(.why // .state))"] | join(", "))" end
     out: { addresses: '[$inputs.nodes[].address] | join(",")' }
 
+  spares:                                   # a node that joined lately may still be a spare in the inventory
+    diagnose: Check whether a spare has the data of a member
+    at: spares
+    empty: ok
+    max_failures: 100%
+    run: '[ -e ${here.data_dir}/grastate.dat ] && systemctl is-enabled --quiet ${here.service} && echo yes || echo no'
+    out: { member: '. == "yes"' }
+
+  only_spares:
+    diagnose: You named each such node
+    expect: '[$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.nodes[], $inputs.lost[]? | .name] == []'
+    otherwise: |
+      "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.nodes[], $inputs.lost[]? | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
+      + "Name it too. If it is no member, move its data away"
+
   lost_data:                                # the machines may be off
     diagnose: Check whether the lost nodes have their data
     when: $inputs.lost // [] | length > 0
@@ -48,7 +63,9 @@ steps:
       for host in $hosts; do
         case $named in *" $(resolve "$host" | head -n 1) "*) continue ;; esac
         if connects "$host" ${here.group_port}; then fail "Galera still runs on $host. Stop it there, or name that node too"; fi
+        echo "$host"
       done
+    out: { has_others: '. != ""' }
 
   check_data:
     diagnose: Read which cluster their data is from
@@ -114,14 +131,15 @@ steps:
     rollback: none
     because: they must not start with their old data
 
-  # A lost node may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
+  # A node that is lost or not named may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
   renew:
     act: Give the cluster a new identifier, so that every other node needs a full copy
-    when: $inputs.lost // [] | length > 0
+    when: ($inputs.lost // [] | length > 0) or ($steps.check_peers.nodes | any(.has_others))
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
+      all_stopped
       sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno: -1/' ${here.data_dir}/grastate.dat &&
         rm -f -- ${here.data_dir}/gvwstate.dat
     idempotent: true
@@ -134,6 +152,7 @@ steps:
     # belay: allow text-may-run because sed gets no value
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
+      all_stopped
       sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
       galera_new_cluster ${here.service} && systemctl enable ${here.service}
     timeout: 10m

@@ -2,7 +2,7 @@ system: galera
 summary: MariaDB 10.11 with Galera 4, with systemd to start it. root can run `mariadb` on a node without typing a password.
 quorum: weighted
 leader: none
-standard_guards: [one_at_a_time]
+standard_guards: [one_at_a_time, keep_a_writer]
 
 node:                         # defaults for every node; the inventory can override them
   port: 3306
@@ -30,6 +30,12 @@ before_run: |
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
   }
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
+  all_stopped() {             # right before a new cluster starts: somebody may have started a member since the checks
+    hosts=$(peers) || exit
+    for host in $hosts ${here.address}; do
+      if connects "$host" ${here.group_port}; then fail "Galera runs on $host again, so there would be two clusters. See belay status"; fi
+    done
+  }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep|slaves)_';
       show global variables where variable_name rlike '^(wsrep_(on|reject_queries|mode|provider_options)|read_only|datadir)$'") || return
@@ -71,6 +77,7 @@ observe:
         cluster: .WSREP_CLUSTER_STATE_UUID, self: $node.address, healthy: ($down == null), down: $down,
         own: {
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
+          closed: (if .READ_ONLY | on then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           peers: (.PEERS | split(" ") | unique),
@@ -122,10 +129,10 @@ guards:                       # `stop` includes `restart`
       or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
     because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
     evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
-  local_tables:
-    on: [join, remove]
+  local_tables:               # any start may need a full copy, which replaces these rows
+    on: [join, remove, stop]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
-    because: Galera does not replicate tables of other engines than InnoDB, so each member has its own rows. Convert them to InnoDB
+    because: Galera does not replicate tables of other engines than InnoDB, so each member has its own rows, and a full copy replaces them. Convert them to InnoDB
     evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
   replication:
     on: remove

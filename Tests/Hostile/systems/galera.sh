@@ -121,14 +121,19 @@ case_recover_with_a_wiped_node() {
 
 case_other_engines_and_read_only() {
   start 0
-  local node
   sql n2 'create table notes (number int not null) engine = CSV; insert into notes values (1)'
   belay 4 remove-node n2 --yes
+  says lab/notes
+  belay 4 restart-node n2 --yes
   says lab/notes
   sql n2 'drop table notes'
   as_root n1 'set global read_only = on'
   belay 0 diagnose lab
-  for node in n2 n3; do as_root $node 'set global read_only = on'; done
+  as_root n2 'set global read_only = on'
+  belay 4 remove-node n3 --yes
+  says 'last member that takes writes'
+  as_root n3 'set global read_only = on'
+  belay 4 status
   belay 4 diagnose lab
   says read_only
 }
@@ -222,4 +227,26 @@ case_features_and_settings() {
   belay 4 restart-node n3 --yes
   says pc.ignore_sb
   is_whole 3
+}
+
+case_recover_with_a_member_that_is_a_spare() {
+  start 1
+  belay 0 add-node n4 --yes
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  write_data n4
+  on n4 'systemctl stop mariadb'
+  belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  says 'n4 has the data of a member'
+  belay 0 recover n1,n2,n3,n4 --yes --confirm 'start from the newest of n1,n2,n3,n4 and lose what only other nodes have'
+  is_whole 4
+}
+
+case_somebody_else_recovers_first() {
+  start 0
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  belay 7 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have' --rehearse-failure start:before
+  on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  belay 7 resume last
+  says 'there would be two clusters'
+  prints n1 serving
 }
