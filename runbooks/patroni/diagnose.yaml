@@ -97,11 +97,6 @@ findings:
     means: no reachable member is the leader, so writes fail
     evidence: '[$cluster.nodes[] | "\(.name): \(.why // .state)"]'
     mend: journalctl -u patroni -n 50
-  leader_takes_no_writes:
-    severity: critical
-    when: '[$cluster.members[] | select(.leader and .health == "unhealthy")]'
-    means: the leader ${it.name} takes no writes
-    evidence: $it.why
   paused:
     severity: critical
     when: '[$cluster.members[] | select(.paused == true) | .name] | if length > 0 then [{names: ., file: $nodes[0].config_file}] else [] end'

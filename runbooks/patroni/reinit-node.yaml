@@ -11,18 +11,8 @@ steps:
     expect: $before.members | any(.leader and .running and .name != $inputs.node.name)
     otherwise: '"\($inputs.node.name) is the leader, or the cluster has none"'
 
-  copy:
-    act: Replace its data by a copy of the leader's
-    when: $before.members | map(select(.leader or .name == $inputs.node.name) | .timeline) | length == 2 and .[0] == .[1]
-    at: ${node}
-    effect: { wipe: "${node}" }
-    run: 'rest ${node.api}/reinitialize --data ''{"force": true}'''
-    rollback: none
-    because: Patroni deletes the old data first, and the leader has all of it
-
-  discard:                                  # a former leader may have writes that no other member has
-    act: Discard its data, which is from another timeline, and copy the leader's
-    when: $before.members | map(select(.leader or .name == $inputs.node.name) | .timeline) | length != 2 or .[0] != .[1]
+  copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline
+    act: Discard its data, and copy the leader's
     at: ${node}
     effect: { wipe: "${node}" }
     danger: discard the data on ${node}

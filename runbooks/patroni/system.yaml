@@ -74,7 +74,7 @@ observe:
       run: |
         facts=$(sql -c "
           select 'recovery=' || pg_is_in_recovery()
-          union all select 'read_only=' || current_setting('transaction_read_only')
+          union all select 'read_only=' || current_setting('default_transaction_read_only')
           union all select 'receiver=' || coalesce((select status from pg_stat_wal_receiver), 'none')
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and not exists (select from pg_stat_replication where sync_state in ('sync', 'quorum')))
@@ -131,12 +131,13 @@ observe:
           # Patroni's rules for the next leader
           priority: ($tags.failover_priority // 1 | tonumber),
           barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
-            elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0" else null end),
+            elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
+            elif $postgres.read_only == "on" then "has default_transaction_read_only" else null end),
           synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
-          slots: ($config.slots // {} | keys), local_slots: (($postgres.slots // "" | split(" ")) - ($config.slots // {} | keys)),
+          slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
@@ -191,7 +192,7 @@ guards:                       # `stop` includes `restart`
       [$cluster.members[] | select(.healthy and (.leads | not) and .name != $target.name)] as $others
       | $target.member.healthy != true or $target.member.barred != null or $target.member.joining
       or $others == [] or ($others | any(.barred == null))
-    because: the tags of the other replicas do not let them take over
+    because: no other replica can take over
     evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"] | join(", ")'
   short_of_replicas:
     on: restart
@@ -217,6 +218,8 @@ guards:                       # `stop` includes `restart`
     evidence: '"databases with such tables: \($target.member.unlogged // "")"'
   logical_slots:
     on: transfer-leadership
-    require: $target.member | .leads != true or (.local_slots // []) == []
-    because: the next leader would not have the logical replication slots of ${target}. Add them to `slots` in the configuration of Patroni
-    evidence: $target.member.local_slots // [] | join(", ")
+    require: |
+      $target.member as $old | $old.leads != true
+      or ($cluster.members | all(.joining or (.healthy | not) or .barred != null or ($old.logical_slots // []) - .logical_slots == []))
+    because: a replica does not have the logical replication slots of ${target}. Add them to `slots` in the configuration of Patroni, and wait until it has copied them
+    evidence: '[$cluster.members[] | select(.logical_slots != null) | .name as $name | (($target.member.logical_slots // []) - .logical_slots)[] | "\($name) lacks \(.)"] | join(", ")'

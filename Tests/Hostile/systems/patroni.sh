@@ -196,6 +196,10 @@ case_logical_slot_on_the_leader() {
   eventually 60 prints 3 member_count
   belay 4 move-leader "$first" --yes
   says billing
+  # The configuration promises the slot, but no replica gets it.
+  configure '{"postgresql": {"use_slots": false}, "slots": {"billing": {"type": "logical", "database": "postgres", "plugin": "pgoutput"}}}'
+  belay 4 move-leader "$first" --yes
+  says 'lacks billing'
   prints "$first" leader
 }
 
@@ -268,4 +272,18 @@ case_unlogged_table() {
   sql "$first" checkpoint
   belay 0 move-leader --yes
   prints 1000 sql "$(leader)" 'select count(*) from cache'
+}
+
+case_read_only_members() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  read_only() { sql "$1" 'alter system set default_transaction_read_only = on' && sql "$1" 'select pg_reload_conf()'; }
+  read_only "$node"
+  belay 4 move-leader --to "$node" --yes
+  says default_transaction_read_only
+  takes_writes
+  read_only "$first"
+  belay 4 diagnose lab
+  says 'it is read-only'
 }

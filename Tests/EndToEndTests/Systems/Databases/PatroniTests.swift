@@ -61,7 +61,9 @@ extension EndToEndTests.Databases {
         let restarted = try await belay.run("rolling-restart --yes", exits: 0)
         #expect(
           restarted.says("done           5 acts"), "four restarts, and one leader that moved: \(restarted)")
-        try await belay.run("reinit-node n4 --yes", exits: 0)
+        try await belay.run("reinit-node n4 --yes", exits: 4)
+        let copied = try await belay.run("reinit-node", "n4", "--yes", "--confirm", "discard the data on n4")
+        #expect(copied.exit == 0, "\(copied)")
         try await belay.run("remove-node n4 --yes", exits: 0)
       }
       #expect(writes.pause < 15, "\(writes)")
