@@ -33,6 +33,7 @@ steps:
         $before.members as $all | [$all[] | select(.name == $inputs.beside.name) | .shard][0] as $wanted
         | [$all[] | select(.leads or (.healthy and .id == $wanted)) | .id]
         | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
+      place: '[$before.members[] | select((.healthy or .lacks_replicas) and .leads)][0].place'
 
   source:
     diagnose: That master is healthy
@@ -62,6 +63,27 @@ steps:
     rollback:
       effect: { stop: "${node}" }
       run: systemctl disable --now ${node.service} && set_aside set-aside-${run.id}
+
+  users:
+    verify: It has every ACL user of the members
+    at: ${node}
+    each: { peer: healthy }
+    run: same_users ${peer.address}:${peer.port}
+    within: 20s
+
+  functions:                                # a replica gets them from its master
+    act: Copy the functions of a member to it
+    when: $inputs.role == "master"
+    at: ${node}
+    # belay: allow text-may-run because the value is an address from the observation
+    run: |
+      libraries=$(at ${steps.shard.place} function list) && secret=$(password) || exit
+      [ -n "$libraries" ] || { echo "not needed: there are none"; exit; }
+      redis function flush >/dev/null || exit
+      client 60 ${node.user} "$secret" ${steps.shard.place} --raw function dump | head -c -1 |
+        client 60 ${node.user} "$secret" ${node.address}:${node.port} -x function restore
+    idempotent: true
+    rollback: { covered-by: start }
 
   meet:
     act: Introduce it to the cluster

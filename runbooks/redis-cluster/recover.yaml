@@ -144,6 +144,22 @@ steps:
     within: 10m
     steady: 3
 
+  gather:                                   # forgetting a master also erases the marks of a slot that was half moved to or from it
+    act: Bring the keys of each half-moved slot together
+    at: ${left}
+    # belay: allow text-may-run because the value has only names of nodes
+    run: |
+      [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || { echo "not needed: another master does it"; exit; }
+      secret=$(password) || exit
+      cluster() { client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster "$1" ${here.address}:${here.port} --cluster-search-multiple-owners --cluster-yes 2>&1; }
+      if cluster check >/dev/null; then echo "not needed: each key is on the master of its slot"; exit; fi
+      said=$(cluster fix) && said=$(cluster check) || fail "$(echo "$said" | grep . | tail -n 3)"
+    timeout: 2h
+    idempotent: true
+    retries: 2
+    rollback: none
+    because: clients could not see these keys before
+
   aside:
     act: Set the data of the lost nodes aside, so that they can join again with `belay add-node`
     at: ${lost}

@@ -49,6 +49,16 @@ steps:
     expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
+  alike:
+    diagnose: The second shard has the functions and the ACL users of the first
+    at: ${to}
+    run: |
+      same_users ${from.address}:${from.port}
+      theirs=$(at ${from.address}:${from.port} function list withcode) && own=$(redis function list withcode) || exit
+      if printf '%s\n' "$theirs" | grep -v '^$' | grep -qvxF -e "$own"; then
+        fail "its functions differ from those of" ${from.name}". Load them on its master with FUNCTION LOAD"
+      fi
+
   move:
     act: Move ${slots} slots
     at: ${to}

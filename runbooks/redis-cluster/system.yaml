@@ -46,6 +46,11 @@ before_run: |                 # the password stays on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  same_users() {              # HOST:PORT. Redis does not replicate its users
+    theirs=$(at "$1" acl users) && own=$(redis acl users) || exit
+    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$own") || return 0
+    fail "$1 has ACL users that this node lacks:" $missing
+  }
   check_data_dir() {
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
     [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"

@@ -64,19 +64,34 @@ steps:
       or ([$before.members[] | select(.leader)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
     otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
 
-  aside:                                    # otherwise it serves its old data until the copy is complete
-    act: Set its data directory aside
-    needs: [reach, watch, room]
+  files:                                    # another server may have its files in the same directory
+    diagnose: Read the names of its data files
+    needs: [vacant]
     at: ${node}
-    move-aside: { path: "${node.data_dir}", missing: ok }
-    timeout: ${patience}                    # a mount point is copied
+    run: |
+      [ -d ${node.data_dir} ] || fail ${node.data_dir} "is missing. Create it for the user" ${node.product}
+      for key in dbfilename appenddirname appendfilename; do
+        file=$(setting ${node.config_file} "$key") || exit
+        [ -z "$file" ] || echo "$key:$file"
+      done
+    parse: keys
+    out: { dump: '.dbfilename // "dump.rdb"', logs: '.appenddirname // "appendonlydir"', log: '.appendfilename // "appendonly.aof"' }
 
-  directory:
-    act: Create an empty data directory
+  aside:                                    # otherwise it serves its old data until the copy is complete
+    act: Set its snapshot aside
+    needs: [reach, watch, room, files]
     at: ${node}
-    run: install -d -o ${node.product} -g ${node.product} -m 0750 -- ${node.data_dir}
-    idempotent: true
-    rollback: { covered-by: aside }
+    move-aside: { path: "${node.data_dir}/${steps.files.dump}", missing: ok }
+
+  aside_logs:
+    act: Set its directory of append-only files aside
+    at: ${node}
+    move-aside: { path: "${node.data_dir}/${steps.files.logs}", missing: ok }
+
+  aside_log:
+    act: Set an append-only file of Redis 6 aside
+    at: ${node}
+    move-aside: { path: "${node.data_dir}/${steps.files.log}", missing: ok }
 
   configure:
     act: Write the master into its configuration, and all watched masters into that of its sentinel
@@ -117,7 +132,9 @@ steps:
     idempotent: true
     # belay: allow text-may-run because the values are addresses from the observation
     rollback:
-      run: watcher=${steps.whole.sentinel}:${here.sentinel_port}; forget ${node.address}
+      run: |
+        sentinel myid >/dev/null || watcher=${steps.whole.sentinel}:${here.sentinel_port}
+        forget ${node.address}
       timeout: 10m
 
   start:
@@ -132,6 +149,12 @@ steps:
       run: |
         systemctl disable --now ${node.service} || exit
         [ ${steps.vacant.has_sentinel} = true ] || systemctl disable --now ${node.sentinel_service}
+
+  users:
+    verify: It has every ACL user of the master
+    at: ${node}
+    run: same_users ${leader.address}:${leader.port}
+    within: 20s
 
   healthy:
     verify: It has copied the data, and its sentinel has found the others

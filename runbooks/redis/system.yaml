@@ -32,6 +32,7 @@ before_run: |                 # passwords stay on the node
     [ -r "$1" ] || fail "cannot read $1. Set its path in the inventory"
     values "$1" "$2" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
   }
+  follows() { setting ${here.config_file} replicaof && setting ${here.config_file} slaveof; }   # the master after the next start
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
   client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
     limit=$1 user=$2 secret=$3 place=$4; shift 4
@@ -50,6 +51,11 @@ before_run: |                 # passwords stay on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  same_users() {              # HOST:PORT. Redis does not replicate its users
+    theirs=$(at "$1" acl users) && own=$(redis acl users) || exit
+    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$own") || return 0
+    fail "$1 has ACL users that this node lacks:" $missing
+  }
   watcher=${here.address}:${here.sentinel_port}
   sentinel_user= sentinel_secret= has_login=
   sentinel_login() {
@@ -198,6 +204,7 @@ observe:
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
+        echo "follows:$(follows)"
       parse: keys
     sentinel:
       run: |
@@ -227,7 +234,7 @@ observe:
     rows("state"; "-")[0] as [$sentinel, $named]
     | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags] | {
         name: $name, quorum: ($quorum | tonumber), verdict: (rows("ckquorum"; $name)[0] | join(" ")),
-        servers: ([$place] + [rows("replica"; $name)[][0]]),
+        sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
       }] as $watches
@@ -260,8 +267,10 @@ observe:
         own: {
           role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
-          memory: $memory, maxmemory: $limit,
+          memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
+          trouble: (if $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
+            then "its sentinel takes the running master for dead. Check its auth-pass and its log" else null end),
           sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },
@@ -278,9 +287,9 @@ unsupported:
 guards:                       # `stop` includes `restart`
   sentinels:                  # Sentinel's own check, in addition to belay's
     on: [stop, remove, wipe, transfer-leadership, join]   # an old master that is cut off would give its data to a new member
-    require: $cluster.members | any(.verdict // "" | startswith("OK"))
+    require: $cluster.members | any(.trouble == null and (.verdict // "" | startswith("OK")))
     because: the sentinels cannot agree on a new master
-    evidence: '[$cluster.members[].verdict // "no answer"] | unique | join("; ")'
+    evidence: '[$cluster.members[] | .trouble // .verdict // "no answer"] | unique | join("; ")'
   watched:                    # its sentinel leaves with the node, for every master that it watches
     on: remove
     require: |
@@ -306,6 +315,10 @@ guards:                       # `stop` includes `restart`
         or .maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory)))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
+  stays_a_replica:            # it would take writes for some seconds, until Sentinel makes it a replica and they are lost
+    on: stop
+    require: $target.member | .role != "slave" or .starts_as_master == false
+    because: ${target} would start as a second master. Write replicaof into its configuration, and let Redis change that file
   min_replicas:
     on: [stop, remove, wipe]
     require: |

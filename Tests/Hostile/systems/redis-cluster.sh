@@ -169,3 +169,31 @@ case_two_dead_replicas() {
   belay 0 remove-node n4 --yes
   is_whole 4
 }
+
+case_functions_follow_the_slots() {
+  lab 3 1
+  local node
+  load_library() {
+    on "$1" "printf '#!lua name=$2\\nredis.register_function(\"$2\", function() return 1 end)' | REDISCLI_AUTH=lab redis-cli -e -x function load"
+  }
+  for node in n1 n2 n3; do load_library "$node" first; done
+  belay 0 add-node n4 master --yes
+  load_library n1 second
+  belay 4 reshard n1 n4 --set slots=1 --yes
+  says 'functions differ'
+  load_library n4 second
+  belay 0 reshard n1 n4 --set slots=1 --yes
+  prints 1 redis n4 fcall first 1 "'{06S}'"
+}
+
+# Slot 0 is half moved from n1 to n2, and its keys there have reached n5.
+case_recover_with_a_half_moved_slot() {
+  start 0
+  local node
+  stop_a_reshard_half_way 6
+  redis n2 wait 1 5000
+  for node in n2 n3; do fault "$node" stop-host & done
+  wait
+  belay 7 recover n1,n4,n5,n6 n2,n3 --yes --confirm 'go on without n2,n3 and lose what only they have'
+  prints 20000 redis n1 "eval 'local n = 0 for i = 1, 20000 do n = n + redis.call(\"exists\", KEYS[1] .. i) end return n' 1 '{06S}'"
+}

@@ -249,3 +249,55 @@ case_settings_that_matter() {
   belay 4 status
   says 'refuses writes'
 }
+
+case_another_server_in_the_directory() {
+  start 1
+  on n4 'cd /var/lib/redis && runuser -u redis -- redis-server --port 6380 --dbfilename sessions.rdb --daemonize yes'
+  eventually 10 on n4 'redis-cli -e -p 6380 set session 1'
+  belay 0 add-node n4 --yes
+  on n4 'redis-cli -e -p 6380 save && grep -q session /var/lib/redis/sessions.rdb'
+}
+
+case_sentinels_with_an_old_password() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders auth-pass old; done
+  for node in n1 n2 n3; do redis "$node" client kill type normal; done
+  eventually 30 eval 'watched n1 orders flags | grep o_down'
+  belay 4 status
+  says 'takes the running master for dead'
+  belay 4 diagnose lab
+  belay 4 restart-node n3 --yes
+}
+
+case_spare_without_the_users() {
+  start 1
+  write_data
+  redis n1 acl setuser app on nopass
+  belay 5 add-node n4 --yes
+  says 'ACL users that this node lacks: app'
+  is_whole 3
+}
+
+case_recover_with_a_member_that_is_a_spare() {
+  start 1
+  belay 0 add-node n4 --yes
+  hold_back n3
+  write_data
+  lose_quorum
+  let_go n3
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'n4 is a replica too'
+  prints 1000 redis n4 scard orders
+}
+
+case_master_cannot_write_its_configuration() {
+  start 0
+  local process
+  on n1 'chown root:redis /etc/redis /etc/redis/redis.conf && chmod 1770 /etc/redis && chmod 640 /etc/redis/redis.conf'
+  process=$(redis n1 info server | grep ^run_id)
+  belay 5 restart-node n1 --yes
+  says 'would start as a second master'
+  prints "$process" eval 'redis n1 info server | grep ^run_id'
+}
