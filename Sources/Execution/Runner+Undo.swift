@@ -90,7 +90,7 @@ extension Runner {
     let mustObserve =
       step.landed != nil || isJudged || step.tasks[key.index].undo?.dependsOnTheCluster == true
     // Long after the run, the member may have been removed or replaced.
-    let mayBeReplaced = machine.reopening != nil && step.undo.effect != nil || machine.undoesARecovery
+    let mayBeReplaced = machine.reopening != nil && (step.undo.effect != nil || plan.isRecovery)
     guard mustObserve || mayBeReplaced, observer != nil else { return nil }
     var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var isSure = false

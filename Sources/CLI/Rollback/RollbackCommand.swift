@@ -78,6 +78,7 @@ extension Workspace {
       replay, seeing: observation, files: files, nodes: planner.nodeValues, secrets: secrets.values,
       by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.byTask)
     try plan.refuseWithoutUndos(of: replay.machine)
+    try plan.refuseToUndoARecovery(of: replay.machine)
     return plan
   }
 
@@ -182,6 +183,19 @@ extension RollbackPlan {
       .refused, "nothing of run \(run) can be undone; nothing was changed",
       details: irreversible.map { "\($0.task.step): \($0.why)" },
       help: "reverse the change with a new run")
+  }
+
+  fileprivate func refuseToUndoARecovery(of machine: RunMachine) throws {
+    guard hasRecovered, !undos.isEmpty else { return }
+    let steps = undos.map(\.task.step).withoutRepetitions.map { "--settle \($0)=undone" }.joined(
+      separator: " ")
+    throw Stop(
+      .refused,
+      "the cluster serves again, and this rollback could stop it or lose its new data; nothing was changed",
+      help: machine.linePause == nil
+        ? "`belay status` shows what is left to do"
+        : "finish the run: belay resume \(run). If somebody else has started the cluster, close it: "
+          + "belay rollback \(run) \(steps) --because \"…\"")
   }
 
   /// If an undo only needs another leader, stop here: the remaining undos would otherwise run without it.

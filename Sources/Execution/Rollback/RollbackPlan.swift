@@ -50,6 +50,9 @@ package struct RollbackPlan: Sendable {
   /// The first final act that may have run. The operator must confirm a rollback across it.
   package var line: PlannedStep?
 
+  /// Whether the run is a recovery, and the cluster serves since.
+  package var hasRecovered = false
+
   /// The phrase for a rollback that undoes anything after a final act.
   package var phrases: [String] { undos.isEmpty ? [] : line.map { [$0.phraseToCross] } ?? [] }
 
@@ -89,6 +92,7 @@ package struct RollbackPlan: Sendable {
     if let left = machine.membershipAtStop, let now = observation?.membership {
       changes = left.differences(from: now)
     }
+    hasRecovered = machine.hasRecovered(observation)
     noteWhatStays(machine)
     for id in rollbackOrder(of: Set(plan.steps.map(\.id)), in: plan.steps.map(\.id)) {
       guard let step = plan.step(id), step.role == .act, step.undo.acts else { continue }

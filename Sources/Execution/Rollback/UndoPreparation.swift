@@ -21,10 +21,8 @@ struct UndoPreparation {
 
   /// Judges by the last observation in the scope.
   func standing(of key: TaskKey, _ step: PlannedStep) -> Standing {
-    // No guard judges these undos: there was no quorum when they were planned.
-    if machine.undoesARecovery, scope.now?.reports.contains(where: { $0.state == .serves }) == true {
-      return .nothing(
-        why: "the cluster serves again, and belay does not bring back its state of before the recovery")
+    if machine.reopening != nil, machine.hasRecovered(scope.now) {
+      return .blocked(why: "the cluster serves again since this recovery")
     }
     guard let membership = scope.now?.membership else { return .due }
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
@@ -106,7 +104,12 @@ extension Scope {
 }
 
 extension RunMachine {
-  var undoesARecovery: Bool { reopening != nil && plan.isRecovery && firstFinalAct != nil }
+  /// Whether the run is a recovery that has reached its line, and a node serves. No guard judges the undos of a
+  /// recovery, because there was no quorum when they were planned. So belay must not run them now.
+  func hasRecovered(_ now: Observation?) -> Bool {
+    plan.isRecovery && plan.line?.taskKeys.contains { attempts[$0] != nil } == true
+      && now?.reports.contains { $0.state == .serves } == true
+  }
 
   /// Whether the undo of another act may explain what the cluster shows. Then it does not prove that nothing is left of
   /// this act. Undos run in reverse order, but one that failed before runs after the others.

@@ -179,12 +179,13 @@ case_late_rollback_of_a_node_that_joined_again() {
   is_whole 4
 }
 
+has_two_leaders() { belay 0,4,10 status >/dev/null && grep -q '2 leaders' <<<"$said"; }
+
 case_two_ensembles() {
   start 0
   for node in n1 n3; do fault $node stop-host; done
   belay 7 recover n2 n1,n3 --yes --confirm 'start anew from n2 and lose what only n1,n3 have'
   for node in n1 n3; do fault n2 drop-from $node && fault $node start-host; done
-  has_two_leaders() { belay 0,4,10 status >/dev/null && grep -q '2 leaders' <<<"$said"; }
   eventually 90 has_two_leaders
   belay 4 diagnose lab
   says 'two clusters'
