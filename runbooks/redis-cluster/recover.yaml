@@ -144,14 +144,33 @@ steps:
     within: 10m
     steady: 3
 
-  gather:                                   # forgetting a master also erases the marks of a slot that was half moved to or from it
+  mark:                                     # forgetting a master also erases the marks of a slot that was half moved to or from it
+    act: Mark each slot as half moved of which another master has keys
+    at: ${left}
+    run: |
+      if is_replica; then echo "not needed: it is a replica"; exit; fi
+      nodes=$(redis cluster nodes) || exit
+      others=$(echo "$nodes" | awk '$3 !~ /myself/ {
+        for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) print s, $1 } }')
+      secret=$(password) || exit
+      counts=$(echo "$others" | awk 'NF { print "cluster countkeysinslot", $1 }' | client 120 ${here.user} "$secret" ${here.address}:${here.port}) || exit
+      [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
+      strays=$(printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0')
+      [ -n "$strays" ] || { echo "not needed: it has only keys of its own slots"; exit; }
+      echo "$strays" | while read -r slot owner; do redis cluster setslot "$slot" importing "$owner" || exit; done
+    timeout: 5m
+    idempotent: true
+    rollback: none
+    because: clients could not see these keys before
+
+  gather:
     act: Bring the keys of each half-moved slot together
     at: ${left}
     # belay: allow text-may-run because the value has only names of nodes
     run: |
       [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || { echo "not needed: another master does it"; exit; }
       secret=$(password) || exit
-      cluster() { client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster "$1" ${here.address}:${here.port} --cluster-search-multiple-owners --cluster-yes 2>&1; }
+      cluster() { client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster "$1" ${here.address}:${here.port} --cluster-yes 2>&1; }
       if cluster check >/dev/null; then echo "not needed: each key is on the master of its slot"; exit; fi
       said=$(cluster fix) && said=$(cluster check) || fail "$(echo "$said" | grep . | tail -n 3)"
     timeout: 2h
