@@ -571,7 +571,7 @@ class Server:
             if voters == [known]:
                 return {"success": False, "message": "Cannot remove the last voter from cluster"}
             truth["members"].remove(known)
-            truth["left"] = time.time()
+            truth.setdefault("left", time.time())  # the counter of errors must not begin again
             truth["index"] = truth.get("index", 0) + 1
             if truth.get("leader") == node:
                 truth.update(leader=None, lease=0)

@@ -34,7 +34,8 @@ struct ProcedureRehearsal {
         try await prepare()
       }
       try await perform(fault)
-      isFresh = fault.unchanged
+      // A rollback does not bring back the leader, but the next fault may name it.
+      isFresh = fault.unchanged && !(procedure.command.contains("{leader}") && fault.exit != 4)
     }
   }
 

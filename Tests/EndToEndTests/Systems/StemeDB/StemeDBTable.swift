@@ -81,8 +81,9 @@ enum StemeDBTable {
           calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
           what: "its machine is off: StemeDB is disabled there when it comes back",
-          trouble: [.unreachable("n3"), .run("sleep 3", on: "n1")], more: ["--timeout", "1s"], exit: 7,
-          says: ["quiet"], unchanged: false, calls: ["/admin/cluster/remove": 1]),
+          trouble: [.unreachable("n3"), .run("sleep 3", on: "n1")], more: ["--timeout", "1s"],
+          command: ["remove-node", "n3", "--set", "patience=1m"], exit: 7,
+          says: ["waiting until belay can reach n3"], unchanged: false, calls: ["/admin/cluster/remove": 1]),
         ProcedureFault(
           what: "SSH drops during the removal", trouble: [.dropped("n1")],
           once: "act    remove", exit: 0, says: ["every verification passed"], unchanged: false,
