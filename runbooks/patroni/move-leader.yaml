@@ -16,7 +16,7 @@ steps:
           [$cluster.members[] | select(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
             and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)]
           | min_by([-.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
-        | {name, id}
+        | {name, id, api_url}
     expect: |
       [$cluster.members[] | select(.leads)][0] as $old | $old != null and ($old.name != $inputs.node.name
         or ($cluster.members | any(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
@@ -37,9 +37,12 @@ steps:
     act: Move leadership away from ${node}
     at: leader
     effect: { transfer-leadership: "${node}", to: "${steps.heir.next.name}" }
+    # belay: allow text-may-run because the value is an address from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
+      await_replica ${steps.heir.next.api_url}
       rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}'
+    timeout: 15m                            # the checkpoint may have much to write
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 
   follows:                                  # a member that was down before may stay down

@@ -31,6 +31,16 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   sql() { runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@"; }
+  await_replica() {           # URL of its /patroni, on the leader. Patroni would promote a replica whose connection hangs
+    goal=$(sql -c checkpoint -c "select pg_current_wal_flush_lsn() - '0/0'") || exit    # the checkpoint also gives it something to receive
+    for _ in $(seq 100); do
+      state=$(rest --max-time 4 "$1") || exit
+      has=$(printf '%s\n' "$state" | sed -n 's/.*"received_location": *\([0-9][0-9]*\).*/\1/p')
+      [ "$${has:-0}" -lt "$goal" ] || return 0
+      sleep 0.2
+    done
+    fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
+  }
   setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
   check_data_dir() {          # for a node on which PostgreSQL does not run
     configured=$(setting ' +data_dir') || exit
@@ -145,7 +155,7 @@ observe:
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
           started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
-        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags}]
+        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url}]
       } end
   identify: $member.name == $node.member_name
   compare: '{paused, slots, synchronous_mode}'

@@ -287,3 +287,29 @@ case_read_only_members() {
   belay 4 diagnose lab
   says 'it is read-only'
 }
+
+case_successor_has_a_connection_that_hangs() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  hold_back "$node"
+  sql "$first" 'create table few as select generate_series(1, 100)'
+  belay 5 move-leader --to "$node" --yes
+  says 'does not receive the newest writes'
+  let_go "$node"
+  prints "$first" leader
+  prints 100 sql "$first" 'select count(*) from few'
+}
+
+case_recover_with_a_member_that_is_a_spare() {
+  start 1
+  local first
+  belay 0 add-node n4 --yes
+  first=$(leader)
+  for node in $(followers); do tag "$node" nofailover true; done
+  for node in n4 "$first"; do on "$node" 'systemctl stop patroni'; done
+  # Until Patroni no longer lists it.
+  sleep 35
+  belay 4 recover "$(members | grep -vx "$first" | paste -sd ,)" "$first" --yes --confirm "go on without $first and lose what only they have"
+  says 'n4 has the data of a member'
+}
