@@ -7,9 +7,9 @@ inputs:
 steps:
   named:
     diagnose: You named each member, as left or as lost
-    expect: '[$cluster.nodes[] | select((.spare | not) or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name] == []'
+    expect: '[$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name] == []'
     otherwise: |
-      [$cluster.nodes[] | select((.spare | not) or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name]
+      [$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name]
       | "name \(join(", ")) too, as left or as lost"
 
   gone:

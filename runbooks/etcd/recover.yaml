@@ -25,6 +25,15 @@ steps:
       "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.keep, $inputs.lost[] | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
       + "Name it too. If it is no member, move its data away"
 
+  all_spares:
+    diagnose: ${keep} lists the members, or belay has checked each spare
+    expect: |
+      ($cluster.nodes | any(.listed))
+      or [$cluster.nodes[] | select(.spare).name] - [$steps.spares.nodes[]?.node] - [$inputs.keep, $inputs.lost[] | .name] == []
+    otherwise: |
+      "belay could not check whether \([$cluster.nodes[] | select(.spare).name] - [$steps.spares.nodes[]?.node] - [$inputs.keep, $inputs.lost[] | .name] | join(", ")) "
+      + "is a member by now. Name it as lost. If it has never joined, take it out of the inventory"
+
   lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
     diagnose: ${keep} cannot write, and has its data
     needs: []
@@ -49,7 +58,8 @@ steps:
     diagnose: The members that still have data are not a majority
     expect: |
       [$steps.others.nodes[]? | select(.data == "yes").node] as $kept
-      | ($kept | length + 1) * 2 <= ($kept + [$inputs.lost[] | select(.state == "member").name] | unique | length) + 1
+      | (([$cluster.nodes[] | select(.listed).name] | select(. != [])) // [$inputs.lost[] | select(.state == "member").name]) as $members
+      | ($kept | length + 1) * 2 <= ($kept + $members + [$inputs.keep.name] | unique | length)
     otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
 
   most:
@@ -72,7 +82,7 @@ steps:
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [only_spares, lost_quorum, most]
+    needs: [all_spares, lost_quorum, most]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }
@@ -82,6 +92,7 @@ steps:
     act: Stop etcd on ${keep}
     at: ${keep}
     run: systemctl stop etcd
+    timeout: 3m                             # a member that is cut off may hang until systemd kills it
     idempotent: true
     rollback: { run: systemctl start --no-block etcd }   # without a quorum, its start never finishes
 

@@ -8,7 +8,11 @@ steps:
   pods:
     diagnose: etcd is a static pod on every member
     at: members
-    run: type nc && ls ${directory}/manifests/etcd.yaml && [ ! -e ${directory}/etcd.yaml.stopped ]
+    run: |
+      type nc && ls ${directory}/manifests/etcd.yaml && [ ! -e ${directory}/etcd.yaml.stopped ] || exit
+      if grep -qiE '^[^#]*--force-new-cluster(=.?[1t]|[^=]|$)' ${directory}/manifests/etcd.yaml; then
+        fail "a start of etcd there would remove all other members. Delete --force-new-cluster from its manifest"
+      fi
 
 rolling:
   within: ${patience}

@@ -26,9 +26,11 @@ before_run: |
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
-  forces_new() {
-    { cat -- ${here.env_file} $(systemctl show -p EnvironmentFiles etcd | sed 's/^[^=]*=//; s/ (.*//'); systemctl show -p Environment -p ExecStart etcd; } 2>/dev/null |
-      grep -qiE '^[^#]*force.new.cluster( |=.?(1|t))'
+  forces_new() {              # in the unit, its environment files, a configuration file, or the manifest of kubeadm
+    settings=$(cat -- ${here.env_file} /etc/kubernetes/manifests/etcd.yaml $(systemctl show -p EnvironmentFiles etcd | sed 's/^[^=]*=//; s/ (.*//') 2>/dev/null
+      systemctl show -p Environment -p ExecStart etcd)
+    files=$(printf '%s\n' "$settings" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
+    { printf '%s\n' "$settings"; for file in $files; do cat -- "$file" 2>/dev/null; done; } | grep -qiE '^[^#]*force.new.cluster([^=:]|$|[=:] *.?[1t])'
   }
   fail() { echo "$*" >&2; exit 1; }
   check_start() { if forces_new; then fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings"; fi; }

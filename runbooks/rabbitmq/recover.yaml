@@ -65,6 +65,12 @@ steps:
     otherwise: |
       $steps.survey.found | "\($inputs.keep.name) is \(.self), its data is in \(.directory), and the members are \(.members | join(", ")). Name all of them"
 
+  real_majority:                            # the inventory may still have nodes that were removed
+    diagnose: Nor are they a majority of the members that ${keep} knows
+    expect: '[$steps.others.nodes[] | select(.has_data == true)] | length * 2 <= ($steps.survey.found.members | length)'
+    otherwise: |
+      "\([$steps.others.nodes[] | select(.has_data == true).node] | join(", ")) still have their data and are a majority. Start RabbitMQ on them, and nothing is lost"
+
   khepri:
     diagnose: RabbitMQ does not use Khepri
     expect: $steps.survey.found.khepri == false

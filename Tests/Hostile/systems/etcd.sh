@@ -164,7 +164,8 @@ case_recover_while_a_majority_has_data() {
 case_force_new_cluster_on_a_stopped_node() {
   start 1
   write_data
-  for node in n3 n4; do on $node 'echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd'; done
+  on n3 "echo 'DAEMON_ARGS=\"--force-new-cluster\"' >> /etc/default/etcd"
+  on n4 'echo ETCD_CONFIG_FILE=/etc/etcd.yaml >> /etc/default/etcd && echo force-new-cluster: true > /etc/etcd.yaml'
   belay 4 add-node n4 --yes
   says ETCD_FORCE_NEW_CLUSTER
   on n3 'systemctl stop etcd'
@@ -203,4 +204,14 @@ case_replace_one_of_two_dead_members() {
   belay 4 replace-node n5 --with n6 --yes
   says 'n4 is down'
   prints 5 voters
+}
+
+case_recover_while_unreachable_spares_are_members() {
+  start 2
+  for node in n4 n5; do belay 0 add-node $node --yes; done
+  for node in n2 n3; do belay 0 remove-node $node --yes; done
+  for node in n4 n5; do fault n1 drop-from $node && on $node 'systemctl stop ssh'; done
+  eventually 30 eval '! etcd n1 put probe 1'
+  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  says 'n4, n5'
 }

@@ -203,3 +203,12 @@ END"
   says 'a queue that the plan does not name'
   on n1 "$ctl list_queues name" | grep -x late
 }
+
+case_recover_with_a_removed_node_in_the_inventory() {
+  lab 4 0
+  belay 0 remove-node n4 --yes
+  lose_quorum
+  on n3 'rm -r /var/lib/rabbitmq/mnesia'
+  belay 4 recover n1 n2,n3,n4 --yes --confirm 'go on with n1 alone and lose what only n2,n3,n4 have'
+  says 'are a majority'
+}
