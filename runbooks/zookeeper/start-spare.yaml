@@ -19,8 +19,10 @@ steps:
     diagnose: It reaches the members
     needs: []
     at: ${node}
+    each: { peer: healthy }
     run: |
-      for port in ${leader.peer_port} ${leader.election_port}; do nc -z -w 3 ${leader.address} "$port" || fail "it cannot connect to port $port of the leader"; done
+      nc -z -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}
+      nc -z -w 3 ${leader.address} ${leader.peer_port} || fail "it cannot connect to port" ${leader.peer_port} "of the leader"
 
   vacant:
     diagnose: ZooKeeper is installed and configured there, is not running, and has its server ID and no data
@@ -51,8 +53,8 @@ steps:
       cat > ${node.members_file} && chown zookeeper: ${node.members_file} || exit
       cp -p -- ${node.config_file} ${node.config_file}.part-${run.id} || exit
       mv -- ${node.config_file}.part-${run.id} ${node.config_file}.before-${run.id} || exit
-      grep -Ev '^(dynamicConfigFile|server[.])' ${node.config_file}.before-${run.id} > ${node.config_file} || exit
-      echo dynamicConfigFile=${node.members_file} >> ${node.config_file}
+      grep -Ev '^(dynamicConfigFile|standaloneEnabled|server[.])' ${node.config_file}.before-${run.id} > ${node.config_file} || exit
+      printf '%s\n' standaloneEnabled=false dynamicConfigFile=${node.members_file} >> ${node.config_file}
     stdin: |
       ${steps.seeds.list}
     rollback:

@@ -190,3 +190,15 @@ case_two_ensembles() {
   belay 4 diagnose lab
   says 'two clusters'
 }
+
+case_followers_cannot_reach_each_other() {
+  start 0
+  local first others
+  write_data
+  first=$(leader)
+  mapfile -t others < <(members | grep -vx "$first")
+  fault "${others[0]}" drop-from "${others[1]}"
+  belay 4 remove-node "$first" --yes
+  says 'cannot connect to the election port'
+  is_whole 3
+}
