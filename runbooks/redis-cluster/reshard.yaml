@@ -9,6 +9,11 @@ inputs:
   patience: { type: duration, default: 2h, help: how long moving may take }
 
 steps:
+  listed:
+    diagnose: Both nodes are in the cluster
+    expect: $inputs.from.member != null and $inputs.to.member != null
+    otherwise: '"\(if $inputs.from.member == null then $inputs.from.name else $inputs.to.name end) is not a member of the cluster"'
+
   whole:                                    # a master that is full may give slots away
     diagnose: All nodes are healthy, and no slot is half moved
     expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and (.moving | not)))

@@ -46,10 +46,11 @@ before_run: |                 # the password stays on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  same_users() {              # HOST:PORT. Redis does not replicate its users
-    theirs=$(at "$1" acl users) && own=$(redis acl users) || exit
-    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$own") || return 0
-    fail "$1 has ACL users that this node lacks:" $missing
+  same_users() {              # MODEL [SERVER]: the server has the users of the model. Redis does not replicate them
+    server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
+    theirs=$(at "$1" acl users) && users=$(at "$server" acl users) || exit
+    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$users") || return 0
+    fail "$server lacks ACL users of $1:" $missing
   }
   check_data_dir() {
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
@@ -79,6 +80,9 @@ before_run: |                 # the password stays on the node
   is_replica() { info=$(redis info replication) || exit; [ "$(field role "$info")" = slave ]; }
   hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     if is_replica; then echo "not needed: it is a replica"; return; fi
+    own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
+    [ "$own" = "$other" ] || fail "masterauth differs between this master and $1, so it could not follow the new one"
+    same_users ${here.address}:${here.port} "$1"
     state=$(at "$1" cluster info) || exit
     case $state in *auth-req_sent*)
       link=$(at "$1" client list type master) || exit
@@ -155,6 +159,7 @@ observe:
         own: {
           role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
           shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
+          trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master" else null end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },

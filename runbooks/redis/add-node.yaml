@@ -127,6 +127,7 @@ steps:
 
   known:                                    # a stopped sentinel would still count in every vote
     act: Do nothing now; in a rollback, make the sentinels forget it
+    when: $before.missing == []             # they would forget a dead member too
     at: leader
     run: 'true'
     idempotent: true

@@ -3,8 +3,16 @@ summary: Take a node out of a Redis cluster, dead or alive, with its sentinel.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the node that leaves }
+  forget: { type: nodes, default: none, help: other dead members that the sentinels may forget too }
 
 steps:
+  complete:                                 # Sentinel can only forget all servers that are down. An old master would then return as a second one
+    diagnose: No other member is down
+    expect: $before.missing - [$inputs.node.name, $inputs.forget[]?.name] == []
+    otherwise: |
+      ($before.missing - [$inputs.node.name] | join(",")) as $names
+      | "The sentinels would forget \($names) too, and no longer make it a replica when it returns. Start it first. If it must not return, add --set forget=\($names)"
+
   others:
     diagnose: Another member runs a sentinel
     expect: $cluster.members | any(.sentinel == "running" and .name != $inputs.node.name)
@@ -35,9 +43,12 @@ steps:
     run: systemctl disable --now ${node.service}
     timeout: 5m
     idempotent: true
+    # belay: allow text-may-run because the value is true or false
     rollback:
       effect: { join: "${node}" }
       run: |
+        master=$(follows) || exit
+        [ -n "$master" ] || fail "it would start as a second master. Write replicaof into" ${node.config_file}
         [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
         systemctl start ${node.service}
       verify: $cluster.members | any(.name == $inputs.node.name and .healthy)

@@ -5,6 +5,7 @@ inputs:
   old: { type: node, state: member, help: the node that leaves }
   new: { type: node, state: spare, help: the spare node that takes its place }
   patience: { type: duration, default: 10m, help: how long copying the data may take }
+  forget: { type: nodes, default: none, help: other dead members that the sentinels may forget too }
 
 steps:
   join:
@@ -12,4 +13,4 @@ steps:
     with: { node: "${new}", patience: "${patience}" }
   leave:
     use: redis/remove-node
-    with: { node: "${old}" }
+    with: { node: "${old}", forget: "${forget}" }

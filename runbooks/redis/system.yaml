@@ -51,10 +51,11 @@ before_run: |                 # passwords stay on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  same_users() {              # HOST:PORT. Redis does not replicate its users
-    theirs=$(at "$1" acl users) && own=$(redis acl users) || exit
-    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$own") || return 0
-    fail "$1 has ACL users that this node lacks:" $missing
+  same_users() {              # MODEL [SERVER]: the server has the users of the model. Redis does not replicate them
+    server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
+    theirs=$(at "$1" acl users) && users=$(at "$server" acl users) || exit
+    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$users") || return 0
+    fail "$server lacks ACL users of $1:" $missing
   }
   watcher=${here.address}:${here.sentinel_port}
   sentinel_user= sentinel_secret= has_login=
@@ -120,6 +121,7 @@ before_run: |                 # passwords stay on the node
     sentinel_login
     own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
     [ "$own" = "$other" ] || fail "masterauth differs between $self and $1, so the old master could not follow the new one"
+    same_users "$self" "$1"
     known=$(table 'place flags' replicas ${here.master}) || exit
     ranks=
     for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
@@ -205,6 +207,7 @@ observe:
           echo "$name:$(echo "$lines" | sed 1d)"
         done
         echo "follows:$(follows)"
+        echo "watchers:$(redis pubsub numsub __sentinel__:hello 2>/dev/null | sed 1d)"
       parse: keys
     sentinel:
       run: |
@@ -270,7 +273,9 @@ observe:
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
           trouble: (if $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
-            then "its sentinel takes the running master for dead. Check its auth-pass and its log" else null end),
+            then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
+            else null end),
           sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },

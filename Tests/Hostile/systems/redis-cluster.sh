@@ -197,3 +197,22 @@ case_recover_with_a_half_moved_slot() {
   belay 7 recover n1,n4,n5,n6 n2,n3 --yes --confirm 'go on without n2,n3 and lose what only they have'
   prints 20000 redis n1 "eval 'local n = 0 for i = 1, 20000 do n = n + redis.call(\"exists\", KEYS[1] .. i) end return n' 1 '{06S}'"
 }
+
+case_master_and_replica_differ() {
+  start 0
+  redis n1 acl setuser app on nopass
+  belay 5 move-leader n1 --yes
+  says 'lacks ACL users'
+  redis n1 acl deluser app
+  redis n1 config set masterauth outdated
+  belay 5 move-leader n1 --yes
+  says 'masterauth differs'
+  prints master role n1
+}
+
+case_slots_without_a_master() {
+  lab 3 0
+  for node in n1 n2 n3; do redis $node config set cluster-require-full-coverage no && redis $node cluster delslotsrange 3000 4000; done
+  belay 4 status
+  says '1001 slots have no master'
+}

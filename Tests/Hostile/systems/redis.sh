@@ -275,7 +275,7 @@ case_spare_without_the_users() {
   write_data
   redis n1 acl setuser app on nopass
   belay 5 add-node n4 --yes
-  says 'ACL users that this node lacks: app'
+  says 'lacks ACL users'
   is_whole 3
 }
 
@@ -300,4 +300,24 @@ case_master_cannot_write_its_configuration() {
   belay 5 restart-node n1 --yes
   says 'would start as a second master'
   prints "$process" eval 'redis n1 info server | grep ^run_id'
+}
+
+case_remove_a_node_while_the_old_master_is_down() {
+  start 1
+  write_data
+  on n1 'systemctl stop redis-server'
+  eventually 60 takes_writes
+  belay 0 add-node n4 --yes
+  belay 4 remove-node n4 --yes
+  says 'would forget n1 too'
+  on n1 'systemctl start redis-server'
+  eventually 60 prints slave role n1
+  is_whole 4
+}
+
+case_no_sentinel_runs() {
+  start 0
+  for node in n1 n2 n3; do on $node 'systemctl stop redis-sentinel'; done
+  belay 4 status
+  says 'no sentinel watches'
 }
