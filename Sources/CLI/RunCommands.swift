@@ -91,6 +91,7 @@ extension Command {
       try await workspace.holdingNodes(again: replay) { hold in
         try await workspace.refuseReplacedNodes(of: replay.machine, besides: skipped)
         try await workspace.refuseNeedlessRecovery(of: replay.machine, run: hold.run)
+        try await workspace.refuseStaleRecovery(of: replay.machine, run: hold.run)
         if replay.machine.reopening == nil { try store.refuseOutage() }
         let approvals = try Approvals(arguments, plan, session)
         let confirmed = try session.confirmDanger(replay.machine.unconfirmed, arguments)

@@ -50,6 +50,22 @@ package struct Survey: Sendable {
     }
   }
 
+  /// Repeats the checks that a run has passed after its line. Returns the first one that has another result now.
+  package func changedCheck(
+    of machine: RunMachine, run: RunID, nodes: [NodeName: Value.Object], now: Observation
+  )
+    async -> PlannedStep?
+  {
+    let scope = machine.scope(of: run, nodes: nodes, now: now)
+    for step in machine.plan.steps.drop(while: { $0.isFinal != true })
+    where step.role == .diagnose && machine.decisions[step.id] != false && machine.isPassed(step) {
+      guard case .passed(let out) = await result(of: step, in: scope, expecting: machine.changes),
+        out == machine.outputs[step.id] ?? [:]
+      else { return step }
+    }
+    return nil
+  }
+
   private func dueSteps(in draft: Plan, facts: PlanningFacts) -> [PlannedStep] {
     var afterAnAct = Set(draft.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id))
     var due: [PlannedStep] = []

@@ -6,6 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   nodes: { type: nodes, help: "all remaining members: n1,n2,n3" }
   lost: { type: nodes, default: none, help: the members that are permanently lost }
+  discard_local: { type: bool, default: false, help: whether rows in tables that Galera does not replicate may be lost }
   patience: { type: duration, default: 30m, help: how long copying the data to each of the others may take }
 
 steps:
@@ -78,6 +79,15 @@ steps:
     diagnose: Compare the identifiers of their clusters
     expect: '[$steps.check_data.nodes[].cluster | select(test("[1-9a-f]"))] | unique | length <= 1'
     otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+
+  local_tables:                             # a full copy replaces them, and any start may need one
+    diagnose: They have no tables that Galera does not replicate
+    when: ($inputs.nodes | length > 1) and ($inputs.discard_local | not)
+    at: ${nodes}
+    run: cd ${here.data_dir} && find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+    expect: . == ""
+    otherwise: |
+      "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
 
   addresses:
     for: { member: "${nodes}" }

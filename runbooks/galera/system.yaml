@@ -60,6 +60,12 @@ observe:
         # Without wsrep_on, this session may read in every state of the node.
         tables=$(mariadb -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
+        mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'" || exit
+        # Flow control comes and goes under load. It is an outage only if nothing is committed meanwhile.
+        case $answer in *WSREP_FLOW_CONTROL_ACTIVE=true*)
+          # belay: allow fixed-sleep because it measures the progress in one second
+          sleep 1 && later=$(galera) && printf '%s\n' "$later" | sed -nE 's/^WSREP_(LAST_COMMITTED|FLOW_CONTROL_ACTIVE)=/LATER_\1=/p' ;;
+        esac
         printf 'LOCAL_TABLES=%s\n' "$(printf %s "$tables" | tr '\n' ' ')"
       parse: keys
   view: |
@@ -77,6 +83,9 @@ observe:
         cluster: .WSREP_CLUSTER_STATE_UUID, self: $node.address, healthy: ($down == null), down: $down,
         own: {
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
+          trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
+            then "it does not apply changes, so flow control has stopped the writes on all members" else null end),
+          events: (.EVENTS // "0" | tonumber),
           closed: (if .READ_ONLY | on then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
@@ -138,3 +147,7 @@ guards:                       # `stop` includes `restart`
     on: remove
     require: $target.member.replicates != true
     because: ${target} replicates from or to a server outside the cluster. Move that replication to another member first
+  events:                     # Galera disables a scheduled event on every member but the one that created it
+    on: remove
+    require: ($target.member.events // 0) == 0 or $target.member.joining
+    because: scheduled events run only on ${target}. Create them again on another member first

@@ -250,3 +250,33 @@ case_somebody_else_recovers_first() {
   says 'there would be two clusters'
   prints n1 serving
 }
+
+case_resume_after_the_cluster_has_served() {
+  start 0
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  belay 7 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have' --rehearse-failure start:before
+  on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  write_data
+  on n1 'systemctl stop mariadb'
+  belay 9 resume last
+  says 'has another result now'
+  belay 0,6 rollback last --yes --confirm 'roll back across stop'
+  belay 0 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  is_whole 3
+}
+
+case_what_only_one_member_has() {
+  start 0
+  as_root n3 'create event lab.tick on schedule every 1 hour do select 1'
+  belay 4 remove-node n3 --yes
+  says 'scheduled events run only on n3'
+  on n3 "mariadb -e 'flush tables lab.writes for export; select sleep(20)' >/dev/null 2>&1 &"
+  on n1 "sleep 1; seq 300 | sed 's/.*/insert into writes values (&);/' | timeout 5 mariadb lab; true"
+  belay 4 status
+  says 'flow control has stopped'
+  eventually 60 takes_writes
+  sql n2 'create table notes (number int) engine = MyISAM; insert into notes values (1)'
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  says lab/notes
+}
