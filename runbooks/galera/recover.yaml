@@ -73,7 +73,14 @@ steps:
     at: ${nodes}
     run: check_data_dir && cat -- ${here.data_dir}/grastate.dat
     parse: keys
-    out: { cluster: .uuid }
+    out: { cluster: .uuid, was_last: '.safe_to_bootstrap == "1"' }
+
+  one_history:                              # after a forced start of an older node, equal positions hold different changes
+    diagnose: At most one of them was the last member to stop
+    expect: '[$steps.check_data.nodes[] | select(.was_last)] | length <= 1'
+    otherwise: |
+      "Each of \([$steps.check_data.nodes[] | select(.was_last).node] | join(", ")) was the last member of a cluster, so each may have its own changes. "
+      + "Choose one. Move the data of the others away, and name them as lost"
 
   same_cluster:                             # a server that is killed during a change of the schema leaves zeros there
     diagnose: Compare the identifiers of their clusters
@@ -144,7 +151,9 @@ steps:
   # A node that is lost or not named may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
   renew:
     act: Give the cluster a new identifier, so that every other node needs a full copy
-    when: ($inputs.lost // [] | length > 0) or ($steps.check_peers.nodes | any(.has_others))
+    when: |
+      ($inputs.lost // [] | length > 0) or ($steps.check_peers.nodes | any(.has_others))
+      or ($steps.check_data.nodes | any(.was_last and .node != $steps.first.name))
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value
     run: |

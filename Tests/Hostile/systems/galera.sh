@@ -261,8 +261,11 @@ case_resume_after_the_cluster_has_served() {
   belay 9 resume last
   says 'has another result now'
   belay 0,6 rollback last --yes --confirm 'roll back across stop'
-  belay 0 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
-  is_whole 3
+  belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  says 'Each of n1, n3 was the last member'
+  on n3 'rm /var/lib/mysql/grastate.dat'
+  belay 0 recover n1,n2 n3 --yes --confirm 'start from the newest of n1,n2 and lose what only other nodes have'
+  is_whole 2
 }
 
 case_what_only_one_member_has() {
