@@ -194,7 +194,7 @@ extension RollbackPlan {
       "the cluster serves again, and this rollback could stop it or lose its new data; nothing was changed",
       help: machine.linePause == nil
         ? "`belay status` shows what is left to do"
-        : "finish the run: belay resume \(run). If somebody else has started the cluster, close it: "
+        : "finish the run: belay resume \(run). If the cluster was started without this run, close it: "
           + "belay rollback \(run) \(steps) --because \"…\"")
   }
 

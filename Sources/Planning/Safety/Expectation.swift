@@ -1,6 +1,6 @@
 import Model
 
-/// What the effects of a run say about the members at its end.
+/// Compares the members at the end of a run with the effects of its acts.
 package struct Expectation: Sendable {
   private let before: Membership?
   /// The effects of the acts that were done, in their order.

@@ -6,7 +6,7 @@ extension Member {
 }
 
 extension Membership {
-  /// What does not work for clients, although the members may be healthy. One sentence each.
+  /// One sentence for each reason why clients cannot work, although the members may be healthy.
   package var outages: [String] {
     let serving = members.filter { $0.health == .healthy && !$0.isArbitrator }
     let troubles = serving.compactMap { member in

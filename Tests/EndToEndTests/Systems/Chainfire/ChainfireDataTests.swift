@@ -21,9 +21,10 @@ extension EndToEndTests.ChainfireTests {
       #expect(repaired.exit == 0, "\(repaired)")
 
       try await lab.standIn("n2", "fault corrupt major")
+      // While systemd starts it again and again, belay sees it as down or as unknown, by chance.
+      _ = try await lab.output("n2", "systemctl stop chainfire")
       let hopeless = try await belay.run("repair", "n2", "--yes")
-      #expect(hopeless.exit == 6 && hopeless.says("belay restore n2"), "\(hopeless)")
-      #expect(hopeless.says("could not check n2"), "\(hopeless)")
+      #expect(hopeless.exit == 5 && hopeless.says("belay restore n2"), "\(hopeless)")
       let restored = try await belay.run("restore", "n2", "--yes")
       #expect(restored.exit == 0, "\(restored)")
       #expect(try await lab.output("n2", "stat -c %U /var/lib/chainfire/raft.json") == "chainfire\n")
@@ -31,8 +32,8 @@ extension EndToEndTests.ChainfireTests {
       try await lab.standIn("n2", "fault corrupt major")
       _ = try await lab.output(
         "n2", "sed -i 's/^bootstrap = false/bootstrap = true/' /etc/centra-cloud/chainfire.toml")
-      let rejoined = try await belay.run(
-        "rejoin", "n2", "--set", "settle=0", "--yes", "--confirm", "n2 is lost")
+      _ = try await lab.output("n2", "systemctl stop chainfire")
+      let rejoined = try await belay.run("rejoin", "n2", "--set", "settle=0", "--yes")
       #expect(rejoined.exit == 0, "\(rejoined)")
       let changes = try lab.chainfireChanges().map(\.text)
       try #require(changes.count == 3, "\(changes)")
