@@ -111,11 +111,15 @@ steps:
       [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))
       # No command sets an epoch, but a sentinel takes it from the hello message of another one. `forget` removes a sender that is made up.
       sender=$(echo "$${peers:-127.0.0.1 1 $(printf %040d 0)}" | sed -n '1s/ /,/gp')
-      [ "$now" = "$self" ] && claim=$epoch || claim=0
       sentinel_login
-      ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
-        "$sender,$epoch,"${here.master},${here.address},${here.port}",$claim" >/dev/null && sentinel flushconfig >/dev/null || exit
-      [ "$now" != "$self" ] || exit 0
+      hello() {                             # EPOCH CLAIM. With a claim above 0, the sentinel takes this server for the master
+        ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
+          "$sender,$1,"${here.master},${here.address},${here.port}",$2" >/dev/null && sentinel flushconfig >/dev/null
+      }
+      # A slow sentinel can give up after it has promoted the server. It then finds no replica to promote.
+      is_promoted() { own=$(redis info replication) && [ "$(field role "$own")" = master ]; }
+      if [ "$now" = "$self" ] || is_promoted; then hello "$epoch" "$epoch"; exit; fi
+      hello "$epoch" 0 || exit
       for replica in $(running "$known" ""); do
         rank=$(at "$replica" config get replica-priority) || exit
         rank=$(echo "$rank" | sed 1d)
@@ -132,7 +136,9 @@ steps:
         now=$(current_master) || now=
         [ "$now" != "$self" ] || exit 0
         # A slow sentinel gives up after failover-timeout. While it still tries, it refuses this command.
-        [ -z "$now" ] || [ $((turn % 30)) != 0 ] || sentinel failover ${here.master} >&2 || true
+        if [ -n "$now" ] && [ $((turn % 30)) = 0 ]; then
+          if is_promoted; then hello $((epoch + turn)) $((epoch + turn)); else sentinel failover ${here.master} >&2; fi
+        fi
         sleep 0.5
       done
       fail "Sentinel did not make $self the master. Its log says why"

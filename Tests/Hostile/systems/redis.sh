@@ -321,3 +321,15 @@ case_no_sentinel_runs() {
   belay 4 status
   says 'no sentinel watches'
 }
+
+# As after a failover that Sentinel gave up half way.
+case_recover_a_replica_that_is_promoted_already() {
+  start 0
+  write_data
+  lose_quorum
+  redis n3 replicaof no one
+  recover_all
+  belay 0 "${words[@]}" --yes
+  prints "$(address n3)" watched n3 orders ip
+  is_whole 1
+}
