@@ -30,7 +30,7 @@ before_run: |
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
   }
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
-  all_stopped() {             # right before a new cluster starts: somebody may have started a member since the checks
+  all_stopped() {             # an operator or a reboot may have started a member since the checks
     hosts=$(peers) || exit
     for host in $hosts ${here.address}; do
       if connects "$host" ${here.group_port}; then fail "Galera runs on $host again, so there would be two clusters. See belay status"; fi
