@@ -90,8 +90,6 @@ extension Command {
     return try await workspace.closingAfter {
       try await workspace.holdingNodes(again: replay) { hold in
         try await workspace.refuseReplacedNodes(of: replay.machine, besides: skipped)
-        try await workspace.refuseNeedlessRecovery(of: replay.machine, run: hold.run)
-        try await workspace.refuseStaleRecovery(of: replay.machine, run: hold.run)
         if replay.machine.reopening == nil { try store.refuseOutage() }
         let approvals = try Approvals(arguments, plan, session)
         let confirmed = try session.confirmDanger(replay.machine.unconfirmed, arguments)
@@ -101,7 +99,8 @@ extension Command {
           plan, continuing: replay, as: hold, journal, approvals, confirmed: confirmed, rulings: rulings
         ) { runner in
           for turn in skipped { await runner.skip(turn.id, by: Host.userName, because: arguments.because) }
-          await runner.resumed(by: session.assignment == nil ? Host.userName : "the worker on \(Host.name)")
+          let person = session.assignment == nil ? Host.userName : "the worker on \(Host.name)"
+          await runner.resumed(by: person, lost: Set(workspace.lostMembers))
         }
       }
     }

@@ -36,6 +36,8 @@ package enum RunEvent: Codable, Hashable, Sendable {
   case answered(step: StepID, approved: Bool, by: String, why: String)
   /// An operator continues the run with `belay resume`.
   case resumed(by: String)
+  /// These checks passed before the run was resumed. belay repeats them, because the next act relies on them.
+  case outdated(steps: [StepID])
   /// belay continues or undoes the run on another machine than before.
   case moved(from: String, to: String)
   /// An operator rolls the run back with `belay rollback`, after it ended or stopped halfway.
@@ -58,7 +60,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
     case decided, observed, guarded, judged, intended, finished, postponed, settled, retried, undoIntended
     case undoFinished, interrupted, signed, confirmed, awaiting, answered, resumed, moved, reopened, paused,
       ruled
-    case skipped, locked, takenOver, compared, ended
+    case skipped, locked, takenOver, compared, ended, outdated
     case rollingBack = "unwinding"
   }
 }

@@ -19,6 +19,12 @@ extension RunMachine {
   package var firstFinalAct: PlannedStep? { plan.steps.first { $0.isFinal == true && mayHaveRun($0) } }
   var lastFinalAct: PlannedStep? { plan.steps.last { $0.isFinal == true && mayHaveRun($0) } }
 
+  /// The act across which `belay rollback` needs a phrase. A run that has replaced data has one even without a final act,
+  /// once it has succeeded: clients have written since.
+  var lineOfARollback: PlannedStep? {
+    firstFinalAct ?? (hasEndedWell && plan.danger != nil ? plan.steps.last(where: isDoneAct) : nil)
+  }
+
   /// The irreversible acts that may have run.
   package var irreversible: [(task: TaskKey, because: String)] {
     plan.irreversibleActs.compactMap { step, because in

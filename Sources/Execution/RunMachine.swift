@@ -88,7 +88,7 @@ package struct RunMachine: Sendable {
   package private(set) var lastMembership: Membership?
   /// The membership when the run ended or paused. A later undo uses it to detect replaced members.
   package internal(set) var membershipAtStop: Membership?
-  package private(set) var outputs = StepOutputs()
+  package internal(set) var outputs = StepOutputs()
   /// The beginning of each finished step's last output, for approval questions.
   private(set) var printed: [StepID: String] = [:]
 
@@ -139,6 +139,7 @@ package struct RunMachine: Sendable {
       takenOver = nil
       for task in runningUndos { undos[task] = .pending }
       resumeRollingChange()
+    case .outdated(let steps): try repeatChecks(steps)
     case .moved(let old, let new):
       for (task, node) in sentTo where node == .controller && elsewhere[task] == nil { elsewhere[task] = old }
       elsewhere = elsewhere.filter { $0.value != new }
@@ -172,7 +173,7 @@ package struct RunMachine: Sendable {
       signatures.append(signature)
     case .confirmed(let phrase, _):
       try require(
-        plan.dangerPhrases.contains(phrase) || phrase == firstFinalAct?.phraseToCross,
+        plan.dangerPhrases.contains(phrase) || phrase == lineOfARollback?.phraseToCross,
         "the plan does not ask for this confirmation phrase: \(phrase)")
       confirmed.insert(phrase)
     case .intended(let task, let node, _, _):

@@ -67,10 +67,16 @@ extension Runner {
       let start = world.clock.now
       let observation = if let fresh { fresh } else { await observer.observe() }
       let unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
-      if unmet.isEmpty || deadline.isOver || isStopping {
+      let isUnseen = isJudged && observation.membership == nil && machine.expectation.needsMembers
+      if unmet.isEmpty && !isUnseen || deadline.isOver || isStopping {
         remember(observation, from: start)
         record(.observed(purpose: "at the end", observation: observation))
         if !unmet.isEmpty { interrupt("every step has passed, but \(unmet.joined(separator: ", and "))") }
+        if isUnseen, !isStopping {
+          pause(
+            "every step has passed, but belay could not check the result: \(observation.reasonForNoMembership)"
+          )
+        }
         return
       }
       fresh = nil

@@ -73,6 +73,8 @@ package actor Runner {
   private(set) var isCutOff = false
   /// How many actions have a task but have not started yet.
   private(set) var unstartedActions = 0
+  /// Set from a resume until belay has reviewed the run's evidence.
+  private var lostAtResume: Set<NodeName>?
 
   package init(world: World, machine: RunMachine, journal: JournalWriter) {
     self.world = world
@@ -106,7 +108,13 @@ package actor Runner {
       var inFlight: Set<RunAction> = []
       var running = 0
       rounds: while canAct {
-        for action in machine.actions where !inFlight.contains(action) {
+        let resumption = lostAtResume.map { Resumption(machine: machine, lost: $0) }
+        if let resumption, resumption.isDue, inFlight.isEmpty {
+          lostAtResume = nil
+          await review(resumption)
+          continue
+        }
+        for action in machine.actions where resumption?.isDue != true && !inFlight.contains(action) {
           // Only one membership change at a time: two changes may together cost the quorum, even if each alone is safe.
           if isGuarded(action), inFlight.contains(where: isGuarded) { continue }
           // Its reason changes if the operator interrupts the run meanwhile, and it must not begin twice.
@@ -157,7 +165,11 @@ package actor Runner {
     for phrase in phrases { record(.confirmed(phrase: phrase, by: operatorName)) }
   }
 
-  package func resumed(by operatorName: String) { record(.resumed(by: operatorName)) }
+  /// `lost`: the nodes that a recovery gives up.
+  package func resumed(by operatorName: String, lost: Set<NodeName> = []) {
+    record(.resumed(by: operatorName))
+    lostAtResume = lost
+  }
 
   /// Call this after `resumed` or `reopen`, if belay ran on another machine before.
   package func moved(from old: String, to new: String) { record(.moved(from: old, to: new)) }
@@ -215,6 +227,7 @@ package actor Runner {
       switch event {
       case .finished(let task, .done, _), .settled(let task, .done, _):
         scope.steps[task.step] = machine.outputs[task.step]
+      case .outdated: scope.steps = machine.outputs.ofSteps
       default: break
       }
       world.progress(event)

@@ -10,6 +10,8 @@ package struct StepOutputs: Sendable {
     if !out.isEmpty { ofTasks[task.step, default: [:]][task.index] = (out, node) }
   }
 
+  mutating func remove(_ step: StepID) { ofTasks[step] = nil }
+
   package subscript(step: StepID) -> Value.Object? {
     guard let tasks = ofTasks[step]?.sorted(by: { $0.key < $1.key }).map(\.value) else { return nil }
     let nodes = tasks.map { task -> Value in

@@ -51,7 +51,7 @@ package struct Survey: Sendable {
   }
 
   /// Repeats the checks that a run has passed after its line. Returns the first one that has another result now.
-  package func changedCheck(
+  func changedCheck(
     of machine: RunMachine, run: RunID, nodes: [NodeName: Value.Object], now: Observation
   )
     async -> PlannedStep?

@@ -115,7 +115,7 @@ extension Workspace {
     }
   }
 
-  private var lostMembers: [NodeName] {
+  var lostMembers: [NodeName] {
     guard let name = planner.runbook.lost, case .nodes(let nodes)? = planner.inputs[name] else { return [] }
     return nodes
   }

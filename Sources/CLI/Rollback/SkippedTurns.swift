@@ -27,34 +27,6 @@ extension Arguments {
 }
 
 extension Workspace {
-  /// `resume` does not repeat the checks of a run. A recovery must not go on against a cluster that works again.
-  func refuseNeedlessRecovery(of machine: RunMachine, run: RunID) async throws {
-    guard machine.phase == .forward, machine.reopening == nil, machine.firstFinalAct == nil,
-      machine.plan.isRecovery, let before = machine.plan.before, let now = await observer?.observeSettled()
-    else { return }
-    let back = now.returned(since: before)
-    guard now.works, !back.isEmpty else { return }
-    throw Stop(
-      .changed, "the cluster works again, with \(back.commaList); nothing was changed",
-      help: "this run was planned for a cluster that was down. End it: belay rollback \(run)")
-  }
-
-  /// The nodes may have served and stopped again during the pause. Then another one may have the newest data.
-  func refuseStaleRecovery(of machine: RunMachine, run: RunID) async throws {
-    guard machine.reopening == nil, machine.plan.isRecovery, machine.firstFinalAct != nil,
-      machine.running.isEmpty, machine.undecided.isEmpty, !machine.isOnlyWaiting,
-      let now = await observer?.observe(), now.reports.allSatisfy({ $0.state != .serves })
-    else { return }
-    let survey = Survey(transport: transport, observer: observer, secrets: secrets.values)
-    guard let step = await survey.changedCheck(of: machine, run: run, nodes: planner.nodeValues, now: now)
-    else {
-      return
-    }
-    throw Stop(
-      .changed, "the check \(step.id) (\(step.title)) has another result now; nothing was changed",
-      help: "end this run with `belay rollback \(run)`, then start the recovery again")
-  }
-
   /// Another run may have replaced a node while this one was paused.
   func refuseReplacedNodes(of machine: RunMachine, besides skipped: [PlannedTurn]) async throws {
     guard machine.rollingPause != nil, let now = await observer?.observeSettled().membership else { return }

@@ -11,6 +11,11 @@ package struct Expectation: Sendable {
     self.effects = effects
   }
 
+  /// Whether only the members can show that the run has done its work.
+  package var needsMembers: Bool {
+    before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
+  }
+
   /// The effects that the members contradict. With one of them, the run has not done its work.
   package func unmet(by now: Membership) -> [String] {
     effects.map(\.node).withoutRepetitions.compactMap { node in

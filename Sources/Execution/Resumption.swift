@@ -1,0 +1,90 @@
+import Model
+import Planning
+
+/// Judges the evidence of a resumed run. A check shows only the moment in which it ran, and a pause may take days.
+struct Resumption {
+  let machine: RunMachine
+  /// The nodes that a recovery gives up.
+  let lost: Set<NodeName>
+
+  /// Whether every open outcome is settled, and the run is about to go forward.
+  var isDue: Bool {
+    machine.phase == .forward && machine.rollingPause == nil && machine.unknown.isEmpty
+      && machine.interruption == nil && machine.firstFailure == nil && machine.stopReason == nil
+      && machine.takenOver == nil && !machine.deferred.isCatchingUp
+  }
+
+  /// The passed checks between the last act and the next one. An earlier check cannot be repeated, because the run
+  /// itself may have changed its answer.
+  var outdatedChecks: [StepID] {
+    let open = Set(machine.unfinishedTurns)
+    let rest = machine.plan.steps.reversed().filter { machine.decisions[$0.id] != false }
+      .prefix { !usesTheChecks($0) }
+      .drop { $0.role != .act || $0.taskKeys.allSatisfy(machine.isPassed) }
+    return rest.reversed().filter { step in
+      (step.role == .diagnose || step.role == .verify) && machine.isPassed(step)
+        && (step.turn.map(open.contains) ?? true)
+    }.map(\.id)
+  }
+
+  /// An act on a lost node changes nothing that the remaining nodes could show. An approver has seen the old answers.
+  private func usesTheChecks(_ step: PlannedStep) -> Bool {
+    if step.role == .approve { return step.needs.compactMap(machine.step).allSatisfy(machine.isPassed) }
+    return step.role == .act
+      && step.taskKeys.contains { machine.mayBeUndone($0) && machine.sentTo[$0].map(lost.contains) != true }
+  }
+
+  /// The members that make the rest of a recovery needless and harmful: with them, the cluster works again.
+  func returned(in now: Observation) -> [NodeName] {
+    guard now.works, let before = machine.plan.before, let line = machine.plan.line, !machine.isPassed(line)
+    else { return [] }
+    // The final act itself may have started a node.
+    return now.returned(since: before).filter { machine.firstFinalAct == nil || lost.contains($0) }
+  }
+}
+
+extension Runner {
+  /// Before a resumed run goes forward: stops a recovery whose reasons are gone, and makes outdated checks due again.
+  func review(_ resumption: Resumption) async {
+    if plan.isRecovery, machine.hasActed, let reason = await reasonAgainstRecovery(resumption) {
+      return pause("\(reason). End this run: belay rollback \(world.run)")
+    }
+    let steps = resumption.outdatedChecks
+    if !steps.isEmpty { record(.outdated(steps: steps)) }
+  }
+
+  private func reasonAgainstRecovery(_ resumption: Resumption) async -> String? {
+    guard let observer else { return nil }
+    let hasCrossed = machine.firstFinalAct != nil
+    let now = hasCrossed ? await observer.observe() : await observer.observeSettled()
+    let back = resumption.returned(in: now)
+    if !back.isEmpty {
+      return "the cluster works again, with \(back.map(\.rawValue).joined(separator: ", "))"
+    }
+    // The nodes may have served and stopped again during the pause. Then another one may have the newest data.
+    guard hasCrossed, now.reports.allSatisfy({ $0.state != .serves }) else { return nil }
+    let survey = Survey(
+      transport: world.transport, observer: observer, secrets: world.secrets, clock: world.clock)
+    return await survey.changedCheck(of: machine, run: world.run, nodes: world.nodes, now: now).map {
+      "the check \($0.id) (\($0.title)) has another result now"
+    }
+  }
+}
+
+extension RunMachine {
+  /// Makes passed checks due again, and the conditions that may have used their answers.
+  mutating func repeatChecks(_ ids: [StepID]) throws(IllegalEvent) {
+    let checks = ids.compactMap(step).filter { ($0.role == .diagnose || $0.role == .verify) && isPassed($0) }
+    try require(
+      phase == .forward && checks.count == ids.count, "only checks that have passed can be repeated")
+    for check in checks {
+      for task in check.taskKeys { tasks[task] = .pending }
+      outputs.remove(check.id)
+    }
+    guard skippedTurns.isEmpty else { return }
+    for step in plan.steps.drop(while: { $0.id != ids.first })
+    where step.taskKeys.allSatisfy({ tasks[$0] == .pending }) {
+      if case .when = step.condition { decisions[step.id] = nil }
+    }
+  }
+}
