@@ -13,6 +13,8 @@ package protocol PlannedAct: Sendable {
 
   /// It must work even if the act ended halfway.
   func prepareUndo(in site: ActSite) throws -> PreparedCommand
+  /// The unit that the undo stops, because the act has started it.
+  var unitStoppedByUndo: String? { get }
   /// The command that deletes the act's backup after a successful run or a complete rollback; nil if the node keeps it.
   func cleanUpCommand(in site: ActSite) -> String?
   /// Why the act cannot be undone without that backup; nil if it can.
@@ -37,6 +39,7 @@ extension PlannedAct {
   package var stateAfter: [Probe: ProbeResult] { [:] }
   package var isRefusedOnMembers: Bool { false }
   package func cleanUpCommand(in site: ActSite) -> String? { nil }
+  package var unitStoppedByUndo: String? { nil }
   package var reasonToNeedBackup: String? { nil }
   package var probeBeforeUndo: Probe? { nil }
   package func changeSinceTheRun(_ now: ProbeResult) -> String? { nil }

@@ -166,6 +166,12 @@ package struct Observer: Sendable {
       + template.render(programs: system.dataPrograms) { scope.text(at: $0.path) ?? "" }
   }
 
+  /// The unit of the database on each node.
+  package var units: [NodeName: String] {
+    Dictionary(
+      uniqueKeysWithValues: nodes.keys.compactMap { node in liveness.service(on: node).map { (node, $0) } })
+  }
+
   /// The command for each question of `observe:`, by the question's name.
   package func commands(for node: NodeName) throws -> [String: String] {
     var commands: [String: String] = [:]

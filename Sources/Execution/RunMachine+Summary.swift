@@ -50,7 +50,8 @@ extension RunMachine {
     case .rolledBack:
       let stays = irreversible.map { "\($0.task.step) is irreversible and stays done" }
       return RunSummary(
-        happened: ([(reopening == nil ? "failed and rolled back: " : "rolled back: ") + reason] + stays)
+        happened: ([(reopening == nil ? "failed and rolled back: " : "rolled back: ") + reason] + stays
+          + newLeader)
           .joined(separator: "; "),
         undone: backwards, next: "belay show \(run)")
     default:
@@ -78,6 +79,14 @@ extension RunMachine {
       undone: undone, stillToUndo: pendingWork.filter { $0.kind != .later }.map(\.text),
       next: next
         + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
+  }
+
+  /// No rollback moves leadership back.
+  private var newLeader: [String] {
+    guard let old = plan.before?.membership?.leader?.label, let new = lastMembership?.leader?.label,
+      old != new
+    else { return [] }
+    return ["\(new) leads now, not \(old)"]
   }
 
   private var actCount: String {

@@ -51,7 +51,8 @@ extension RunMachine {
   package func undoBefore(_ task: TaskKey) -> TaskKey? {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
-      step.undoWaits(on: node, for: self.step(other.step)?.undo.effect, on: sentTo[other])
+      guard let later = self.step(other.step) else { return false }
+      return step.undoWaits(on: node, for: later, on: sentTo[other])
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
   }

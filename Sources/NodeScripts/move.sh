@@ -32,6 +32,7 @@ if [ "$1" = act ]; then
 elif mounted; then
   rm -rf -- "$aside.part"
   if there "$aside"; then
+    unused "$p"
     cd -P "$p"
     new=${since##*/}
     mkdir -p -- "$new"
@@ -48,6 +49,7 @@ elif mounted; then
 else
   there "$aside" || { [ "$5" = missing ] && refuse "$aside, where it was put, is no longer there"; exit 0; }
   if there "$p"; then
+    unused "$p"
     ! there "$since" || refuse "$p has been made again, and so has $since: $aside stays"
     mv -- "$p" "$since"
   fi

@@ -54,7 +54,14 @@ extension PlannedStep {
 
   /// Whether this undo waits for the undo of a later act on the same node. A member that still runs needs its files.
   /// A start or stop with a check keeps its place in the order, so that a second rollback can go on from there.
-  package func undoWaits(on node: NodeName?, for later: PlannedEffect?, on other: NodeName?) -> Bool {
+  /// And while a removed member cannot come back, the node that took its place stays. Every undo waits for that of a
+  /// final act.
+  package func undoWaits(on node: NodeName?, for step: PlannedStep, on other: NodeName?) -> Bool {
+    if step.isFinal == true { return true }
+    let later = step.undo.effect
+    if let later, later.kind.addsAMember, let effect, effect.node != later.node {
+      return undo.effect?.endsTheMember == true || effect.kind == .start
+    }
     guard let own = undo.effect else { return later?.endsTheMember == true && later?.node == node }
     return [.start, .stop].contains(own.kind) && undoCheck != nil && (later?.node ?? other) == own.node
   }

@@ -250,6 +250,12 @@ package struct PlannedEffect: Codable, Hashable, Sendable {
   package var node: NodeName
   /// The new leader, or the member whose groups a joining one gets; nil if the plan does not know it.
   package var other: NodeName?
+
+  package init(kind: Effect.Kind, node: NodeName, other: NodeName? = nil) {
+    self.kind = kind
+    self.node = node
+    self.other = other
+  }
 }
 
 package enum PlannedUndo: Codable, Hashable, Sendable, SchemaCases {

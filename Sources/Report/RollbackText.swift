@@ -30,6 +30,7 @@ extension RollbackPlan {
         : "This rollback undoes \(line.id). What clients have written since may be lost."
       lines.prose([Span(text, .error)])
     }
+    if let overtaken { lines.prose([Span("The later \(overtaken.text).", .error)]) }
     lines.prose([Span(closing)])
     return lines.text
   }
@@ -83,7 +84,8 @@ extension RollbackPlan {
     jsonLine([
       "format": 1, "run": run, "state": state, "undos": undos.map(json(_:)),
       "nothing_to_undo": remarks(needless), "covered": remarks(covered),
-      "irreversible": remarks(irreversible), "changed_since": changes, "confirm": phrases,
+      "irreversible": remarks(irreversible), "changed_since": changes,
+      "confirm": phrases + [overtaken?.phrase].compactMap(\.self),
     ])
   }
 

@@ -26,4 +26,12 @@ import Testing
     #expect(try await machine.run("cat data/x").stdout.text == "x\n")
     #expect(try await machine.run("\(command); ls data/x").stdout.text.isEmpty)
   }
+
+  @Test func anOpenFileStopsTheUndo() async throws {
+    let machine = try LocalShell()
+    let undo = NodeScript.move.command(["undo", "data", "data.aside", "since", "missing"])
+    let refused = try await machine.run("mkdir data data.aside; echo new > data/x; exec 3< data/x; \(undo)")
+    #expect(refused.stderr.text.contains("has files open in"), "\(refused)")
+    #expect(try await machine.run("cat data/x").stdout.text == "new\n")
+  }
 }

@@ -124,6 +124,51 @@ import Transport
     #expect(try bench.replay().machine.interruption == "every step has passed, but n3 is still a member")
   }
 
+  @Test("guarantee 4: a run does not succeed while the members do not show its result")
+  func unseenResult() async throws {
+    let bench = try Bench(Self.remove)
+    let transport = bench.transport { request in
+      if request.isAct { try? bench.show(members: []) }
+      return .none
+    }
+    #expect(try await bench.start(transport) == .interrupted)
+    #expect(try bench.replay().machine.stopReason?.contains("could not check the result") == true)
+    try bench.show(members: [("n1", "n1"), ("n2", "n2")])
+    #expect(try await bench.resume(transport) == .done)
+    #expect(bench.acts() == ["remove"])
+  }
+
+  @Test("guarantee 5: a resume repeats the checks since the last act, and no earlier one")
+  func outdatedCheck() async throws {
+    func look(_ name: String) -> String {
+      "\(name): { diagnose: x, at: n1, run: '[ ! -e fail-\(name) ]' }\n"
+    }
+    let scene = try Scene(look("first") + Self.remove + look("second") + Self.act("last"), failing: "last")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try removeFile(scene.marker("last"))
+    for name in ["first", "second"] { try replaceFile(scene.marker(name), with: [], mode: 0o644) }
+    #expect(try await scene.bench.resume(scene.transport) == .interrupted)
+    #expect(scene.bench.acts() == ["remove", "last", "undo-last"])
+    try removeFile(scene.marker("second"))
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+  }
+
+  @Test("rule 1: while a removed member cannot come back, the one that took its place stays")
+  func failedReturn() async throws {
+    let leave = Self.act("leave", ", effect: { remove: n3 }", undo: " && false, effect: { join: n3 }")
+    let bench = try Bench(
+      Self.join + leave + "check: { verify: x, at: n1, run: 'false' }", spare: NodeName("n4"))
+    let transport = bench.transport { request in
+      let names = request.command.contains("echo join") ? "n1 n2 n3 n4" : "n1 n2 n4"
+      if request.isAct, request.command.contains("echo join") || request.command.contains("echo leave") {
+        try? bench.show(members: names.split(separator: " ").map { (String($0), String($0)) })
+      }
+      return .none
+    }
+    #expect(try await bench.start(transport) == .needsOperator)
+    #expect(!bench.acts().contains("undo-join") && bench.acts().contains("undo-leave"))
+  }
+
   @Test("the summary names a member that has failed during a successful run")
   func failedMeanwhile() async throws {
     let bench = try Bench(Self.act("one"))

@@ -89,6 +89,10 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     return PreparedCommand(display: undoDisplay, command: call("undo", site, known: known))
   }
 
+  package var unitStoppedByUndo: String? {
+    (state == .started || state == .restarted) && expected?.active != "active" ? name : nil
+  }
+
   package func cleanUpCommand(in site: ActSite) -> String? { call("forget", site) }
   package var reasonToNeedBackup: String? {
     expected == nil ? "the earlier state of \(name) is unknown" : nil

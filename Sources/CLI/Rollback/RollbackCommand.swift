@@ -63,7 +63,8 @@ extension Workspace {
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
     let observation = await observer?.expecting(replay.machine.changes).observeSettled()
     try observation?.refuseIfUnreachable()
-    try RunStore().refuseNodesThatJoinedAgain(since: replay, now: observation?.membership)
+    let later = try RunStore().runs(after: replay)
+    try later.refuseNodesThatJoinedAgain(since: replay.machine, now: observation?.membership)
     var files: [TaskKey: ProbeResult] = [:]
     for step in replay.machine.plan.steps where step.role == .act {
       for (index, task) in step.tasks.enumerated() {
@@ -74,9 +75,14 @@ extension Workspace {
         files[key] = await transport.look(at: NodeProbe(probe, on: node), for: task.become)
       }
     }
-    let plan = try RollbackPlan(
+    var plan = try RollbackPlan(
       replay, seeing: observation, files: files, nodes: planner.nodeValues, secrets: secrets.values,
-      by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.byTask)
+      by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.byTask,
+      units: observer?.units ?? [:])
+    plan.note(laterRuns: later)
+    let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
+    try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
+    try plan.refuseHiddenStops()
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
     return plan
@@ -165,13 +171,20 @@ extension Workspace {
 
 extension Session {
   /// Asks for the phrase of a rollback across a final act, unless an earlier rollback of this run has got it.
+  /// Asks for another one if a later run has changed the same nodes.
   fileprivate func confirmCrossing(_ plan: RollbackPlan, of machine: RunMachine, _ arguments: Arguments)
     throws
   {
-    guard let line = plan.line, !plan.phrases.allSatisfy(machine.confirmed.contains) else { return }
+    let crossing = plan.phrases.filter {
+      !machine.confirmed.contains($0) || arguments.values(.confirm).contains($0)
+    }
+    let phrases = crossing + [plan.overtaken?.phrase].compactMap(\.self)
+    guard !phrases.isEmpty else { return }
+    let line =
+      crossing.isEmpty
+      ? nil : plan.line.map { "\($0.id) is final, so this rollback may leave the cluster worse off" }
     _ = try confirmDanger(
-      plan.phrases, arguments,
-      danger: "\(line.id) is final, so this rollback may leave the cluster worse off")
+      phrases, arguments, danger: [line, plan.overtaken?.text].compactMap(\.self).joined(separator: "; "))
   }
 }
 
@@ -185,26 +198,55 @@ extension RollbackPlan {
       help: "reverse the change with a new run")
   }
 
+  /// The runner asks the guards only about undos with an effect, so this is the last place to stop the others.
+  fileprivate func refuseHiddenStops() throws {
+    guard !hasRecovered, let undo = undos.first(where: { $0.hasHiddenEffect && $0.obstacle != nil }) else {
+      return
+    }
+    throw Stop(
+      .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
+      help: "repair the cluster first; `belay status` shows it")
+  }
+
+  /// A removed node that starts may join again past all guards, or begin a cluster of its own.
+  fileprivate func refuseToStart(_ removed: Set<NodeName>) throws {
+    let effects = undos.compactMap { undo in
+      undo.effect ?? plan.step(undo.task.step)?.effect.flatMap { $0.kind == .restart ? $0 : nil }
+    }
+    guard let node = effects.first(where: { $0.kind.startsAServer && removed.contains($0.node) })?.node else {
+      return
+    }
+    throw Stop(
+      .changed,
+      "\(node) has been removed since the run, and this rollback would start it; nothing was changed",
+      help:
+        "leave it out: belay rollback \(run) \(settling(undos.filter { ($0.effect?.node ?? $0.node) == node }))"
+    )
+  }
+
+  private func settling(_ undos: [Undo]) -> String {
+    undos.map(\.task.step).withoutRepetitions.map { "--settle \($0)=undone " }.joined() + "--because \"…\""
+  }
+
   fileprivate func refuseToUndoARecovery(of machine: RunMachine) throws {
     guard hasRecovered, !undos.isEmpty else { return }
-    let steps = undos.map(\.task.step).withoutRepetitions.map { "--settle \($0)=undone" }.joined(
-      separator: " ")
     throw Stop(
       .refused,
       "the cluster serves again, and this rollback could stop it or lose its new data; nothing was changed",
-      help: machine.linePause == nil
+      help: machine.hasEndedWell || machine.isOnlyWaiting
         ? "`belay status` shows what is left to do"
         : "finish the run: belay resume \(run). If the cluster was started without this run, close it: "
-          + "belay rollback \(run) \(steps) --because \"…\"")
+          + "belay rollback \(run) \(settling(undos))")
   }
 
   /// If an undo only needs another leader, stop here: the remaining undos would otherwise run without it.
   fileprivate func refuseWhileLeading(_ session: Session) throws {
     guard let undo = undos.first(where: { $0.verdict?.decision == .transferFirst }), let effect = undo.effect
     else { return }
-    let help =
-      session.library.knows(verb: "move-leader")
-      ? "belay move-leader \(effect.node)" : "move leadership away from it"
+    let verb = ["move-leader", "step-down", "transfer-leadership"].first {
+      session.library.entry(giving: $0, of: plan.system) != nil
+    }
+    let help = verb.map { "belay \($0) \(effect.node)" } ?? "move leadership away from it"
     throw Stop(
       .refused, "\(undo.obstacle ?? "\(effect.node) leads the cluster"); nothing was changed",
       help: "\(help), then belay rollback \(run)")

@@ -14,7 +14,9 @@ extension Plan {
     var paused: [String] = []
     let joining = changes.added
     for run in store.unfinishedRuns {
-      guard let machine = try? store.replay(run).machine, machine.plan.cluster == cluster else { continue }
+      guard let machine = try? store.replay(run).machine, machine.plan.cluster == cluster,
+        machine.plan.system == system
+      else { continue }
       let resume = "belay resume \(run)"
       if machine.isBetweenTurns, let next = machine.openTurns.first {
         paused.append("run \(run) has paused before \(next.node); it goes on with: \(resume)")
@@ -34,18 +36,33 @@ extension Plan {
 }
 
 extension RunStore {
-  /// In some systems a node keeps its id when it joins again. Then only the later runs show that it is a new member.
-  func refuseNodesThatJoinedAgain(since replay: RunLog.Replay, now: Membership?) throws {
-    let machine = replay.machine
-    let nodes = machine.changes.joined.union(machine.changes.gone).filter { node in
-      guard let member = now?.member(of: node) else { return false }
-      return machine.lastMembership?.member(of: node).map { $0.id == member.id } ?? true
-    }
-    guard !nodes.isEmpty, let cluster = machine.plan.cluster else { return }
+  /// The runs on the same cluster that began after this one. Throws if a journal cannot be read.
+  func runs(after replay: RunLog.Replay) throws -> [RunLog.Replay] {
+    guard let cluster = replay.machine.plan.cluster else { return [] }
     var search = RunSearch()
     search.since = replay.start.run.rawValue
-    for later in entries(RunFilter(cluster: cluster.rawValue), search).compactMap({ self.replay($0) })
-    where later.start.run != replay.start.run {
+    return try journals.list(search).map { RunID($0.run) }.filter { $0 != replay.start.run }.map { run in
+      guard let later = try? self.replay(run) else {
+        throw Stop(
+          .changed,
+          "belay cannot read the later run \(run), which may have changed the same nodes; nothing was changed",
+          help:
+            "`belay journal verify \(run)` says why. If that run did not change \(cluster), move its journal away"
+        )
+      }
+      return later
+    }.filter { $0.machine.plan.cluster == cluster }
+  }
+}
+
+extension [RunLog.Replay] {
+  /// In some systems a node keeps its id when it joins again. Then only the later runs show that it is a new member.
+  func refuseNodesThatJoinedAgain(since machine: RunMachine, now: Membership?) throws {
+    let nodes = machine.changes.joined.union(machine.changes.gone).filter { node in
+      guard let member = now?.member(of: node) else { return now == nil }
+      return machine.lastMembership?.member(of: node).map { $0.id == member.id } ?? true
+    }
+    for later in self {
       let changes = later.machine.changes
       guard let node = changes.joined.subtracting(changes.gone).intersection(nodes).min() else { continue }
       throw Stop(

@@ -19,6 +19,8 @@ package struct RollbackPlan: Sendable {
     package var obstacle: String?
     /// Whether a guard is the only obstacle.
     var isRefused = false
+    /// Whether the runbook gives this undo no effect, although it stops a member that serves.
+    package var hasHiddenEffect = false
     /// Why an earlier rollback did not do it, or what belay asks the node first.
     package var note: String?
 
@@ -50,8 +52,14 @@ package struct RollbackPlan: Sendable {
   /// The first final act that may have run. The operator must confirm a rollback across it.
   package var line: PlannedStep?
 
-  /// Whether the run is a recovery, and the cluster serves since.
+  /// Whether the run has repaired a cluster that did not work, and the cluster serves since.
   package var hasRecovered = false
+
+  /// The operator must confirm a rollback behind this run.
+  package var overtaken: LaterRun?
+
+  /// The unit of the database on each node.
+  private var units: [NodeName: String]
 
   /// The phrase for a rollback that undoes anything after a final act.
   package var phrases: [String] { undos.isEmpty ? [] : line.map { [$0.phraseToCross] } ?? [] }
@@ -76,8 +84,9 @@ package struct RollbackPlan: Sendable {
   package init(
     _ replay: RunLog.Replay, seeing observation: Observation?, files: [TaskKey: ProbeResult],
     nodes: [NodeName: Value.Object], secrets: [String: Secret], by operatorName: String,
-    on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:]
+    on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:], units: [NodeName: String] = [:]
   ) throws {
+    self.units = units
     var machine = replay.machine
     try machine.apply(.reopened(by: operatorName, why: "to see what it would take"))
     if let host, let old = replay.host(before: host) { try machine.apply(.moved(from: old, to: host)) }
@@ -118,6 +127,11 @@ package struct RollbackPlan: Sendable {
     }
     undo.node = preparation.node(of: key, step)
     if let node = undo.node {
+      if undo.effect == nil, let unit = task.act?.unitStoppedByUndo, unit == units[node],
+        observation?.membership?.member(of: node)?.health == .healthy
+      {
+        (undo.effect, undo.hasHiddenEffect) = (PlannedEffect(kind: .stop, node: node), true)
+      }
       do {
         undo.command = try preparation.prepare(for: key, step, on: node).display
       } catch {
@@ -129,8 +143,9 @@ package struct RollbackPlan: Sendable {
     } else {
       undo.block("belay does not know on which node to undo it")
     }
-    if let first = undos.first(where: {
-      $0.obstacle != nil && step.undoWaits(on: undo.node, for: $0.effect, on: $0.node)
+    if let first = undos.first(where: { other in
+      other.obstacle != nil && other.task.step != step.id
+        && plan.step(other.task.step).map { step.undoWaits(on: undo.node, for: $0, on: other.node) } == true
     }) {
       undo.block("the undo of \(first.task.step) must succeed first")
     }
@@ -185,7 +200,7 @@ package struct RollbackPlan: Sendable {
 
   private mutating func noteWhatStays(_ machine: RunMachine) {
     undone = machine.undone
-    line = machine.firstFinalAct
+    line = machine.lineOfARollback
     irreversible = machine.irreversible.map { Remark(task: $0.task, why: $0.because) }
     for step in plan.steps {
       guard case .covered(let by) = step.undo else { continue }

@@ -104,11 +104,12 @@ extension Scope {
 }
 
 extension RunMachine {
-  /// Whether the run is a recovery that has reached its line, and a node serves. No guard judges the undos of a
-  /// recovery, because there was no quorum when they were planned. So belay must not run them now.
+  /// Whether the run has brought back a cluster that did not work. No guard judges its undos, because there was no quorum
+  /// when they were planned. So belay must not run them now.
   func hasRecovered(_ now: Observation?) -> Bool {
-    plan.isRecovery && plan.line?.taskKeys.contains { attempts[$0] != nil } == true
-      && now?.reports.contains { $0.state == .serves } == true
+    guard let now, plan.before?.works == false else { return false }
+    let hasReachedTheLine = plan.line?.taskKeys.contains { attempts[$0] != nil } == true
+    return hasReachedTheLine && now.reports.contains { $0.state == .serves } || hasEndedWell && now.works
   }
 
   /// Whether the undo of another act may explain what the cluster shows. Then it does not prove that nothing is left of

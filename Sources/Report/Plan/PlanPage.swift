@@ -27,6 +27,8 @@ package struct PlanPage: Hashable, Sendable {
     var tone: Paint.Tone?
     /// Whether the text is code.
     var isCode = false
+
+    static let newLeaderLabel = "new leader"
   }
 
   /// Something that a reviewer must not miss.
@@ -134,7 +136,7 @@ extension PlanPage.Fact {
     }
     let texts = moves.compactMap { move in move.other.map { "\($0), in place of \(move.node)" } }
     return texts.isEmpty
-      ? nil : Self(label: "new leader", text: texts.withoutRepetitions.joined(separator: "; "))
+      ? nil : Self(label: newLeaderLabel, text: texts.withoutRepetitions.joined(separator: "; "))
   }
 
   fileprivate static func approval(_ approval: PlanApproval) -> Self {

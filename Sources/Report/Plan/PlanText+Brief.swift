@@ -49,7 +49,9 @@ extension PlanText {
     let pauses = page.review.rollbacks.contains { $0.finished != nil }
     let start =
       pauses ? "the run pauses; finished nodes stay, the rest" : final.isEmpty ? "everything" : "all"
-    let end = final.isEmpty ? "" : " but \(final.map(\.step).commaList)"
+    let moves = page.facts.contains { $0.label == PlanPage.Fact.newLeaderLabel }
+    let end =
+      (final.isEmpty ? "" : " but \(final.map(\.step).commaList)") + (moves ? "; leadership stays moved" : "")
     lines.item(
       [Span("if a step fails: ", .dim), Span("\(start) is undone\(end)", final.isEmpty ? nil : .warning)],
       indent: 2)
