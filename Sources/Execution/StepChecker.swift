@@ -55,7 +55,8 @@ package struct StepChecker: Sendable {
       detector?.exclude(absence)
       inARow = attempt.outcome == .done ? inARow + 1 : 0
       if inARow >= wanted { return attempt }
-      let isOver = deadline.isOver
+      // On a slow network, the time may end while the check holds. It may then finish its series.
+      let isOver = deadline.isOver && inARow == 0
       let isStopped = await isStopping()
       if isOver || isStopped {
         if attempt.outcome == .done {
