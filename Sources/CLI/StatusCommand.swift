@@ -33,7 +33,7 @@ extension Command {
       if arguments.has(.json) {
         session.print(status.json(lock: lock.state))
       } else {
-        session.print(status.text([("lock", lock.summary)] + unfinishedRuns(on: cluster.name)))
+        session.print(status.text([("lock", lock.summary)] + unfinishedRuns(on: cluster)))
         session.sayHelps(seen.connectionFailures.map { ($0.node, $0.help) })
       }
     }
@@ -48,7 +48,7 @@ extension Cluster {
       while let observer = access.observer {
         let seen = await observer.observe()
         let lock = await ClusterLock(self, seen: seen.membership, through: access.transport).read()
-        let notes = [("lock", lock.summary)] + unfinishedRuns(on: name)
+        let notes = [("lock", lock.summary)] + unfinishedRuns(on: self)
         let lines = StatusText(self, seen, paint: Paint(isOn: false)).text(notes).split(separator: "\n")
         let size = StandardStream.error.size
         session.showBelow(lines.prefix(size.rows - 1).map { cut(String($0), to: size.columns - 1) })
@@ -58,13 +58,15 @@ extension Cluster {
   }
 }
 
-/// The runs recorded here that left something to do, newest last.
-private func unfinishedRuns(on cluster: ClusterName) -> [(label: String, text: String)] {
+/// The runs recorded here that left something to do, newest last. Other machines may have had this name before.
+private func unfinishedRuns(on cluster: Cluster) -> [(label: String, text: String)] {
   let store = RunStore()
-  let unfinished = store.latestEntries(RunFilter(cluster: cluster.rawValue, hasPendingWork: true))
+  let addresses = Set(cluster.nodes.map(\.address))
+  let unfinished = store.latestEntries(RunFilter(cluster: cluster.name.rawValue, hasPendingWork: true))
     .compactMap { store.replay($0) }.filter(\.machine.hasPendingWork)
+    .filter { $0.machine.plan.nodes.contains { addresses.contains($0.address) } }
     .map { ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)") }
-  return unfinished + TeamStore.queuedRuns(on: cluster).map { ("queued", $0) }
+  return unfinished + TeamStore.queuedRuns(on: cluster.name).map { ("queued", $0) }
 }
 
 extension LockObservation {

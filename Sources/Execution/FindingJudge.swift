@@ -31,7 +31,7 @@ struct FindingJudge {
         do throws(QueryError) {
           // A member that belay could not ask is not a finding about the cluster, and causes none.
           if let ifAllServe, (try? items(of: finding, ifAllServe)) == [] { return [] }
-          let items = try items(of: finding, shared).filter { $0["health"] != "unknown" }
+          let items = try items(of: finding, shared).filter { !isOnlyUnknown($0) }
           return items.prefix(Self.limit).map { item in
             found(finding, about: item, in: scope, shared)
           }
@@ -44,6 +44,15 @@ struct FindingJudge {
           ]
         }
       }
+  }
+
+  /// Whether the item is an unknown member, or a question that belay could not send to a node which may work well.
+  private func isOnlyUnknown(_ item: Value) -> Bool {
+    if item["health"] == "unknown" { return true }
+    guard let observation, item["problem"]?.stringValue != nil,
+      let node = (item["node"] ?? item["from"])?.stringValue.map({ NodeName($0) })
+    else { return false }
+    return observation.unreachableNodes.contains(node) && observation.report(of: node)?.state == .unknown
   }
 
   /// The diagnosis of a whole cluster must not be milder than `belay status`, whatever its findings look for.

@@ -129,7 +129,7 @@ extension Plan {
   /// Refuses inputs whose node is not in the wanted state. The cluster decides, since the inventory may be out of date.
   /// A missing member still counts as a member: it can be repaired or removed.
   fileprivate mutating func refuseWrongNodes(_ inputs: [(InputDeclaration, InputValue)]) {
-    guard let membership = before?.membership else { return }
+    guard let membership = before?.membership else { return refuseListedSpares(inputs) }
     let absent = Set((membership.absent ?? []).map(\.node))
     for (declaration, value) in inputs {
       guard let state = declaration.type.nodeState else { continue }
@@ -142,6 +142,17 @@ extension Plan {
         // A runbook and the runbooks that it calls often name the same node.
         if !refusals.contains(refusal) { refusals.append(refusal) }
       }
+    }
+  }
+
+  /// Without agreed members, the list of any other node is enough to doubt that a node is a spare.
+  private mutating func refuseListedSpares(_ inputs: [(InputDeclaration, InputValue)]) {
+    let spares = inputs.filter { $0.0.type.nodeState == .spare }.flatMap { $0.1.nodes ?? [] }
+    for name in spares.withoutRepetitions {
+      let witness = before?.reports.first {
+        $0.node != name && $0.view?.members?.contains { $0.node == name } == true
+      }
+      if let witness { refuse("\(name) is not a spare: \(witness.node) lists it as a member") }
     }
   }
 }

@@ -15,6 +15,13 @@ struct RollingReader {
   private static let name = "rolling"
   private static let isWhole = "$cluster.healthy and ($cluster.groups | all(.healthy))"
 
+  private static let whatIsMissing = """
+    [($cluster.members[] | select(.healthy | not) | "\\(.name) is \\(.health): \\(.why // "no answer")"), \
+    ($cluster.missing[] | "\\(.) is missing"), $cluster.problems[], \
+    ($cluster.groups[] | select(.healthy | not) | "\\(.name) lacks a copy")][:5] \
+    | if . == [] then "the cluster has no leader, or does not list \\($inputs.member.name)" else join("; ") end
+    """
+
   private static func serves(_ input: String) -> String {
     "($cluster.members | any(.name == $inputs.\(input).name and .healthy))"
   }
@@ -107,7 +114,10 @@ struct RollingReader {
   // MARK: belay's part
 
   private func stopping(_ system: SystemName, _ units: String, _ within: YAMLNode) -> Entries {
-    let ready = mapping([("diagnose", text("All members are healthy")), ("expect", text(Self.isWhole))])
+    let ready = mapping([
+      ("diagnose", text("All members are healthy")), ("expect", text(Self.isWhole)),
+      ("otherwise", text(Self.whatIsMissing)),
+    ])
     let isBack =
       Self.serves("member") + " and ($cluster.groups | all(.down | index($inputs.member.name) == null))"
     let undo = service("start", units, within) + [("verify", text(isBack)), ("within", within)]
@@ -122,7 +132,7 @@ struct RollingReader {
     let settled = mapping([
       ("verify", text("It serves again, and so do all others")),
       ("expect", text("\(Self.isWhole) and \(Self.serves("member"))")), ("within", within),
-      ("steady", text("3")),
+      ("steady", text("3")), ("otherwise", text(Self.whatIsMissing)),
     ])
     return [("start", start), ("settled", settled)]
   }
