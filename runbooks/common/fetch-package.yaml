@@ -25,6 +25,20 @@ steps:
       | .[0] == .[1] or (.[0] < .[1] and $inputs.irreversible)
     otherwise: '"\($inputs.version) is of another series than the installed \(.). belay allows only a newer one, with `--set irreversible=true`"'
 
+  used:                                     # a server from /usr/local would start again with its old version
+    diagnose: A running program uses ${package}
+    at: members - ${skip}
+    run: |
+      source=$(dpkg-query -Wf '$${source:Package}' ${package}) && all=$(dpkg-query -Wf '$${source:Package} $${db:Status-Status} $${Package}\n') || exit
+      files=$(dpkg -L $(echo "$all" | awk -v source="$source" '$1 == source && $2 == "installed" { print $3 }')) || exit
+      files=$(echo "$files" | grep '^/' | grep -v '^/etc/' | tr '\n' '\0' | xargs -0 sh -c 'find -L "$@" -maxdepth 0 -type f -exec realpath {} +' sh 2>/dev/null)
+      open=$({ cat /proc/[0-9]*/maps | awk '{ print $6 }'; find /proc/[0-9]*/fd -type l -printf '%l\n'; cat /proc/[0-9]*/cmdline | tr '\0' '\n'; } 2>/dev/null)
+      # RabbitMQ keeps no file of its package open. Only its unit names one.
+      units=$(systemctl list-units --type=service --state=running --plain --no-legend | cut -d ' ' -f 1)
+      started=$(systemctl show -P ExecStart $units | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | xargs -r realpath -m)
+      printf '%s\n' "$files" - "$open" "$started" | awk '$0 == "-" { open = 1 } !open { own[$0] } open && /^\// && ($1 in own) { found = 1 } END { exit !found }' ||
+        { echo "no running program uses a file of" ${package}", so an upgrade of it would change nothing" >&2; exit 1; }
+
   directory:
     act: Make a directory for the packages
     at: members - ${skip}

@@ -20,7 +20,13 @@ steps:
       timeout: 15m
       run: |
         export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
-        cd /var/cache/belay/${run.id} && dpkg --force-confold -i ./*.deb && SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed
+        cd /var/cache/belay/${run.id} || exit
+        while read -r name state source old; do
+          now=$(dpkg-query -Wf '$${Version}' "$name")
+          [ "$now" = "$old" ] || [ "$now" = "$(cat version)" ] ||
+            { echo "$name has been changed to $now since this run, and $old may not read its data" >&2; exit 1; }
+        done < old
+        dpkg --force-confold -i ./*.deb && SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed
 
   final:
     act: Install the new packages on ${node}

@@ -1,0 +1,25 @@
+runbook: common/check-split
+summary: Check that a cluster is really split or has no leader, and that its repair leaves out no member.
+inputs:
+  keep: { type: node, help: the node whose data stays }
+  others: { type: nodes, help: all other members }
+
+steps:
+  named:                                    # the kept node may be the one that split off, and list only itself
+    diagnose: You named every member that the inventory or a node knows
+    expect: '[$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.keep, $inputs.others[] | .name] == []'
+    otherwise: |
+      [$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.keep, $inputs.others[] | .name]
+      | "name \(join(", ")) too. Otherwise there would still be two clusters"
+
+  known:                                    # members that belay cannot ask do not agree either, but they may work well
+    diagnose: belay knows whether each of them serves
+    expect: '[$cluster.nodes[] | select(.name | IN($inputs.keep.name, $inputs.others[].name))] | all(.state == "serves" or .state == "down")'
+    otherwise: |
+      [$cluster.nodes[] | select((.name | IN($inputs.keep.name, $inputs.others[].name)) and .state != "serves" and .state != "down")
+       | "could not check \(.name): \(.why)"] | join("; ")
+
+  split:
+    diagnose: The members do not agree, or there is no leader
+    expect: ($cluster.agreed | not) or $cluster.leader == null
+    otherwise: '"the members agree that \($cluster.leader) leads, so the cluster is not split"'
