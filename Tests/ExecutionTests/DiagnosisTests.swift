@@ -34,7 +34,7 @@ import Transport
           CommandResult(
             exit: .status(0), stdout: CapturedOutput(bytes: Array(text.utf8), total: text.utf8.count)))
       }
-      if request.command.hasSuffix("echo forces; fi") { return printed("") }
+      if request.command.hasSuffix("\nforces_new") { return printed("false") }
       if stopped.contains(node), request.command.contains("etcdctl --") {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }

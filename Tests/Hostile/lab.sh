@@ -32,6 +32,12 @@ on() {
   return 1
 }
 
+# The nodes on which the unit of the database is active.
+running() {
+  local node
+  for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do ! on "$node" "systemctl is-active -q $service" 2>/dev/null || echo "$node"; done
+}
+
 # belay EXIT_CODES WORDS…, as in `belay 5,7 add-node n4 --yes`. Sets `code` and `said`.
 belay() {
   local expected=$1

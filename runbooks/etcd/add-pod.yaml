@@ -13,6 +13,7 @@ steps:
       type etcdctl nc openssl >/dev/null || fail "etcdctl, nc or openssl is missing"
       systemctl is-active --quiet kubelet || fail "the kubelet does not run"
       [ ! -e ${directory}/manifests/etcd.yaml ] || fail "etcd has a manifest already"
+      one_manifest ${directory}/manifests
       [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
       for name in server peer; do
         openssl verify -CAfile ${node.ca} -verify_ip ${node.address} ${directory}/pki/etcd/"$name".crt ||

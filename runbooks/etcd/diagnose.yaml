@@ -53,8 +53,8 @@ steps:
     diagnose: The next start of each member keeps the others
     needs: []
     at: members
-    run: if forces_new; then echo forces; fi
-    out: { forces: '. != ""' }
+    run: forces_new
+    out: { forces: '. == "true"' }
     timeout: 10s
 
 findings:

@@ -10,29 +10,7 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
-  spares:                                   # a node that joined lately may still be a spare in the inventory
-    diagnose: Check whether a spare has the data of a member
-    at: spares
-    empty: ok
-    max_failures: 100%
-    run: '[ -d ${here.data_dir}/member/wal ] && echo yes || echo no'
-    out: { member: '. == "yes"' }
-
-  only_spares:
-    diagnose: You named each such node
-    expect: '[$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.keep, $inputs.lost[] | .name] == []'
-    otherwise: |
-      "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.keep, $inputs.lost[] | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
-      + "Name it too. If it is no member, move its data away"
-
-  all_spares:
-    diagnose: ${keep} lists the members, or belay has checked each spare
-    expect: |
-      ($cluster.nodes | any(.listed))
-      or [$cluster.nodes[] | select(.spare).name] - [$steps.spares.nodes[]?.node] - [$inputs.keep, $inputs.lost[] | .name] == []
-    otherwise: |
-      "belay could not check whether \([$cluster.nodes[] | select(.spare).name] - [$steps.spares.nodes[]?.node] - [$inputs.keep, $inputs.lost[] | .name] | join(", ")) "
-      + "is a member by now. Name it as lost. If it has never joined, take it out of the inventory"
+  spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}", trust_list: "true" } }
 
   lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
     diagnose: ${keep} cannot write, and has its data
@@ -51,8 +29,15 @@ steps:
     needs: []
     at: ${lost}
     max_failures: 100%
-    run: '[ -d ${here.data_dir}/member/wal ] && echo yes || echo no'
+    run: is_member
     out: { data: . }
+
+  known:
+    diagnose: belay has checked each of them that it can reach
+    expect: '[$inputs.lost[].name] - [$steps.others.nodes[]?.node] - [$cluster.nodes[] | select(.state == "unreachable").name] == []'
+    otherwise: |
+      [$inputs.lost[].name] - [$steps.others.nodes[]?.node] - [$cluster.nodes[] | select(.state == "unreachable").name]
+      | "belay could not check whether \(join(", ")) has its data. Make the settings of etcd there readable"
 
   majority:
     diagnose: The members that still have data are not a majority
@@ -82,7 +67,7 @@ steps:
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [all_spares, lost_quorum, most]
+    needs: [spares, lost_quorum, most]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }

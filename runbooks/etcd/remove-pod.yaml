@@ -13,6 +13,12 @@ steps:
     otherwise: '"the manifest has another --data-dir than \($inputs.node.data_dir): correct data_dir in the inventory"'
     out: { cluster: $before.id // "" }
 
+  single:
+    diagnose: No other file on ${node} starts etcd
+    when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
+    at: ${node}
+    run: one_manifest ${directory}/manifests
+
   lead:
     use: etcd/move-leader
     with: { node: "${node}" }
@@ -48,6 +54,7 @@ steps:
     unreachable: later
     run: |
       type nc >/dev/null || exit
+      one_manifest ${directory}/manifests
       closed=
       for try in $(seq 300); do             # the kubelet may notice the change only after 20 s
         if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi

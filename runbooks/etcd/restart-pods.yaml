@@ -10,9 +10,8 @@ steps:
     at: members
     run: |
       type nc && ls ${directory}/manifests/etcd.yaml && [ ! -e ${directory}/etcd.yaml.stopped ] || exit
-      if grep -qiE '^[^#]*--force-new-cluster(=.?[1t]|[^=]|$)' ${directory}/manifests/etcd.yaml; then
-        fail "a start of etcd there would remove all other members. Delete --force-new-cluster from its manifest"
-      fi
+      one_manifest ${directory}/manifests
+      check_start ${directory}/manifests/etcd.yaml
 
 rolling:
   within: ${patience}

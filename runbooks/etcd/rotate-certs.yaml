@@ -18,8 +18,17 @@ steps:
     diagnose: etcd uses ${path}.crt
     at: members
     run: grep -v '^#' ${here.env_file} | grep -F -- ${path}.crt
+    out: { for_peers: contains("PEER") }
 
-rolling:                                    # open connections keep the old certificate: only a restart proves the new one
+  purposes:                                 # a follower only answers its leader, so a restart does not show this
+    diagnose: Each certificate serves for both ends of a connection between members
+    at: controller
+    each: { peer: members }
+    run: openssl x509 -noout -purpose -in ${certs}/${peer.name}.crt
+    expect: 'contains("SSL server : Yes") and (contains("SSL client : Yes") or ($steps.used.nodes | all(.for_peers | not)))'
+    otherwise: '"\($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader"'
+
+rolling:                                    # open connections keep the old certificate
   service: etcd
   within: 2m
   steps:

@@ -26,14 +26,35 @@ before_run: |
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
-  forces_new() {              # in the unit, its environment files, a configuration file, or the manifest of kubeadm
-    settings=$(cat -- ${here.env_file} /etc/kubernetes/manifests/etcd.yaml $(systemctl show -p EnvironmentFiles etcd | sed 's/^[^=]*=//; s/ (.*//') 2>/dev/null
-      systemctl show -p Environment -p ExecStart etcd)
-    files=$(printf '%s\n' "$settings" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
-    { printf '%s\n' "$settings"; for file in $files; do cat -- "$file" 2>/dev/null; done; } | grep -qiE '^[^#]*force.new.cluster([^=:]|$|[=:] *.?[1t])'
-  }
   fail() { echo "$*" >&2; exit 1; }
-  check_start() { if forces_new; then fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings"; fi; }
+  contents() { for file; do [ ! -e "$file" ] || cat -- "$file" || return; done; }
+  settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
+    unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
+    first=$(printf '%s\n' "$unit"
+      contents ${here.env_file} "$${1:-/etc/kubernetes/manifests/etcd.yaml}" $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+    printf '%s\n' "$first"
+    contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
+  }
+  forces_new() {              # [MANIFEST]: prints true or false
+    all=$(settings "$@") || return
+    if printf '%s\n' "$all" | grep -qiE '^[^#]*force.new.cluster([^=:]|$|[=:] *.?[1t])'; then echo true; else echo false; fi
+  }
+  is_member() {               # prints yes if it has the data of a member
+    [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
+    all=$(settings) || exit
+    for other in $(printf '%s\n' "$all" | sed -nE 's|^[^#]*data.dir[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip'); do
+      [ ! -d "$other/member" ] || { echo yes; return; }
+    done
+    echo no
+  }
+  one_manifest() {            # DIRECTORY: the kubelet reads every file in it, with any extension
+    twins=$(grep -lE -e '^ *- +--(initial-cluster|listen-peer-urls)=' "$1"/* 2>/dev/null | grep -vxF "$1/etcd.yaml") || return 0
+    fail "the kubelet can also start etcd from" $twins". Move that out of $1"
+  }
+  check_start() {
+    forced=$(forces_new "$@") || exit
+    [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
+  }
 
 wipe:
   allow: [/var/lib/etcd]    # acts may wipe only these directories
@@ -44,7 +65,7 @@ observe:
     facts:                  # the member's own state, the leader and the cluster's alarms
       run: |
         etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields || exit
-        if forces_new; then echo '"ForceNew" : true'; fi
+        echo '"ForceNew" :' "$(forces_new || echo unknown)"
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
       run: |
@@ -78,7 +99,7 @@ observe:
         down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: $alarms, force_new: ($facts.ForceNew == "true")}
+        own: {version: $facts.Version, alarms: $alarms, force_new: ($facts.ForceNew | IN(null, "false") | not)}
       }
   lists_dead: true          # only `member remove` takes a member from the list
   service: etcd
@@ -90,7 +111,7 @@ guards:
   force_new_cluster:        # often left over from a recovery by hand
     on: [stop, restart]     # a member that is down does not tell: each runbook that starts one calls check_start
     require: $target.member.force_new != true
-    because: its next start would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER from its settings
+    because: its next start would remove all other members, or belay cannot read its settings. Delete ETCD_FORCE_NEW_CLUSTER from them
   all_connected:
     on: [add-learner, add-voter]
     require: $cluster.voters | all(.health != "unhealthy")

@@ -7,7 +7,6 @@ etcd() {
   on "$1" "ETCDCTL_API=3 etcdctl --endpoints=https://$(address "$1"):2379 --cacert=$pki/ca.crt --cert=$pki/client.crt \
     --key=$pki/client.key --dial-timeout=2s --command-timeout=3s ${login:-} ${*:2}"
 }
-running() { for node in n1 n2 n3 n4 n5 n6; do ! on "$node" 'systemctl is-active -q etcd' 2>/dev/null || echo "$node"; done; }
 any() {
   local node
   for node in $(running); do etcd "$node" "$@" 2>/dev/null && return; done
@@ -145,8 +144,8 @@ case_resume_of_recover_when_the_lost_are_back() {
   fault n3 start-host
   eventually 60 takes_writes
   eventually 60 "$program" status
-  belay 9 resume last
-  says 'the cluster works again'
+  belay 4,7 resume last
+  if [ "$code" = 4 ]; then says 'still serves'; else says 'the cluster works again'; fi
   prints 3 voters
   takes_writes
 }
@@ -214,4 +213,84 @@ case_recover_while_unreachable_spares_are_members() {
   eventually 30 eval '! etcd n1 put probe 1'
   belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
   says 'n4, n5'
+}
+
+case_rollback_behind_a_later_run() {
+  start 1
+  local first
+  belay 0 add-node n4 --yes
+  first=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  cat >runbooks/etcd/tune.yaml <<'END'
+runbook: etcd/tune
+summary: Change a setting.
+steps:
+  write: { act: Write it, at: n4, file: { path: /etc/etcd/tuning, content: x } }
+END
+  belay 0 run etcd/tune --yes
+  belay 4 rollback "$first" --yes
+  says "--confirm 'roll back behind"
+  prints 4 voters
+  belay 0 rollback last --yes
+  belay 0 rollback "$first" --yes
+  prints 3 voters
+}
+
+case_rollback_would_stop_a_member_without_an_effect() {
+  start 0
+  cat >runbooks/etcd/begin.yaml <<'END'
+runbook: etcd/begin
+summary: Start a member.
+steps:
+  start: { act: Start it, at: n3, service: { name: etcd, state: started } }
+END
+  on n3 'systemctl stop etcd'
+  belay 0 run etcd/begin --yes
+  eventually 30 prints 3 member_count
+  on n2 'systemctl stop etcd'
+  eventually 30 takes_writes
+  belay 4 rollback last --yes
+  says 'the undo of start is unsafe'
+  takes_writes
+}
+
+case_late_rollback_would_start_a_removed_node() {
+  start 0
+  local first
+  belay 0 rolling-restart --set skip=n1,n2 --yes
+  first=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  belay 0 remove-node n3 --yes
+  belay 9 rollback "$first" --yes
+  says 'n3 has been removed since'
+}
+
+case_recover_while_a_member_has_its_data_elsewhere() {
+  start 0
+  fault n3 stop-host
+  on n2 'systemctl stop etcd && mv /var/lib/etcd/default /var/lib/etcd/n2 && echo ETCD_DATA_DIR=/var/lib/etcd/n2 >> /etc/default/etcd'
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'still has its data'
+}
+
+case_upgrade_of_a_package_that_does_not_run() {
+  start 0
+  local version
+  for node in n1 n2 n3; do version=$(on $node 'standin offer etcd-server')+lab; done
+  belay 0 plan rolling-upgrade --set "version=$version"
+  on n2 'cp /usr/bin/etcd /usr/local/bin && mkdir -p /etc/systemd/system/etcd.service.d &&
+    printf "[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd\n" > /etc/systemd/system/etcd.service.d/own.conf &&
+    systemctl daemon-reload && systemctl restart etcd'
+  belay 4 rolling-upgrade --set "version=$version" --yes
+  says 'would change nothing'
+}
+
+case_certificate_only_for_servers() {
+  start 0
+  mkdir certs
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext extendedKeyUsage=serverAuth -keyout certs/$node.key -out certs/$node.crt
+  done
+  belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
+  says 'serverAuth and clientAuth'
 }

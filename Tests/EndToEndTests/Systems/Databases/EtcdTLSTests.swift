@@ -135,6 +135,11 @@ extension EndToEndTests.Databases {
         for node in lab.members {
           #expect(try await lab.output(node.name, "wc -l < /run/pod-starts") == "2\n")
         }
+        // The kubelet would start this copy without data, as an empty cluster.
+        _ = try await lab.output("n1", "cd /etc/kubernetes/manifests && cp etcd.yaml etcd.yaml.bak")
+        let twin = try await belay.run("run etcd/remove-pod n1 --yes", exits: 4)
+        #expect(twin.says("can also start etcd from"), "\(twin)")
+        _ = try await lab.output("n1", "rm /etc/kubernetes/manifests/etcd.yaml.bak")
         let traces = "ls /etc/kubernetes/manifests; ls -d /var/lib/etcd/member; pgrep -x etcd; true"
         try await belay.run("run etcd/add-pod n4 --yes --rehearse-failure promote:at", exits: 5)
         #expect(try await lab.output("n4", traces) == "")
