@@ -15,7 +15,7 @@ steps:
         | if $old.name != $inputs.node.name then $old else
           [$cluster.members[] | select(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
             and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)]
-          | min_by([-.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
+          | min_by([.tags.replicatefrom != null, -.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
         | {name, id, api_url}
     expect: |
       [$cluster.members[] | select(.leads)][0] as $old | $old != null and ($old.name != $inputs.node.name
@@ -37,11 +37,16 @@ steps:
     act: Move leadership away from ${node}
     at: leader
     effect: { transfer-leadership: "${node}", to: "${steps.heir.next.name}" }
-    # belay: allow text-may-run because the value is an address from the observation
+    # belay: allow text-may-run because the values are a name and an address from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
       await_replica ${steps.heir.next.api_url}
-      rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}'
+      make_synchronous ${steps.heir.next.id} || exit
+      said=$(rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}' 2>&1) && echo "$said" && exit
+      case $said in *'answered 4'* | *'Switchover failed'*) fail "$said" ;; esac
+      # Patroni may still be at work, so the replica stays synchronous.
+      for _ in $(seq 120); do [ "$(sql -c 'select pg_is_in_recovery()' 2>/dev/null)" = f ] || break; sleep 1; done
+      fail "$said"
     timeout: 15m                            # the checkpoint may have much to write
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 

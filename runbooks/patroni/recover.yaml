@@ -18,20 +18,9 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
-  spares:                                   # a node that joined lately may still be a spare in the inventory
-    diagnose: Check whether a spare has the data of a member
-    at: spares
-    empty: ok
-    max_failures: 100%
-    run: '[ -e ${here.data_dir}/patroni.dynamic.json ] && echo yes || echo no'
-    out: { member: '. == "yes"' }
-
-  only_spares:
-    diagnose: You named each such node
-    expect: '[$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.left[], $inputs.lost[] | .name] == []'
-    otherwise: |
-      "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.left[], $inputs.lost[] | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
-      + "Name it too. If it is no member, move its data away"
+  spares:
+    use: common/check-spares
+    with: { left: "${left}", lost: "${lost}" }
 
   lost_leader:                              # an election takes a moment, and a paused Patroni only needs to be resumed
     diagnose: Patroni elects no leader by itself, is not paused, and knows no other living member

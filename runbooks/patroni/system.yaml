@@ -31,7 +31,21 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   sql() { runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@"; }
-  await_replica() {           # URL of its /patroni, on the leader. Patroni would promote a replica whose connection hangs
+  # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops or reloads.
+  make_synchronous() {        # MEMBER, on the leader
+    names=$(sql -c 'show synchronous_standby_names') || exit
+    [ -z "$names" ] || return 0
+    trap 'sql -c "alter system reset synchronous_standby_names" -c "select pg_reload_conf()" >/dev/null' EXIT; trap 'exit 1' HUP INT TERM
+    echo "alter system set synchronous_standby_names = :'name'; select pg_reload_conf()" | sql -v ON_ERROR_STOP=1 -v name="\"$1\"" >/dev/null || exit
+    for _ in $(seq 25); do
+      # After a checkpoint, every session obeys the setting. It must not stay in the file.
+      [ "$(sql -c "select count(*) from pg_stat_replication where sync_state = 'sync'")" != 1 ] ||
+        { sql -c checkpoint -c 'alter system reset synchronous_standby_names' && trap 'sql -c "select pg_reload_conf()" >/dev/null 2>&1' EXIT; return; }
+      sleep 0.2
+    done
+    fail "the next leader does not receive the newest writes from this leader, and they would be lost. Repair it, or choose another one with --to"
+  }
+  await_replica() {           # URL of its /patroni, on the leader
     goal=$(sql -c checkpoint -c "select pg_current_wal_flush_lsn() - '0/0'") || exit    # the checkpoint also gives it something to receive
     for _ in $(seq 100); do
       state=$(rest --max-time 4 "$1") || exit
@@ -48,6 +62,7 @@ before_run: |
     [ "$(realpath -m -- "$configured")" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "Patroni keeps the data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
+  is_member() { if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi; }
   etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does
     section=$(sed -nE 's/#.*//; /^etcd3?:/,/^[a-z]/p' ${here.config_file}) || return
     value() { printf '%s\n' "$section" | sed -nE "s/^ +$1: *[\"']?([^\"' ]+).*/\\1/p"; }
@@ -158,7 +173,7 @@ observe:
         members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url}]
       } end
   identify: $member.name == $node.member_name
-  compare: '{paused, slots, synchronous_mode}'
+  compare: '{paused, slots, synchronous_mode, patroni, postgresql}'
 
 unsupported:
   standby_cluster:
@@ -200,10 +215,12 @@ guards:                       # `stop` includes `restart`
     on: [remove, wipe]
     require: |
       [$cluster.members[] | select(.healthy and (.leads | not) and .name != $target.name)] as $others
-      | $target.member.healthy != true or $target.member.barred != null or $target.member.joining
-      or $others == [] or ($others | any(.barred == null))
+      | def may_lead: .barred == null and (.synchronous_mode != true or .can_be_synchronous != false);
+      $target.member.healthy != true or ($target.member | may_lead | not) or $target.member.joining
+      or $others == [] or ($others | any(may_lead))
     because: no other replica can take over
-    evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"] | join(", ")'
+    evidence: |
+      [$cluster.members[] | select(.barred != null or .synchronous_mode and .can_be_synchronous == false) | "\(.name) \(.barred // "cannot be synchronous")"] | join(", ")
   short_of_replicas:
     on: restart
     severity: warning

@@ -313,3 +313,50 @@ case_recover_with_a_member_that_is_a_spare() {
   belay 4 recover "$(members | grep -vx "$first" | paste -sd ,)" "$first" --yes --confirm "go on without $first and lose what only they have"
   says 'n4 has the data of a member'
 }
+
+# The replica stops receiving in the moment in which belay asks for the switchover, and a client still writes.
+case_connection_breaks_during_the_switchover() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  sql "$first" 'create table acknowledged (id int)'
+  on "$first" "cat > /usr/local/bin/curl && chmod +x /usr/local/bin/curl" <<SCRIPT
+#!/bin/sh
+case "\$*" in */switchover*) touch /tmp/asked; for _ in \$(seq 300); do [ -e /tmp/go ] || sleep 0.1; done ;; esac
+exec /usr/bin/curl "\$@"
+SCRIPT
+  "$program" move-leader --to "$node" --yes >moved 2>&1 &
+  eventually 60 on "$first" 'test -e /tmp/asked'
+  hold_back "$node"
+  local count=0
+  if on "$first" "timeout 5 runuser -u postgres -- psql -Xc 'insert into acknowledged values (1)'"; then count=1; fi
+  on "$first" 'touch /tmp/go'
+  let_go "$node"
+  wait $! || { cat moved && fail 'the leader did not move'; }
+  prints 0 echo "$count"
+  prints "$node" leader
+  prints '' sql "$first" 'show synchronous_standby_names'
+  eventually 60 prints 3 member_count
+}
+
+case_recover_with_a_spare_that_cannot_be_checked() {
+  start 1
+  local first
+  first=$(leader)
+  for node in $(followers); do tag "$node" nofailover true; done
+  fault n4 stop-host
+  on "$first" 'systemctl stop patroni'
+  belay 4 recover "$(members | grep -vx "$first" | paste -sd ,)" "$first" --yes --confirm "go on without $first and lose what only they have"
+  says 'could not check whether n4 is a member'
+}
+
+case_last_replica_that_can_be_synchronous() {
+  start 0
+  local others
+  mapfile -t others < <(followers)
+  tag "${others[0]}" nosync true
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints "${others[1]}" listed '.role == "sync_standby"'
+  belay 4 remove-node "${others[1]}" --yes
+  says 'cannot be synchronous'
+}
