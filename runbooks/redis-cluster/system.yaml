@@ -37,7 +37,7 @@ before_run: |                 # the password stays on the node
     if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
   )
   ask() (                     # USER PASSWORD HOST:PORT WORDS…
-    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit; }
+    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
     case $answer in
       *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file in the inventory, or set user and password_file" ;;
       *) fail "$3: $${answer:-no answer}" ;;
@@ -46,11 +46,12 @@ before_run: |                 # the password stays on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  same_users() {              # MODEL [SERVER]: the server has the users of the model. Redis does not replicate them
+  same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
-    theirs=$(at "$1" acl users) && users=$(at "$server" acl users) || exit
-    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$users") || return 0
-    fail "$server lacks ACL users of $1:" $missing
+    theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
+    words() { printf '%s\n' "$1" | awk '{ for (i = 3; i <= NF; i++) if ($i ~ /^(on$|nopass|[#~%&+])/) print $2, $i }'; }
+    missing=$(words "$theirs" | grep -vxF -e "$(words "$users")") || return 0
+    fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
   }
   check_data_dir() {
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
@@ -147,10 +148,10 @@ observe:
     | (if $info.loading == "1" then "it loads its data"
        elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
-       elif $info.role != "master" then null
        elif $info.aof_last_write_status == "err"
          or ($info.rdb_last_bgsave_status == "err" and $info["stop-writes-on-bgsave-error"] == "yes" and ($info.save // "") != "")
-       then "it refuses writes: it cannot save its data"
+       then (if $info.role == "master" then "it refuses writes: " else "" end) + "it cannot save its data"
+       elif $info.role != "master" then null
        elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
        elif ($self | owned != "") and ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
        else null end) as $down

@@ -127,16 +127,39 @@ steps:
 
   known:                                    # a stopped sentinel would still count in every vote
     act: Do nothing now; in a rollback, make the sentinels forget it
-    when: $before.missing == []             # they would forget a dead member too
     at: leader
     run: 'true'
     idempotent: true
     # belay: allow text-may-run because the values are addresses from the observation
     rollback:
       run: |
+        ! at ${node.address}:${node.port} ping >/dev/null 2>&1 || fail ${node.name} "still runs"
         sentinel myid >/dev/null || watcher=${steps.whole.sentinel}:${here.sentinel_port}
-        forget ${node.address}
+        forget ${node.address} all
       timeout: 10m
+
+  known_too:                                # only in its file can a sentinel forget one node, and keep a dead one
+    act: Do nothing now; in a rollback while a member is down, restart each sentinel without the new node
+    at: healthy
+    serial: 1
+    run: 'true'
+    idempotent: true
+    rollback:
+      run: |
+        ! at ${node.address}:${node.port} ping >/dev/null 2>&1 || fail ${node.name} "still runs"
+        systemctl is-active --quiet ${here.sentinel_service} || exit 0
+        replicas=$(table 'ip place flags' replicas ${here.master}) || exit
+        [ -n "$(dead "$replicas" ${node.address})" ] || exit 0
+        sentinel flushconfig >/dev/null || exit
+        without() { awk -v gone=${node.address} '!($1 == "sentinel" && $2 ~ /^known-/ && $4 == gone)' ${here.sentinel_file}; }
+        [ "$(without)" != "$(cat ${here.sentinel_file})" ] || exit 0
+        # belay: allow stop-without-effect because the sentinel starts again at once, and Redis runs on
+        systemctl stop ${here.sentinel_service} && text=$(without) && printf '%s\n' "$text" > ${here.sentinel_file}
+        status=$?
+        systemctl start ${here.sentinel_service} || exit
+        for _ in $(seq 50); do sentinel myid >/dev/null 2>&1 && break; sleep 0.2; done
+        exit $status
+      timeout: 5m
 
   start:
     act: Start and enable Redis and its sentinel

@@ -12,14 +12,9 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
-  spares:                                   # a node that joined lately may still be a spare in the inventory
-    diagnose: Check whether a spare is set up as a member
-    at: spares
-    empty: ok
-    max_failures: 100%
-    run: |
-      systemctl is-enabled --quiet ${here.service} && [ -n "$(setting ${here.sentinel_file} 'sentinel\s+known-sentinel\s+'${here.master})" ] && echo yes || echo no
-    out: { member: '. == "yes"' }
+  spares:
+    use: common/check-spares
+    with: { left: "${left}", lost: "${lost}" }
 
   replicas:
     diagnose: List the replicas that the sentinels reach
@@ -28,16 +23,11 @@ steps:
     out: { addresses: '[scan("(.+):[0-9]+")[]]' }
 
   all_named:                                # each other replica would copy the new master
-    diagnose: Find those that you have not named
-    out:
-      unnamed: |
-        ([$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.left[], $inputs.lost[] | .name] | select(. != []))
-        // ([$steps.replicas.nodes[].addresses[]] - [$inputs.left[], $inputs.lost[] | .address] | unique)
-
-  none_unnamed:
-    diagnose: No other node may have newer data
-    expect: $steps.all_named.unnamed == []
-    otherwise: '"\($steps.all_named.unnamed | join(", ")) is a replica too, and may have newer data. Name it as left or as lost"'
+    diagnose: You named each of them
+    expect: '[$steps.replicas.nodes[].addresses[]] - [$inputs.left[], $inputs.lost[] | .address] == []'
+    otherwise: |
+      [$steps.replicas.nodes[].addresses[]] - [$inputs.left[], $inputs.lost[] | .address] | unique
+      | "\(join(", ")) is a replica too, and may have newer data. Name it as left or as lost"
 
   others:                                   # they may have a majority that the remaining nodes cannot reach
     diagnose: Check whether Redis or a sentinel runs on a lost node

@@ -18,6 +18,7 @@ steps:
     expect: $cluster.members | any(.sentinel == "running" and .name != $inputs.node.name)
     otherwise: '"No other member runs a sentinel"'
     out:
+      staying: '[$before.members[] | select(.name != $inputs.node.name) | .id | sub(":[0-9]+$"; "")] | join(",")'
       sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
       todo: |
         [$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
@@ -73,7 +74,7 @@ steps:
     act: Tell each other sentinel to forget it, one after the other
     at: leader
     # belay: allow text-may-run because the values are addresses from the observation
-    run: watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address}
+    run: watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address} ${steps.others.staying}
     parse: { lines: '^to do: (?<text>.*)$' }
     out: { todo: '[.[].text] | join(" ")' }
     timeout: 10m
@@ -90,7 +91,7 @@ steps:
     run: |
       watcher=${leader.address}:${leader.sentinel_port}
       sentinel myid >/dev/null || watcher=${steps.others.sentinel}:${node.sentinel_port}
-      forget ${node.address}
+      forget ${node.address} ${steps.others.staying}
     timeout: 10m
     idempotent: true
     rollback: none

@@ -42,7 +42,7 @@ before_run: |                 # passwords stay on the node
     if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
   )
   ask() (                     # USER PASSWORD HOST:PORT WORDS…
-    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit; }
+    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
     case $answer in
       *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file and sentinel_file in the inventory, or set user and password_file" ;;
       *) fail "$3: $${answer:-no answer}" ;;
@@ -51,11 +51,17 @@ before_run: |                 # passwords stay on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  same_users() {              # MODEL [SERVER]: the server has the users of the model. Redis does not replicate them
+  same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
-    theirs=$(at "$1" acl users) && users=$(at "$server" acl users) || exit
-    missing=$(printf '%s\n' "$theirs" | grep -vxF -e "$users") || return 0
-    fail "$server lacks ACL users of $1:" $missing
+    theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
+    words() { printf '%s\n' "$1" | awk '{ for (i = 3; i <= NF; i++) if ($i ~ /^(on$|nopass|[#~%&+])/) print $2, $i }'; }
+    missing=$(words "$theirs" | grep -vxF -e "$(words "$users")") || return 0
+    fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
+  }
+  is_member() {
+    systemctl is-enabled --quiet ${here.service} && [ -e ${here.sentinel_file} ] || { echo no; return; }
+    known=$(setting ${here.sentinel_file} 'sentinel\s+known-sentinel\s+'${here.master}) || exit
+    if [ -n "$known" ]; then echo yes; else echo no; fi
   }
   watcher=${here.address}:${here.sentinel_port}
   sentinel_user= sentinel_secret= has_login=
@@ -154,7 +160,9 @@ before_run: |                 # passwords stay on the node
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
-  forget() (                  # ADDRESS, or "" for all that are down. RESET forgets all others; the sentinel then finds those that run
+  dead() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 ~ /s_down|disconnected/ { print $1 }'; }
+  # RESET forgets all others; the sentinel then finds those that run. An old master that it has forgotten returns as a second one.
+  forget() (                  # ADDRESS, or "" for all that are down; the addresses that must not be forgotten, with commas, or "all"
     sentinel_login
     masters=$(table 'name flags' masters) || exit
     first=$watcher result="not needed: no sentinel knows it"
@@ -168,6 +176,9 @@ before_run: |                 # passwords stay on the node
       for watcher in $first $(running "$others" "$1"); do
         peers=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'ip place flags' replicas "$name") || exit
         [ -z "$1" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
+        for other in $(dead "$replicas" "$1"); do
+          case "$name ,$2," in ${here.master}" ,all," | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;; esac
+        done
         sentinel reset "$name" >/dev/null || exit
         result="forgotten" tries=0
         # It cannot fail over until it has found them, so the next sentinel waits.
@@ -251,16 +262,17 @@ observe:
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
     | ($info.maxmemory_policy // "" | startswith("allkeys") or (startswith("volatile")
         and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
+    | ($info.aof_last_write_status == "err"
+        or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")) as $unsaved
     | (if $info.loading == "1" then "it loads its data"
        elif $info.role != "master" then
-         if $info.master_link_status != "up" then "its link to the master is down"
+         if $unsaved then "it cannot save its data"
+         elif $info.master_link_status != "up" then "its link to the master is down"
          elif $master != null and "\($info.master_host):\($info.master_port)" != $master then "it follows \($info.master_host), but Sentinel names \($master)"
          else null end
        elif $master != $self then null
        elif ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
-       elif $info.aof_last_write_status == "err"
-         or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")
-       then "it refuses writes: it cannot save its data"
+       elif $unsaved then "it refuses writes: it cannot save its data"
        elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
        else null end) as $down
     | ($down // (if $info.role == "master" and $master != null and $master != $self then "it is a master, but Sentinel names \($master)" else null end)) as $down

@@ -288,7 +288,7 @@ case_recover_with_a_member_that_is_a_spare() {
   let_go n3
   recover_all
   belay 4 "${words[@]}" --yes
-  says 'n4 is a replica too'
+  says 'n4 has the data of a member'
   prints 1000 redis n4 scard orders
 }
 
@@ -332,4 +332,43 @@ case_recover_a_replica_that_is_promoted_already() {
   belay 0 "${words[@]}" --yes
   prints "$(address n3)" watched n3 orders ip
   is_whole 1
+}
+
+case_rollback_of_a_join_while_a_member_is_down() {
+  start 1
+  on n3 'systemctl stop redis-sentinel redis-server'
+  eventually 90 prints 2 member_count
+  belay 5 replace-node n3 --with n4 --yes --rehearse-failure leave.quiet:before
+  for node in n1 n2; do
+    prints 2 watched $node orders num-other-sentinels
+    prints 2 watched $node orders num-slaves
+    eventually 30 sentinel $node ckquorum orders
+  done
+}
+
+case_late_rollback_of_a_join_after_a_failover() {
+  start 1
+  belay 0 add-node n4 --yes
+  redis n4 config set replica-priority 0
+  eventually 20 sees_priority n2 0
+  on n1 'systemctl stop redis-server'
+  eventually 90 prints 3 member_count
+  belay 6 rollback last --yes
+  on n1 'systemctl start redis-server'
+  eventually 60 prints slave role n1
+  prints 2 watched n2 orders num-other-sentinels
+}
+
+case_replica_with_an_old_password_or_a_full_disk() {
+  start 0
+  for node in n1 n2 n3; do redis $node "acl setuser app on '>old' '~*' +@all"; done
+  redis n1 "acl setuser app resetpass '>new'"
+  belay 5 move-leader --yes
+  says 'passwords or rights: app'
+  redis n2 "config set save '3600 1'"
+  on n2 'rm -f /var/lib/redis/dump.rdb && mkdir /var/lib/redis/dump.rdb'
+  redis n2 bgsave
+  sleep 1
+  belay 4 status
+  says 'cannot save its data'
 }
