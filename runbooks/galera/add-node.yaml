@@ -13,6 +13,13 @@ steps:
     out:
       todo: '"If a tool writes the configuration of MariaDB, add \($inputs.node.address) to wsrep_cluster_address there too"'
 
+  own_id:                                   # MariaDB enables a copied event on each server with the server_id of its creator
+    diagnose: No scheduled event would run on ${node} too
+    at: ${node}
+    run: setting 'server[_-]id'
+    expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // 0) == 0 or .server_id != $id)'
+    otherwise: '"Scheduled events could run twice: \($inputs.node.name) has the server_id of a member that runs them. Give it its own"'
+
   reach:
     diagnose: It reaches every healthy member
     needs: []
@@ -48,7 +55,7 @@ steps:
 
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
-    needs: [whole, reach, vacant, fits]
+    needs: [own_id, reach, vacant, fits]
     steps:
       one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
 
@@ -83,3 +90,5 @@ steps:
     within: 5m
     every: 1s
     steady: 3
+
+  events: { use: galera/check-events }

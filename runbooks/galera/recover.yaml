@@ -22,20 +22,9 @@ steps:
       else "These nodes may still serve: \([$cluster.nodes[] | select(.state != "down") | "\(.name) (\(.why // .state))"] | join(", "))" end
     out: { addresses: '[$inputs.nodes[].address] | join(",")' }
 
-  spares:                                   # a node that joined lately may still be a spare in the inventory
-    diagnose: Check whether a spare has the data of a member
-    at: spares
-    empty: ok
-    max_failures: 100%
-    run: '[ -e ${here.data_dir}/grastate.dat ] && systemctl is-enabled --quiet ${here.service} && echo yes || echo no'
-    out: { member: '. == "yes"' }
-
-  only_spares:
-    diagnose: You named each such node
-    expect: '[$steps.spares.nodes[]? | select(.member == true).node] - [$inputs.nodes[], $inputs.lost[]? | .name] == []'
-    otherwise: |
-      "\([$steps.spares.nodes[] | select(.member == true).node] - [$inputs.nodes[], $inputs.lost[]? | .name] | join(", ")) has the data of a member, although the inventory calls it a spare. "
-      + "Name it too. If it is no member, move its data away"
+  spares:
+    use: common/check-spares
+    with: { left: "${nodes}", lost: "${lost}" }
 
   lost_data:                                # the machines may be off
     diagnose: Check whether the lost nodes have their data
@@ -105,7 +94,7 @@ steps:
   stop:
     act: Stop MariaDB on all of them
     at: ${nodes}
-    run: |                                  # a resumed run does not repeat the checks above
+    run: |                                  # the acts above may take long
       if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
       systemctl stop ${here.service}
     timeout: 10m
@@ -116,7 +105,9 @@ steps:
   position:                                 # MariaDB's own tool; it also reads the data of a killed server
     diagnose: Read the log position of each node
     at: ${nodes}
-    run: runuser -u mysql -- galera_recovery
+    run: |
+      case $(systemctl show -P ActiveState ${here.service}) in inactive | failed) ;; *) fail "MariaDB runs there again" ;; esac
+      runuser -u mysql -- galera_recovery
     parse: { lines: '--wsrep_start_position=(?<cluster>[0-9a-f-]+):(?<position>-?\d+)' }
     expect: length == 1 and (.[0].position | tonumber) >= 0
     otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, move its data away and name it as lost"'
@@ -202,3 +193,7 @@ steps:
     within: 5m
     every: 1s
     steady: 3
+    out:
+      todo: |
+        if ([$cluster.members[].events // 0] | add // 0) >= ([$cluster.members[].all_events // 0] | max // 0) then ""
+        else "Some scheduled events run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end

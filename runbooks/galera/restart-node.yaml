@@ -21,3 +21,5 @@ steps:
     within: ${patience}
     every: 1s
     steady: 3
+
+  events: { use: galera/check-events }

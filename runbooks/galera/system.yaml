@@ -24,6 +24,7 @@ before_run: |
     [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
+  is_member() { if [ -e ${here.data_dir}/grastate.dat ] && systemctl is-enabled --quiet ${here.service}; then echo yes; else echo no; fi; }
   connects() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2"; }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
@@ -38,7 +39,7 @@ before_run: |
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep|slaves)_';
-      show global variables where variable_name rlike '^(wsrep_(on|reject_queries|mode|provider_options)|read_only|datadir)$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id)$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -60,7 +61,9 @@ observe:
         # Without wsrep_on, this session may read in every state of the node.
         tables=$(mariadb -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
-        mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'" || exit
+        mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
+          union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
+        echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         # Flow control comes and goes under load. It is an outage only if nothing is committed meanwhile.
         case $answer in *WSREP_FLOW_CONTROL_ACTIVE=true*)
           # belay: allow fixed-sleep because it measures the progress in one second
@@ -85,14 +88,15 @@ observe:
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members" else null end),
-          events: (.EVENTS // "0" | tonumber),
-          closed: (if .READ_ONLY | on then "read_only" else null end),
+          events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
+          closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           peers: (.PEERS | split(" ") | unique),
           replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
-            | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" | IN($status.WSREP_MODE // "" | split(",")[]) | not)]
+            | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" as $mode
+              | [$status.WSREP_MODE, $status.NEXT_MODE] | all(. // "" | ascii_upcase | contains($mode)) | not)]
         },
         # if two nodes join at the same moment, their lists may be incomplete
         members: (if "\($all | length)" != .WSREP_CLUSTER_SIZE then null

@@ -258,7 +258,7 @@ case_resume_after_the_cluster_has_served() {
   on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
   write_data
   on n1 'systemctl stop mariadb'
-  belay 9 resume last
+  belay 7 resume last
   says 'has another result now'
   belay 0,6 rollback last --yes --confirm 'roll back across stop'
   belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
@@ -282,4 +282,19 @@ case_what_only_one_member_has() {
   for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
   belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
   says lab/notes
+}
+
+case_settings_that_a_start_or_a_copy_changes() {
+  start 1
+  everywhere() { for node in n1 n2 n3; do on $node "mariadb -e \"$1\""; done; }
+  on n1 'mariadb -e "create database jobs; create event jobs.tick on schedule every 1 hour do do 1"'
+  belay 4 add-node n4 --yes
+  says 'Scheduled events'
+  everywhere 'set global wsrep_mode=REPLICATE_MYISAM'
+  on n1 'mariadb -e "create table jobs.old (id int primary key) engine=MyISAM"'
+  belay 4 restart-node n3 --yes
+  says jobs/old
+  everywhere 'set global tx_read_only=1'
+  belay 4 status
+  says 'no member takes writes'
 }
