@@ -6,6 +6,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
   case keepAWriter = "keep_a_writer"
   case hasSuccessor = "has_successor"
   case oneAtATime = "one_at_a_time"
+  case connected
 
   package func declared(at place: SourceLocation) -> SystemGuard {
     func rule(on effects: [Effect.Kind], _ require: String, because: String, evidence: String) -> SystemGuard
@@ -40,6 +41,13 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(.closed == null) or any(.healthy and .closed == null and .arbitrator != true))"#,
         because: "${target} is the last member that takes writes",
         evidence: others + #" | map("\(.name) is \(.closed // .health)") | join(", ")"#)
+    case .connected:
+      let cuts =
+        #"[$cluster.members[] | select(.healthy) as $one | $cluster.members[] | select(.healthy and .answered and (.id | IN($one.unseen[]?))) | "\($one.name) does not reach \(.name)"]"#
+      return rule(
+        on: [.stop, .remove, .wipe, .join], cuts + " == []",
+        because: "members that run do not reach each other. Repair the network first",
+        evidence: cuts + #" | join(", ")"#)
     case .hasSuccessor:
       return rule(
         on: [.transferLeadership], "\(others) | any(.healthy)", because: "no healthy replica can take over",

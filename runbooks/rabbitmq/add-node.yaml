@@ -30,6 +30,22 @@ steps:
     expect: . == $steps.cookie.digest
     otherwise: '"\($inputs.node.name) has another .erlang.cookie than the members"'
 
+  plugins:
+    diagnose: List the plugins of the members
+    needs: []
+    at: any(members)
+    run: rabbitmq-plugins -q list -e -m
+    out: { names: '[splits("\\s+") | select(test("^[a-z0-9_]+$"))]' }
+
+  same_plugins:                             # without one, an exchange or a protocol would not work on this node
+    diagnose: The new node has them too
+    needs: [vacant, plugins]
+    at: ${node}
+    run: rabbitmq-plugins -q list -e -m
+    expect: $steps.plugins.names - [splits("\\s+")] == []
+    otherwise: |
+      "The members have plugins that \($inputs.node.name) lacks. There, run: rabbitmq-plugins enable --offline \($steps.plugins.names - [splits("\\s+")] | join(" "))"
+
   peer:
     diagnose: Choose the member to join through
     needs: []
@@ -41,7 +57,7 @@ steps:
 
   enable:
     act: Enable RabbitMQ on it
-    needs: [vacant, same, peer]
+    needs: [vacant, same, same_plugins, peer]
     at: ${node}
     run: systemctl enable ${node.service}
     idempotent: true

@@ -14,13 +14,17 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
+  spares:
+    use: common/check-spares
+    with: { left: "${keep}", lost: "${lost}" }
+
   others:
     diagnose: Check whether the other nodes are running and still have their data
     at: ["${keep}", "${lost}"]
     max_failures: 100%
     run: |
       echo service: $(systemctl is-active ${here.service})
-      if [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo data: yes; else echo data: no; fi
+      echo data: $(is_member)
     parse: keys
     out: { runs: '.service != "inactive" and .service != "failed"', has_data: '.data == "yes"' }
 
@@ -42,8 +46,12 @@ steps:
     diagnose: List the queues on ${keep}
     at: ${keep}
     run: |
+      case $(ask '#{runs => rabbit:is_running()}' 2>/dev/null) in *true*) ;; *)
+        echo 'RabbitMQ must run there. If it waits for the others, stop it and copy its data first: a mirror that starts without its master is emptied.' \
+          'With mirrored queues, type `rabbitmqctl forget_cluster_node --offline NODE` for each lost node. Otherwise type `rabbitmqctl force_boot`. Then start it' >&2
+        exit 1
+      esac
       ask '
-        true = rabbit:is_running(),
         Found = Queues(Raft()),
         #{self => node(), members => Members(), directory => Directory(), khepri => true == (catch rabbit_khepri:is_enabled()),
           can_shrink => lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
@@ -51,8 +59,7 @@ steps:
           refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other]
             ++ [<<"the stream coordinator, which stays when the last stream is deleted">> || lists:keymember(node(), 2, Coordinators(Raft()))],
           gone => lists:sort([Name(Q) || {Q, Kind, Nodes, _} <- Found,
-            not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}' ||
-        { echo 'RabbitMQ must run there. If it waits for the others, stop it, type `rabbitmqctl force_boot`, and start it' >&2; exit 1; }
+            not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}'
     parse: json
     out: { found: . }
     timeout: 2m

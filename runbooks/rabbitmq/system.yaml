@@ -2,7 +2,7 @@ system: rabbitmq
 summary: RabbitMQ 3.10 and later with quorum queues, streams and classic queues, and systemd to start it.
 quorum: majority              # each queue also has a quorum of its own: see `groups`
 leader: none
-standard_guards: [same_node, one_at_a_time, keep_a_writer]
+standard_guards: [same_node, one_at_a_time, keep_a_writer, connected]
 
 node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
@@ -87,9 +87,14 @@ before_run: |
     echo "$said" | grep -vx -e failed -e '' | head -n 3 >&2
     return 1
   }
+  is_member() {               # also if its data is not where the inventory says
+    other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' /etc/rabbitmq/rabbitmq-env.conf 2>/dev/null)
+    if [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ] || [ -n "$(find $${other:-/dev/null} -maxdepth 2 -name schema.DAT 2>/dev/null)" ]; then echo yes; else echo no; fi
+  }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
+  # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
       Old = binary_to_atom(_1, utf8),
@@ -104,6 +109,8 @@ before_run: |
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
       Ran = lists:keymember(Old, 1, Raft()),
+      [case Kind of quorum -> Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]); stream -> Call(rabbit_stream_queue, add_replica, Q, [Free]) end
+        || {Q, Kind, Nodes = [_, _ | _], []} <- Kept(), Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [[N || {N, _} <- Raft()] -- Nodes]],
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
       [ok = rpc:call(Old, rabbit, stop, []) || Ran],
       try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
@@ -128,7 +135,7 @@ observe:
           Coordinator = case [Ids || Id <- Coordinators(Servers), {ok, Ids, _} <- [ra:members({local, Id}, 1000)]] of
             [] -> [N || lists:keymember(stream, 2, Found), N <- Members()];
             Lists -> lists:usort([N || {_, N} <- lists:append(Lists)]) end,
-          #{self => node(), version => iolist_to_binary(rabbit_misc:version()), members => Members(), directory => Directory(),
+          #{self => node(), version => iolist_to_binary(rabbit_misc:version()), members => Members(), unseen => Members() -- [node() | nodes()], directory => Directory(),
             partitions => try rabbit_node_monitor:partitions() catch error:undef -> [] end,
             alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
@@ -155,7 +162,8 @@ observe:
         members: [.members[] | {id: ., name: (split("@")[1])}],
         groups: [.groups[] | select(.kind != "other")
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
-        own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory,
+        own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
+               classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
                # after the removal of a node, 3.10 may no longer record a drain; the listeners still show it
@@ -192,3 +200,10 @@ guards:
     because: RabbitMQ does not keep its data in `mnesia` under the `data_dir` of the inventory
     evidence: '[$cluster.members[] | select(.wrong_directory) | "\(.name) uses \(.directory)"] | join(", ")'
     overridable: false
+  classic_queues:
+    on: stop
+    require: $target.member | .healthy != true or (.classic // []) == [] or ($cluster.members | length) == 1
+    because: >-
+      ${target} has classic queues without mirrors. While it is down, the other nodes confirm messages for these queues and drop them,
+      unless the publisher sets `mandatory`. Stop these publishers first
+    evidence: '$target.member.classic // [] | .[:5] | join(", ")'

@@ -12,6 +12,12 @@ extension Membership {
     let troubles = serving.compactMap { member in
       member.record["trouble"]?.stringValue.map { "\(member.label): \($0)" }
     }
+    let splits = serving.compactMap { member -> String? in
+      let unseen = member.record["unseen"]?.arrayValue ?? []
+      let others = serving.filter { $0.isSilent != true && unseen.contains(.string($0.id.rawValue)) }
+      return others.isEmpty
+        ? nil : "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
+    }
     let closed = serving.compactMap { member in member.closed.map { "\(member.label) is \($0)" } }
     // An unknown member may take writes, and may have the missing copy.
     let hopeful = ifUnknownMembersServe
@@ -27,7 +33,7 @@ extension Membership {
         ? "\(group.label): \(copies) of \(group.copies.members.count) copies work, and it needs \(needed)"
         : nil
     }
-    return (isClosed ? ["no member takes writes: \(closed.joined(separator: ", "))"] : []) + troubles
+    return (isClosed ? ["no member takes writes: \(closed.joined(separator: ", "))"] : []) + troubles + splits
       + stopped.prefix(5)
   }
 }

@@ -212,3 +212,31 @@ case_recover_with_a_removed_node_in_the_inventory() {
   belay 4 recover n1 n2,n3,n4 --yes --confirm 'go on with n1 alone and lose what only n2,n3,n4 have'
   says 'are a majority'
 }
+
+case_partition_while_all_run() {
+  start 0
+  for node in n1 n2; do fault n3 drop-from $node && fault $node drop-from n3; done
+  on n3 "$ctl eval '[erlang:disconnect_node(N) || N <- nodes()].'"
+  for node in n1 n2; do on $node "$ctl eval 'erlang:disconnect_node(rabbit@n3).'"; done
+  belay 4 status
+  says 'does not reach'
+  belay 4 plan remove-node n1
+}
+
+case_classic_queue_and_missing_plugin() {
+  start 1
+  client n3 "c.queue_declare('invoices', durable=True)"
+  belay 4 restart-node n3 --yes
+  says 'queue invoices'
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_consistent_hash_exchange'; done
+  belay 4 add-node n4 --yes
+  says 'enable --offline rabbitmq_consistent_hash_exchange'
+}
+
+case_rollback_keeps_three_copies() {
+  start 1
+  belay 0 add-node n4 --yes
+  client n4 "c.queue_declare('three', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 3})"
+  belay 0 rollback last --yes
+  prints 'n1 n2 n3' copies three
+}
