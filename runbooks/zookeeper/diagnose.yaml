@@ -37,6 +37,11 @@ findings:
     when: '[$cluster.members[] | select(.expected != null and .directories != .expected)]'
     means: '`data_dir` or `config_file` of ${it.name} in the inventory does not match the running server'
     evidence: '"it uses \($it.directories | unique | join(" and "))"'
+  unsaved_members:
+    severity: critical
+    when: '[$cluster.members[] | select(.unsaved == true)]'
+    means: the configuration of ${it.name} lists other members than the ensemble has, so it may not find them after a start
+    evidence: 'if $it.cannot_save then "it cannot write to the directory of its configuration" else "see its dynamicConfigFile" end'
   no_leader:                                # a follower serves only while it has a leader
     severity: critical
     when: $cluster.nodes | all(.state == "down") or (all(.state != "serves") and any(.why // "" | contains("no majority")))

@@ -12,6 +12,10 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
+  spares:                                   # they may have joined while the kept member was down
+    use: common/check-spares
+    with: { left: "${keep}", lost: "${lost}" }
+
   named:                                    # a member that is left out could form an ensemble with those that come back
     diagnose: ${keep} and ${lost} are the only members
     at: ${keep}

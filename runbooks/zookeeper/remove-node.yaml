@@ -10,11 +10,7 @@ steps:
     at: any(members - ${node})
     run: may_reconfigure
 
-  reach:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
-    diagnose: The others reach each other
-    at: healthy - ${node}
-    each: { peer: "healthy - ${node}" }
-    run: nc -z -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}
+  paths: { use: zookeeper/check-paths, with: { without: "${node}" } }
 
   remove:                                   # before it stops, so that the majority never shrinks
     act: Remove it from the ensemble

@@ -6,6 +6,8 @@ inputs:
   patience: { type: duration, default: 5m, help: how long it may take to serve again }
 
 steps:
+  paths: { use: zookeeper/check-paths }
+
   restart:
     act: Restart ZooKeeper on ${node}
     at: ${node}

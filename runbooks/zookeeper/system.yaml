@@ -32,6 +32,11 @@ before_run: |
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
     logs=$${logs:-$snapshots}/version-2 snapshots=$snapshots/version-2
   }
+  is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
+  can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
+    user=$(systemctl show -P User ${here.service}) || return
+    setpriv --reuid "$${user:-root}" --regid "$(id -g "$${user:-root}")" --init-groups test -w "$(dirname -- ${here.config_file})"
+  }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
     moved='not needed: there is no data'
@@ -72,7 +77,10 @@ observe:
     state: { run: ask srvr }
     members: { run: ask conf, parse: { lines: '^(?<key>[\w.]+)=(?<value>.*)' } }
     file:                     # `conf` does not show `reconfigEnabled`
-      run: for key in dataDir dataLogDir reconfigEnabled oraclePath; do value=$(setting $key) || exit; echo "$key=$value"; done
+      run: |
+        for key in dataDir dataLogDir reconfigEnabled oraclePath dynamicConfigFile; do value=$(setting $key) || exit; echo "$key=$value"; done
+        echo saved=$(sed -n 's/^server[.]\([0-9]*\)=.*/\1/p' ${here.config_file} "$${value:-/dev/null}")
+        if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
     def directory: gsub("/+"; "/") | rtrimstr("/");
@@ -93,6 +101,9 @@ observe:
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
+               cannot_save: ($file.can_save == "no"),
+               unsaved: ($file.saved != null and ($file.reconfigEnabled // "" | ascii_downcase) == "true"
+                 and ($file.saved | split(" ") | unique) != ([$members[].id] | unique)),
                directories: ([$conf.dataDir, $conf.dataLogDir] | map(directory | rtrimstr("/version-2"))),
                expected: (if $file == null then null else
                  [$node.data_dir, if ($file.dataLogDir // "") == "" then $file.dataDir // "" else $file.dataLogDir end] | map(directory) end) }
@@ -120,3 +131,12 @@ guards:
     because: ZooKeeper does not keep its data where `data_dir` in the inventory and `dataLogDir` in `config_file` say
     evidence: '[$cluster.members[] | select(.directories != .expected) | "\(.name) uses \(.directories | unique | join(" and "))"] | join(", ")'
     overridable: false
+  can_save:
+    on: [join, add-learner, remove]
+    require: $cluster.members | all(.cannot_save != true or .name == $target.name)
+    because: ZooKeeper cannot write to the directory of `config_file`, so it would forget the new members at its next start. Give this directory to its user
+    evidence: '[$cluster.members[] | select(.cannot_save == true) | .name] | join(", ")'
+  saved:
+    on: stop
+    require: $target.member.unsaved != true
+    because: the configuration of ${target} lists other members than the ensemble has, so it may not find them after a start. Correct its `dynamicConfigFile`

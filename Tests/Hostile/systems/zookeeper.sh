@@ -200,5 +200,30 @@ case_followers_cannot_reach_each_other() {
   fault "${others[0]}" drop-from "${others[1]}"
   belay 4 remove-node "$first" --yes
   says 'cannot connect to the election port'
+  belay 4 rolling-restart --yes
+  says 'cannot connect to the election port'
   is_whole 3
+}
+
+case_configuration_cannot_be_written() {
+  start 1
+  on n2 'chown root: /etc/zookeeper/conf/.'
+  belay 4 replace-node n1 --with n4 --yes
+  says 'would forget the new members'
+  belay 0 add-node n4 --yes --override can_save --because 'to see what follows'
+  belay 4 restart-node n2 --yes
+  says 'lists other members'
+  belay 4 diagnose lab
+  says unsaved_members
+}
+
+case_recover_from_a_member_that_missed_two_joins() {
+  start 2
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  for node in n4 n5; do belay 0 add-node $node --yes; done
+  lose_quorum
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'n4, n5 has the data of a member'
 }

@@ -113,7 +113,7 @@ extension EndToEndTests.Databases {
         try await refuses("\(old) \(keep),\(others)", "\(keep) has newer data than \(old)")
         // After an earlier test, the inventory may call this member a spare. Then only the ensemble knows of it.
         let isSpare = try lab.node(old).role != .member
-        let unnamed = isSpare ? "Name exactly these" : "name \(old) too, as left or as lost"
+        let unnamed = isSpare ? "\(old) has the data of a member" : "name \(old) too, as left or as lost"
         try await refuses("\(keep) \(others)", unnamed)
         // The oldest log by its hexadecimal number, but the last one by its name.
         _ = try await lab.output(keep, "touch /var/lib/zookeeper/version-2/log.f")
