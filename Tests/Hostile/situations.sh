@@ -14,6 +14,12 @@
 #   break_questions NODE  makes belay's questions fail there, while the database works on
 #   lose_quorum           breaks the store below the database, or else the majority of its members
 #   recover_all           sets `words` to a `belay recover` that would start the cluster anew, with its phrase
+#
+# It may also set `restart`, the verb that stops one member and starts it again, and define `restart_all`.
+
+restart=restart-node
+restart_all() { belay 0 rolling-restart --yes; }
+one_by_one() { local node && for node in $(members); do belay 0 "$restart" "$node" --yes; done; }
 
 start() { lab 3 "$1" && spares=(n4 n5 n6); }
 
@@ -45,7 +51,7 @@ case_member_far_behind() {
   count=$(member_count) first=$(leader) node=$(follower)
   hold_back "$node"
   write_data
-  belay 0,4 restart-node "$first" --yes
+  belay 0,4 "$restart" "$first" --yes
   let_go "$node"
   is_whole "$count"
 }
@@ -58,12 +64,12 @@ case_failing_question() {
   for node in $(members); do break_questions "$node"; done
   belay 4,10 status
   says 'could not check'
-  belay 10 diagnose lab
+  belay "${incomplete:-10}" diagnose lab
   says 'could not check'
   never_says critical
   never_says 'Nothing found'
   belay 4 remove-node n3 --yes
-  belay 4 restart-node n3 --yes
+  belay 4 "$restart" n3 --yes
   recover_all
   belay 4 "${words[@]}" --yes
   is_whole "$count"
@@ -77,7 +83,7 @@ case_ssh_down_while_it_runs() {
   on "$node" 'systemctl stop ssh'
   belay 4,10 status
   says 'could not check'
-  belay 10 diagnose lab
+  belay "${incomplete:-10}" diagnose lab
   never_says critical
   belay 4 replace-node "$node" --with "${spares[0]}" --yes
   belay 4 remove-node "$node" --yes
@@ -95,7 +101,7 @@ case_no_quorum() {
   says 'not healthy'
   belay 4 diagnose lab
   says critical
-  belay 4 restart-node n1 --yes
+  belay 4 "$restart" n1 --yes
   belay 4 add-node "${spares[0]}" --yes
 }
 
@@ -110,7 +116,7 @@ case_every_member_replaced() {
     inventory_says "${spares[next]}" member
     next=$((next + 1))
   done
-  belay 0 rolling-restart --yes
+  restart_all
   is_whole "$count"
 }
 

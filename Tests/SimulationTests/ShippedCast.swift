@@ -72,7 +72,8 @@ struct ShippedCast {
     "chainfire/rotate-certs": ["same", "new"].map { Part(with: ["authority": $0]) },
     "chainfire/split-brain": [
       Part(
-        with: ["keep": "config-3", "losers": "config-1,config-2"], granted: ["chainfire/split-brain:split"])
+        with: ["keep": "config-3", "losers": "config-1,config-2"],
+        granted: ["chainfire/split-brain:split", "common/check-split:split"])
     ],
     "chainfire/tune": ["write", "disk"].map {
       Part(with: ["profile": $0], granted: ["chainfire/tune:compared"])
@@ -111,9 +112,10 @@ struct ShippedCast {
     "ledger/split-brain": [
       Part(
         with: ["survivor": "blocks-3", "others": "blocks-1,blocks-2"],
-        granted: ["ledger/split-brain:split", "ledger/split-brain:alone"])
+        granted: ["common/check-split:split", "ledger/split-brain:alone"])
     ],
     "ledger/transfer-leadership": [Part(with: ["node": "blocks-1"])],
+    "stemedb/restore": [Part(granted: ["stemedb/restore:unlisted"])],
     "stemedb/add-node": [Part(outside: ["claims-3"])],
     "stemedb/bootstrap": [
       Part(

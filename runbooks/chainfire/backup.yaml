@@ -7,6 +7,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
+  data:
+    diagnose: ${node} has its data
+    at: ${node}
+    run: check_start
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
   lead:

@@ -35,7 +35,7 @@ steps:
     retries: 1                              # the leader may have changed: a retry finds it and checks the guards again
     every: 3s
     rollback:                               # Chainfire cannot remove only the vote: the member leaves and joins again as a learner
-      # belay: allow add-without-effect, remove-without-effect because this restores the voters from before the promotion
+      effect: { remove: "${node}" }
       run: |
         client ${leader.client_url} member-remove --node-id ${node.node_id} &&
           client ${leader.client_url} member-add --node-id ${node.node_id} --peer-url ${node.peer_url} --learner

@@ -16,6 +16,7 @@ steps:
     needs: []
     at: ${node}
     run: |
+      need rocksdb_ldb
       newest=${backup}
       [ -n "$newest" ] || newest=$(ls -t -- ${node.backups}/*.tar.gz 2>/dev/null | head -n 1)
       [ -n "$newest" ] && [ -f "$newest" ] || { echo "there is no backup in" ${node.backups} >&2; exit 1; }
@@ -57,6 +58,19 @@ steps:
         mkdir -p -m 0755 -- ${node.data_dir} && tar -xzf ${steps.backup.path} -C ${node.data_dir} --strip-components=1 &&
         chown -R chainfire:chainfire -- ${node.data_dir}
     rollback: { covered-by: aside }
+
+  consistent:                               # an archive with other paths leaves the directory without data
+    verify: The unpacked data passes the consistency check
+    at: ${node}
+    run: |
+      rocksdb_ldb --db=${node.data_dir} checkconsistency ||
+        { echo "the backup must hold one directory with the data in it, as belay backup writes it" >&2; exit 1; }
+    timeout: 10m
+
+  setting:                                  # with bootstrap it could start a cluster of its own
+    act: Set bootstrap to false
+    at: ${node}
+    file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
 
   start:
     act: Start it again

@@ -10,10 +10,12 @@ inputs:
 # belay compares the indexes before it stops any member. If the kept member lists no other members, it runs alone: add the
 # others with belay add-node. If it lists them, they start empty, vote for it and copy its data.
 steps:
+  check: { use: common/check-split, with: { keep: "${keep}", others: "${losers}" } }
+
   split:
     diagnose: The members disagree about the cluster
-    needs: []
     expect: $before.agreed | not
+    otherwise: '"the members agree, and only lack a leader: belay start-members"'
 
   ahead:
     diagnose: No other member has a higher raft_index
@@ -83,6 +85,7 @@ steps:
     act: Start ${keep}
     at: ${keep}
     service: { name: "${here.unit}", state: started }
+    final: true                             # a rollback would split the cluster again
 
   votes:                                    # add the unlisted nodes later with belay add-node
     act: Start the other members that ${keep} lists, so that they vote for it

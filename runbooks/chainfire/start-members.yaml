@@ -15,10 +15,8 @@ steps:
     needs: []
     at: ${nodes}
     run: |
-      [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir} >&2; exit 1; }
-      start=$(systemctl show --property=InvocationID --value ${here.unit})
-      ! journalctl _SYSTEMD_INVOCATION_ID="$start" --since "-1d" --no-pager -o cat |
-        grep -i 'corrupted log entry' >&2 || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
+      check_start
+      ! is_damaged || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
       [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 
   paths:
@@ -43,7 +41,11 @@ steps:
     act: Start the stopped members
     needs: [data, paths, certificates]
     at: ${nodes}
-    service: { name: "${here.unit}", state: started }
+    run: systemctl start ${here.unit}
+    idempotent: true
+    rollback: none
+    because: clients use them from then on, even if one of them fails
+    final: true
 
   restart:
     act: Restart each member that still reports no leader
@@ -63,7 +65,8 @@ steps:
         exec systemctl restart ${here.unit}
       done
     idempotent: true
-    rollback: { covered-by: start }
+    rollback: none
+    because: a restart has nothing to undo
 
   elected:                                  # polls instead of waiting for a fixed time
     verify: Each member reports a leader

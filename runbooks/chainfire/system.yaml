@@ -27,6 +27,13 @@ before_run: |
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
+  check_start() {
+    [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
+  }
+  is_damaged() {              # since its last start
+    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" --lines 200 --no-pager -o cat 2>/dev/null |
+      grep -qi 'corrupted log entry'
+  }
 
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
@@ -36,7 +43,7 @@ observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
     status:
-      run: status ${here.client_url}
+      run: status ${here.client_url} && if is_damaged; then echo damaged; fi
       parse: { lines: '^(?<line>.*\S.*)$' }
     list:
       run: client ${here.client_url} member-list
@@ -51,7 +58,7 @@ observe:
       // error("\(said("status"; $lines)) and not \($key)");
     def field($key; $pattern): . as $line | [capture("(^|[\\s,])" + $key + "=" + $pattern).value][0]
       // error("\(said("member-list"; [$line])) and not \($key)");
-    [.status[].line] as $status
+    [.status[].line] as $status | ($status | index("damaged") != null) as $damaged
     | {leader: told($status; "leader"), term: told($status; "raft_term"), index: told($status; "raft_index")} as $status
     | [.list[].line] as $list
     | [$list[] | select(test("(^|[\\s,])ID=")) | {id: field("ID"; "(?<value>[0-9]{1,15})\\b"), name: field("Name"; "(?<value>[^,]*)"),
@@ -72,7 +79,8 @@ observe:
         term: ($status.term | tonumber),
         index: ($status.index | tonumber),
         leader: (if $status.leader == "none" then null else $status.leader end),
-        healthy: ($status.leader != "none" and $self != null),
+        healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
+        down: (if $damaged then "it has logged a corrupted log entry. See belay repair" else null end),
         members: $members
       }
   identify: $member.peer_url == $node.peer_url

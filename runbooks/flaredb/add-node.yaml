@@ -63,6 +63,7 @@ steps:
     idempotent: true
     rollback:                               # leftover data would stop the next store from starting
       run: |                                # only the content moves: the directory may be a mount point
+        systemctl disable --quiet flaredb
         [ -e ${node.data_dir} ] || exit 0
         mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&
           find ${node.data_dir} -mindepth 1 -maxdepth 1 -exec mv -t ${node.data_dir}.set-aside-${run.id} -- {} + || exit
@@ -96,7 +97,7 @@ steps:
     effect: { start: "${node}" }            # from here on it serves
     run: systemctl enable flaredb
     idempotent: true
-    rollback: { run: systemctl disable flaredb }
+    rollback: { covered-by: prepare }       # a store that cannot be removed must start at boot
 
   probe:                                    # the documents show no way to delete a key: all runs write the same one
     act: Write a test key through the new store

@@ -55,6 +55,8 @@ observe:
         echo id = ${here.store_id}
         echo now = $(date +%s)
         if [ -n "$(ss -Hltn "sport = :${here.store_port}")" ]; then echo serves = true; else echo serves = false; fi
+        request ${here.metrics_url} >/dev/null 2>&1
+        [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
       parse: keys
     metrics:                  # a missing metric counts as unknown, never as 0
       run: request --fail ${here.metrics_url}
@@ -76,7 +78,7 @@ observe:
     | {
         cluster: "flaredb",
         self: ($self.id // "none at \($process.address)"),
-        healthy: ($self.state == "Up" and $process.serves == "true"),
+        healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
         own: {pending: $pending},
         members: $stores
       }
@@ -174,7 +176,7 @@ dialects:
         | {
             cluster: $cluster[0].id,
             self: ($self.id // "none at \($process.address)"),
-            healthy: ($self.state == "Up" and $process.serves == "true"),
+            healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
             own: {pending: $pending},
             members: $stores
           }

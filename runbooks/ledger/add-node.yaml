@@ -85,7 +85,7 @@ steps:
     effect: { start: "${node}" }
     run: systemctl enable --now ledger
     idempotent: true
-    rollback: { run: systemctl disable ledger }
+    rollback: { covered-by: join }   # start-node disables it, but only after it has left
 
   keep_pod:
     act: Put its pod into the load balancer

@@ -11,9 +11,7 @@ inputs:
   rto: { type: duration, default: 20m, help: how long it may take until the new cluster serves }
 
 steps:
-  split:                    # if a majority agrees, use replace-node or force-remove instead
-    diagnose: The members do not agree, or there is no leader
-    expect: ($before.agreed | not) or $before.leader == null
+  check: { use: common/check-split, with: { keep: "${survivor}", others: "${others}" } }
 
   units:                    # the steps below would move the data of a running container
     diagnose: All of them run under systemd, not in Docker or Kubernetes
@@ -95,6 +93,7 @@ steps:
     # belay: allow stop-without-effect because the undo stops only the new one-node cluster
     run: systemctl start ledger
     rollback: { run: systemctl stop ledger }
+    final: true             # clients write to it from then on, and a rollback would put the old data back
 
   alone:                    # fails on versions that resume the old cluster: use a backup for those
     verify: The survivor is the leader of a one-node cluster

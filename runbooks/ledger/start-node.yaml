@@ -84,7 +84,7 @@ steps:
     rollback:               # a node_id that stays behind would keep the next attempt from joining
       effect: { stop: "${node}" }
       run: |
-        systemctl stop ledger
+        systemctl disable --quiet --now ledger
         systemctl reset-failed ledger
         [ -e ${node.data_dir} ] || exit 0
         mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&     # only the content: it may be a mount point

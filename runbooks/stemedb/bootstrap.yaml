@@ -92,7 +92,13 @@ steps:
     at: ${first}
     effect: { start: "${first}" }
     run: systemctl start ${first.service}
-    rollback: { run: "systemctl stop ${first.service}" }
+    final: true                             # from then on, the other two may have shards and writes of their own
+    rollback:
+      run: |
+        ! systemctl is-active --quiet ${first.service} ||
+          curl -fsS --max-time 5 ${first.shards_url} | jq -e --arg id ${first.node_id} '.shards | all(.replicas | index($id))' >/dev/null ||
+          { echo "it may not have every shard any more. Use belay remove-node for the other two" >&2; exit 1; }
+        systemctl stop ${first.service}
 
   formed:
     verify: Each of the three sees all three UP and a quorum, several times in a row

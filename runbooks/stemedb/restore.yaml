@@ -13,8 +13,15 @@ steps:
     diagnose: The node is not a member of a cluster
     at: ${node}
     run: |
-      ! grep -Eqs '^\s*enabled\s*=\s*true' ${node.config_file} ||
+      [ -e ${node.config_file} ] || exit 0
+      settings=$(cat -- ${node.config_file}) || exit
+      ! printf '%s\n' "$settings" | grep -Eq '^[^#]*enabled.?\s*=\s*true' ||
         { echo "a member gets its data from the others: belay replace-node" ${node} "--with SPARE" >&2; exit 1; }
+
+  unlisted:
+    diagnose: No other node lists it as a member
+    expect: '[$cluster.nodes[] | select(.listed).name] | length < 2 or index($inputs.node.name) == null'
+    otherwise: '"a member gets its data from the others: belay replace-node \($inputs.node.name) --with SPARE"'
 
   whole:
     diagnose: The backup is fully readable, and holds db and wal

@@ -93,6 +93,7 @@ observe:
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
+            trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
             quorum: ($alone or $quorum.quorum == true),
             whole: ($alone or ($quorum.quorum == true and $quorum.status == "healthy" and ($members | all(.status == "UP")))),
             lags: [$metrics // [] | .[] | select(.name | test("replication_lag_seconds$"))

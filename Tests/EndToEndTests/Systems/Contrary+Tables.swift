@@ -111,7 +111,7 @@ extension Contrary {
         .run(
           "split-brain n1 n2,n3 --set backup=/etc/passwd", exit: 4, says: "n1: exit status 2", confirm: anew),
         .run(
-          "split-brain n1 n2,n3 --approve sure --set rto=3s", exit: 5, says: "FAILED alone", confirm: anew),
+          "split-brain n1 n2,n3 --approve sure --set rto=3s", exit: 7, says: "FAILED alone", confirm: anew),
       ]),
   ]
 }

@@ -51,6 +51,13 @@ extension ChainfireTable {
               on: "{follower}", cure: "mv /root/2026-01-01.tar.gz /var/backups/chainfire/")
           ], exit: 4, says: ["{follower}: exit status 1: ", "is damaged"]),
         ProcedureFault(
+          what: "the backup has other paths",
+          trouble: [
+            .run(
+              "tar -czf /var/backups/chainfire/nightly.tar.gz /var/lib/chainfire", on: "{follower}",
+              cure: "rm /var/backups/chainfire/nightly.tar.gz")
+          ], exit: 5, says: ["FAILED consistent", "must hold one directory"]),
+        ProcedureFault(
           what: "there is no backup",
           trouble: [
             .run(
@@ -109,8 +116,22 @@ extension ChainfireTable {
         "discard what only n1,n2 have written and keep n3",
       ],
       prepare: .twoLeaders,
-      rollback: .rehearsed("votes"),
+      rollback: .rehearsed("setting"),
       faults: [
+        ProcedureFault(
+          what: "a member is not named", command: ["split-brain", "n3", "--set", "losers=n1"], exit: 4,
+          says: ["name n2 too"]),
+        ProcedureFault(
+          what: "belay cannot ask a member",
+          trouble: [
+            .run(
+              "sed -i.kept 's/^.cluster.$/[ cluster ]/' /etc/centra-cloud/chainfire.toml", on: "n2",
+              cure: "cd /etc/centra-cloud && mv chainfire.toml.kept chainfire.toml")
+          ], exit: 4, says: ["could not check n2"]),
+        ProcedureFault(
+          what: "a step fails after the split has ended", more: ["--rehearse-failure", "votes:after"],
+          exit: 7,
+          says: ["does not roll back across start"], unchanged: false),
         ProcedureFault(
           what: "the confirmation phrase is missing",
           command: ["split-brain", "n3", "--set", "losers=n1,n2"],

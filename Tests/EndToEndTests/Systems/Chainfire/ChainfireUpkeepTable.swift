@@ -4,15 +4,14 @@ extension ChainfireTable {
     Procedure(
       runbook: "chainfire/start-members",
       command: ["start-members", "n1,n2,n3", "--set", "election=2", "--set", "patience=20s"],
-      prepare: [.standIn("hangs")], rollback: .rehearsed("restart"),
+      prepare: [.standIn("hangs")], rollback: .irreversible(because: "clients use the members from then on"),
       faults: [
         ProcedureFault(
           what: "the data of one member is damaged", trouble: [.standIn("corrupt minor", on: "n2")], exit: 4,
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
           what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")],
-          exit: 6,
-          says: ["FAILED restart @n2", "does not show its leader", "could not check n2"]),
+          exit: 7, says: ["FAILED restart @n2", "does not show its leader"], unchanged: false),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),
       ]),
@@ -20,7 +19,7 @@ extension ChainfireTable {
       runbook: "chainfire/start-members",
       command: ["start-members", "n1,n2", "--set", "election=2", "--set", "patience=3s"],
       prepare: [.run("systemctl stop chainfire", on: "n1"), .run("systemctl stop chainfire", on: "n2")],
-      rollback: .rehearsed("restart"),
+      rollback: .irreversible(because: "clients use the members from then on"),
       faults: [
         ProcedureFault(
           what: "the data of one member is gone",
@@ -35,7 +34,8 @@ extension ChainfireTable {
             .run(
               "sed -i.kept 's/^.raft.$/[raft/' /etc/centra-cloud/chainfire.toml", on: "n2",
               cure: "cd /etc/centra-cloud && mv chainfire.toml.kept chainfire.toml")
-          ], exit: 5, says: ["FAILED elected @n2", "Connection refused"]),
+          ], exit: 7, says: ["FAILED elected @n2", "Connection refused", "does not roll back across start"],
+          unchanged: false),
       ]),
     Procedure(
       runbook: "chainfire/open-ports", command: ["open-ports", "n4", "--set", "patience=2s"],

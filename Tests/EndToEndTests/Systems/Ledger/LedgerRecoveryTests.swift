@@ -9,7 +9,7 @@ extension EndToEndTests.OnLedger {
       let ledger = try await LedgerLab()
       let phrase = "start anew from n1 and lose what only n2,n3 have"
       let whole = try await ledger.run("split-brain", "n1", "n2,n3")
-      #expect(whole.exit == 4 && whole.says("$before.agreed | not"), "\(whole)")
+      #expect(whole.exit == 4 && whole.says("the cluster is not split"), "\(whole)")
 
       let leader = try ledger.leader()
       let rivals = ["n1", "n2", "n3"].filter { $0 != leader }

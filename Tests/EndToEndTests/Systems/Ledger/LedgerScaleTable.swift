@@ -83,11 +83,11 @@ extension LedgerTable {
       ]),
     Procedure(
       runbook: "ledger/split-brain", command: anew, prepare: [.standIn("two-leaders n1 n2 n3")],
-      rollback: .shown(by: "the version resumes the old cluster with --single"),
+      rollback: .rehearsed("copy"),
       faults: [
         ProcedureFault(
-          what: "the version resumes the old cluster with --single", more: ["--set", "rto=5s"], exit: 5,
-          says: ["FAILED alone"])
+          what: "the version resumes the old cluster with --single", more: ["--set", "rto=5s"], exit: 7,
+          says: ["FAILED alone", "does not roll back across start"], unchanged: false)
       ]),
   ]
 
@@ -180,7 +180,7 @@ extension LedgerTable {
   static let recovery: [Procedure] = [
     Procedure(
       runbook: "ledger/split-brain", command: anew, prepare: [.standIn("two-leaders n2 n3")],
-      rollback: .rehearsed("back"),
+      rollback: .rehearsed("single"),
       faults: [
         ProcedureFault(
           what: "the confirmation phrase is missing",

@@ -100,7 +100,7 @@ enum StemeDBEdgeTable {
   static let bootstrap: [Procedure] = [
     Procedure(
       runbook: "stemedb/bootstrap", command: ["bootstrap", "n1", "n2", "n3", "--set", "stall=3s"],
-      rollback: .rehearsed("third_data"),
+      rollback: .rehearsed("configure"),
       faults: [
         ProcedureFault(
           what: "the disk is too full for the copy of the data",
@@ -108,8 +108,8 @@ enum StemeDBEdgeTable {
             .run("mount -t tmpfs -o nr_inodes=2 tmpfs /var/backups", on: "n1", cure: "umount /var/backups")
           ], exit: 5, says: ["FAILED copy"]),
         ProcedureFault(
-          what: "the data is not copied", trouble: [.standIn("copy-rate 0")], exit: 5,
-          says: ["FAILED complete", "stuck: "]),
+          what: "the data is not copied", trouble: [.standIn("copy-rate 0")], exit: 7,
+          says: ["FAILED complete", "stuck: ", "does not roll back across start"], unchanged: false),
         ProcedureFault(
           what: "a client writes all the time, so the counts may differ by one",
           trouble: [.standIn("writes 2")], exit: 0, says: ["every verification passed"], unchanged: false),

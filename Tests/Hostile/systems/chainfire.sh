@@ -1,0 +1,58 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+# The servers are stand-ins: see lab/standins/README.md.
+export STANDIN_SPEED=20 BELAY_VAR_settle=0
+service=chainfire last_act=leave.aside
+
+client() { on "$1" "timeout 5 chainfire-client --endpoint http://127.0.0.1:2379 ${*:2}"; }
+leader() { local node && for node in $(running); do ! client "$node" status | grep -qx "leader: ${node#n}" || echo "$node"; done; }
+follower() { running | grep -vx "$(leader)" | tail -n 1; }
+member_count() { local node && for node in $(running); do ! client "$node" status | grep -q '^leader: [0-9]' || echo "$node"; done | wc -l; }
+write_data() { client "$(leader)" put orders 1000 && sleep 1; }
+# The client cannot read a key.
+data_is_whole() { prints 1000 on "$(leader)" 'jq -r .kv.orders /var/lib/chainfire/raft.json'; }
+takes_writes() { local node && node=$(leader) && [ -n "$node" ] && client "$node" put probe 1; }
+hold_back() { local node && for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+let_go() { fault "$1" accept-all; }
+break_questions() { on "$1" "sed -i 's/^.cluster.$/[ cluster ]/' /etc/centra-cloud/chainfire.toml"; }
+lose_quorum() { on n2 'systemctl stop chainfire' && on n3 'systemctl stop chainfire'; }
+recover_all() { words=(split-brain n1 --set 'losers=n2,n3' --confirm 'discard what only n2,n3 have written and keep n1'); }
+restart_all() { one_by_one; }
+
+case_late_rollback_of_a_split_brain() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  recover_all
+  belay 0 "${words[@]}" --yes
+  belay 4 rollback last --yes --confirm 'roll back across start'
+  prints n1 leader
+}
+
+case_rollback_of_a_promotion_with_a_member_down() {
+  start 1
+  belay 0 add-node n4 --set way=learner-only --yes
+  belay 0 promote n4 --yes
+  on "$(running | grep -vx -e n4 -e "$(leader)" | sed -n 1p)" 'systemctl stop chainfire'
+  on "$(running | grep -vx -e n4 -e "$(leader)" | sed -n 1p)" 'systemctl stop chainfire'
+  belay 4,6 rollback last --yes
+  never_says 'undo   promote'
+}
+
+case_member_that_is_a_spare_without_a_quorum() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n1 'systemctl stop chainfire' && on n2 'systemctl stop chainfire'
+  belay 4 unbootstrap n4 --yes
+  says 'lists it as a member'
+}
+
+case_member_without_data_or_with_a_damaged_log() {
+  start 0
+  on n2 'standin fault corrupt minor'
+  eventually 30 on n2 'journalctl -u chainfire | grep -q corrupted'
+  belay 4 status
+  says 'corrupted log entry'
+  on n1 'systemctl stop chainfire && rm /var/lib/chainfire/*'
+  belay 4 restart-node n1 --yes
+  prints '' on n1 'ls /var/lib/chainfire'
+}

@@ -1,0 +1,42 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+# The servers are stand-ins: see lab/standins/README.md. PD runs on n1.
+export STANDIN_SPEED=20
+service=flaredb last_act=leave.aside
+# Its diagnosis warns of each check that failed.
+incomplete=4,10
+
+client() { on "$1" "timeout 10 flaredb-client --endpoint http://$(address "$1"):2479 ${*:2}"; }
+leader() { running | sed -n 1p; }
+follower() { members | tail -n 1; }
+stores() { on n1 "curl -q -fsS $(address n1):2379/pd/api/v1/stores"; }
+member_count() { stores | jq '[.stores[] | select(.state == "Up")] | length'; }
+# The stand-in moves regions, but no keys.
+copies() { stores | jq '[.stores[] | select(.state == "Up") | .region_count] | add'; }
+write_data() { written=$(copies); }
+data_is_whole() { prints "$written" copies; }
+takes_writes() { client "$(leader)" put probe 1; }
+hold_back() { on n1 "standin fault pending $1 5"; }
+let_go() { on n1 'standin heal pending'; }
+break_questions() { on "$1" 'echo proxy = 127.0.0.1:1 > /root/.curlrc'; }
+# FlareDB has no runbook that starts a cluster anew.
+recover_all() { words=(restart-node n2); }
+restart_all() { one_by_one; }
+
+# Without PD, belay cannot tell which stores are members.
+case_no_quorum() {
+  start 1
+  on n1 'systemctl stop placement-driver'
+  belay 4 status
+  never_says ': healthy'
+  belay 4,10 diagnose lab
+  belay 4 restart-node n1 --yes
+  belay 4 add-node n4 --yes
+}
+
+# At its real speed, PD lists the store as Up for 20 more seconds.
+case_store_hangs() {
+  STANDIN_SPEED=1 start 0
+  fault n2 pause-service
+  belay 4 status
+  never_says ': healthy'
+}

@@ -1,0 +1,36 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+# The servers are stand-ins: see lab/standins/README.md. They take no writes, so the length of the log stands for the data.
+export STANDIN_SPEED=20 BELAY_VAR_settle=0s
+service=ledger last_act=remove_living.aside restart=backup
+
+rpc() { on "$1" "timeout 5 grpcurl -plaintext 127.0.0.1:50051 ledger.v1.$2"; }
+serving() { local node && for node in $(running); do ! rpc "$node" HealthService/Check 2>/dev/null | grep -q '"SERVING"' || echo "$node"; done; }
+leader() {
+  local node
+  for node in $(serving); do
+    [ "$(rpc "$node" AdminService/GetClusterInfo | jq -r .leaderId)" != "$(rpc "$node" AdminService/GetNodeInfo | jq -r .nodeId)" ] || echo "$node"
+  done
+}
+follower() { running | grep -vx "$(leader)" | tail -n 1; }
+member_count() { serving | wc -l; }
+index() { on "$1" 'curl -fsS 127.0.0.1:9090/metrics' | awk '/^[a-z_]*raft_commit_index/ { print int($2) }'; }
+write_data() { written=$(index "$(leader)"); }
+data_is_whole() { [ "$(index "$(leader)")" -ge "$written" ]; }
+takes_writes() { [ -n "$(leader)" ]; }
+hold_back() { local node && for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+let_go() { fault "$1" accept-all; }
+break_questions() { sed -i -E "/^ +$1: /s|vars: [{][}]|vars: {schema: /missing}|" "$BELAY_INVENTORY"; }
+lose_quorum() { on n2 'systemctl stop ledger' && on n3 'systemctl stop ledger'; }
+recover_all() { words=(split-brain n1 'n2,n3' --approve sure --confirm 'start anew from n1 and lose what only n2,n3 have'); }
+restart_all() { one_by_one; }
+
+case_old_member_cannot_come_back() {
+  start 1
+  local node
+  node=$(follower)
+  killed_after 'wait *remove_living.settled' replace-node "$node" --with n4 --yes --set settle=15s
+  fault "$node" stop-host
+  belay 6 rollback last --yes
+  says 'remove_living.leave must succeed first'
+  eventually 30 prints 3 member_count
+}

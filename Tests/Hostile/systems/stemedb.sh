@@ -1,0 +1,44 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # situations.sh and lab.sh share their variables with this file
+# The servers are stand-ins: see lab/standins/README.md.
+export STANDIN_SPEED=20 BELAY_VAR_room=100MB BELAY_VAR_rtt_limit=500
+# Its diagnosis also warns if this machine is busy.
+incomplete=4,10
+service=stemedb-api last_act=others restart=backup
+
+# The last spare of this lab balances the load.
+start() { lab 3 $(($1 + 1)) && spares=(n4 n5 n6); }
+
+ask() { on "$1" "curl -fsS -m 5 -H 'Content-Type: application/json' http://$(address "$1"):${*:2}"; }
+leader() { running | sed -n 1p; }
+follower() { members | tail -n 1; }
+member_count() { ask "$(leader)" 18181/cluster/members | jq '[.members[] | select(.status == "UP")] | length'; }
+write() { ask "$(leader)" "18180/v1/assert -d '{\"concept_path\": \"$1\", \"predicate\": \"count\", \"value\": 1000}'"; }
+write_data() { write orders && sleep 1; }
+data_is_whole() { ask "$(leader)" "18180/v1/query -d '{\"concept_path\": \"orders\", \"lens\": \"recency\"}'" | grep -q 1000; }
+takes_writes() { ask "$(leader)" 18181/cluster/health | jq -e .quorum && write probe; }
+hold_back() { local node && for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+let_go() { fault "$1" accept-all; }
+break_questions() { sed -i -E "/^ +$1: /s|vars: [{]|vars: {\"gateway_port\":1,|" "$BELAY_INVENTORY"; }
+lose_quorum() { hold_back n1 && hold_back n2 && hold_back n3; }
+# StemeDB has no runbook that starts a cluster anew.
+recover_all() { words=(restore n1 --set backup=/none.tar --confirm 'lose what n1 has written since the backup'); }
+restart_all() { one_by_one; }
+
+case_late_rollback_of_a_restore() {
+  lab 1 1
+  belay 0 backup n1 --yes
+  belay 0 restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup'
+  write_data
+  belay 4 rollback last --yes
+  says 'may be lost'
+  data_is_whole
+}
+
+case_late_rollback_of_a_bootstrap() {
+  lab 1 3
+  belay 0 bootstrap n1 n2 n3 --yes
+  on n1 'standin fault placement shares'
+  sleep 3
+  belay 4,6 rollback last --yes --confirm 'roll back across start'
+  prints 3 eval 'running | wc -l'
+}
