@@ -30,8 +30,8 @@ before_run: |
   check_start() {
     [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
   }
-  is_damaged() {              # since its last start
-    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" --lines 200 --no-pager -o cat 2>/dev/null |
+  is_damaged() {              # [OPTIONS of journalctl]: since its last start
+    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" "$@" --no-pager -o cat 2>/dev/null |
       grep -qi 'corrupted log entry'
   }
 
@@ -43,7 +43,7 @@ observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
     status:
-      run: status ${here.client_url} && if is_damaged; then echo damaged; fi
+      run: status ${here.client_url} && if is_damaged --lines 200; then echo damaged; fi
       parse: { lines: '^(?<line>.*\S.*)$' }
     list:
       run: client ${here.client_url} member-list
