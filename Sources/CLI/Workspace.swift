@@ -72,7 +72,8 @@ struct Workspace: Sendable {
     }
     let why =
       observation?.membership == nil
-      ? Observation.reasonForNoMembership(observation) : "the cluster has no leader"
+      ? Observation.reasonForNoMembership(observation)
+      : (["the cluster has no leader"] + (observation?.disagreements ?? [])).joined(separator: "; ")
     throw Stop(.refused, "refused, nothing was changed: \(why)", help: "`belay status` shows each member")
   }
 

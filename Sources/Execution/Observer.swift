@@ -15,6 +15,7 @@ package struct Observer: Sendable {
   private let identify: Query
   private let clock: any RunClock
   private var changes = MembershipChanges()
+  private var doubted: Set<NodeName> = []
   /// Decides whether a rollback has restored the cluster.
   let comparison: RestorationJudge
   let liveness: LivenessProbe
@@ -42,6 +43,14 @@ package struct Observer: Sendable {
     return observer
   }
 
+  /// For undos: a new node that has begun a cluster of its own must not keep belay from stopping it. If the others
+  /// agree only without these nodes, their answers count as unknown.
+  package func doubting(_ nodes: Set<NodeName>) -> Observer {
+    var observer = self
+    observer.doubted = nodes
+    return observer
+  }
+
   /// Asks the inventory's members, then any other members that they list: a node that just joined is still a spare in
   /// the inventory. If none of them lists members, it asks all other nodes.
   package func observe() async -> Observation {
@@ -58,6 +67,14 @@ package struct Observer: Sendable {
       reports[index].isSpare = true
     }
     var observation = agree(reports.sorted { $0.node < $1.node }, voting: system.voting)
+    if observation.membership == nil, !doubted.isEmpty {
+      var rest = observation.reports
+      for index in rest.indices where doubted.contains(rest[index].node) && rest[index].view != nil {
+        (rest[index].answer, rest[index].down) = (.noView("it contradicts the other members"), nil)
+      }
+      let agreed = agree(rest, voting: system.voting)
+      if agreed.membership != nil { observation = agreed }
+    }
     if system.observe.port != nil, !observation.unchecked.isEmpty {
       observation = agree(
         await liveness.settling(observation).sorted { $0.node < $1.node }, voting: system.voting)

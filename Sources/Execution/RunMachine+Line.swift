@@ -25,6 +25,15 @@ extension RunMachine {
     firstFinalAct ?? (hasEndedWell && plan.danger != nil ? plan.steps.last(where: isDoneAct) : nil)
   }
 
+  /// A member that this run has removed for good, and that the cluster still counts as healthy, as during a drain.
+  package func leavingMember(of now: Membership?) -> NodeName? {
+    let removals = plan.steps.filter { $0.isFinal == true && $0.effect?.kind == .remove && isDoneAct($0) }
+    return removals.compactMap(\.effect?.node).first { node in
+      let member = now?.member(of: node)
+      return member?.health == .healthy && member?.id == plan.before?.membership?.member(of: node)?.id
+    }
+  }
+
   /// The irreversible acts that may have run.
   package var irreversible: [(task: TaskKey, because: String)] {
     plan.irreversibleActs.compactMap { step, because in
@@ -35,9 +44,10 @@ extension RunMachine {
     }
   }
 
-  /// Irreversible acts that failed, and may have changed something.
+  /// Irreversible or final acts that failed, and may have changed something.
   var failedIrreversibly: [TaskKey] {
-    plan.irreversibleActs.flatMap(\.step.taskKeys).filter { failure(of: $0) != nil && mayBeUndone($0) }
+    plan.steps.filter { $0.isIrreversible || $0.isFinal == true }.flatMap(\.taskKeys)
+      .filter { failure(of: $0) != nil && mayBeUndone($0) }
   }
 
   /// Whether a resume would repeat this act after a failure, although it can be neither undone nor repeated safely.

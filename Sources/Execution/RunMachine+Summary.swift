@@ -20,12 +20,13 @@ extension RunMachine {
     switch exit {
     case .interrupted where isOnlyWaiting:
       let nodes = Set(deferredWork.compactMap(\.node?.rawValue)).sorted().joined(separator: ", ")
+      let isOutOfReach = deferredWork.contains { $0.why.contains("cannot be reached") }
       return RunSummary(
-        happened: "\(actCount) done, and \(waiting.count) waiting until belay can reach \(nodes)"
+        happened: "\(actCount) done, and \(waiting.count) waiting "
+          + (isOutOfReach ? "until belay can reach \(nodes)" : "on \(nodes)")
           + (stopReason.map { ": \($0)" } ?? ""),
         todo: deferredWork.map(\.text) + inventoryTodo,
-        next: "belay resume \(run), when \(nodes) can be reached"
-      )
+        next: "belay resume \(run)" + (isOutOfReach ? ", when \(nodes) can be reached" : ""))
     case .interrupted where stopReason != nil:
       return RunSummary(
         happened: "stopped, completed acts are kept: \(reason)", undone: backwards,

@@ -1,4 +1,4 @@
-import Model
+package import Model
 import Planning
 
 extension RunMachine {
@@ -52,9 +52,18 @@ extension RunMachine {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
       guard let later = self.step(other.step) else { return false }
-      return step.undoWaits(on: node, for: later, on: sentTo[other])
+      return step.undoWaits(on: node, for: later, on: sentTo[other], in: lastMembership)
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
+  }
+
+  /// The new members that a rollback of an unfinished run takes out again.
+  package var unprovenMembers: Set<NodeName> {
+    guard !hasEndedWell, firstFinalAct == nil else { return [] }
+    let joins = plan.steps.filter {
+      $0.effect?.kind.addsAMember == true && $0.taskKeys.contains(where: mayBeUndone)
+    }
+    return Set(joins.compactMap(\.effect?.node))
   }
 
   /// The operator has undone the act by hand (`--settle STEP=undone`).

@@ -67,15 +67,14 @@ extension Runner {
       let start = world.clock.now
       let observation = if let fresh { fresh } else { await observer.observe() }
       let unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
-      let isUnseen = isJudged && observation.membership == nil && machine.expectation.needsMembers
-      if unmet.isEmpty && !isUnseen || deadline.isOver || isStopping {
+      let doubts = isJudged ? machine.expectation.doubts(in: observation) : []
+      if unmet.isEmpty && doubts.isEmpty || deadline.isOver || isStopping {
         remember(observation, from: start)
         record(.observed(purpose: "at the end", observation: observation))
         if !unmet.isEmpty { interrupt("every step has passed, but \(unmet.joined(separator: ", and "))") }
-        if isUnseen, !isStopping {
-          pause(
-            "every step has passed, but belay could not check the result: \(observation.reasonForNoMembership)"
-          )
+        // These may have another cause than the run, so they are no reason to undo it.
+        if !doubts.isEmpty, !isStopping {
+          pause("every step has passed, but \(doubts.joined(separator: "; "))")
         }
         return
       }
@@ -95,6 +94,10 @@ extension Runner {
     await syncJournal()
     let eventsBefore = eventCount
     var checker = checker
+    // A new member may be the cause, and the rollback takes it out.
+    if !machine.changes.joined.isEmpty, plan.before?.membership?.outages.isEmpty == true {
+      checker.outageLimit = world.comparing
+    }
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }
     while attempt.outcome != .done, !isStopping,

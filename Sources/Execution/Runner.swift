@@ -90,7 +90,10 @@ package actor Runner {
   var unobserved: ActContext { ActContext(scope, time: world.clock.now) }
 
   /// Its list of expected members includes the changes of this run.
-  var observer: Observer? { world.observer?.expecting(machine.changes) }
+  var observer: Observer? {
+    world.observer?.expecting(machine.changes).doubting(
+      machine.phase == .forward ? [] : machine.unprovenMembers)
+  }
 
   /// Returns the exit code. Throws if the journal could not be written.
   package func run() async throws -> ExitCode {

@@ -13,6 +13,8 @@ package struct StepChecker: Sendable {
   package var clock: any RunClock = SystemClock()
   /// Called after each attempt of a step that polls.
   var tried: @Sendable (Attempt) -> Void = { _ in }
+  /// How long a step polls while the cluster has an outage; nil if that is no reason to stop.
+  var outageLimit: Duration?
 
   package struct Attempt: Sendable {
     package var outcome: TaskOutcome
@@ -47,6 +49,7 @@ package struct StepChecker: Sendable {
     let wanted = step.poll?.steady ?? 1
     var inARow = 0
     var detector = step.poll?.progress.map { StallDetector(limit: .seconds($0.stalledSeconds)) }
+    var outage: AwakeDeadline?
     while true {
       let start = deadline.now
       var attempt = await attempt(step, task, in: scope)
@@ -65,6 +68,16 @@ package struct StepChecker: Sendable {
               "it passed \(inARow) \(inARow == 1 ? "time" : "times") in a row; `steady:` needs \(wanted)")
         }
         return attempt
+      }
+      if let outageLimit, let problem = attempt.observation?.membership?.outages.first {
+        outage = outage ?? AwakeDeadline(outageLimit, clock: clock)
+        if outage?.isOver == true {
+          attempt.outcome = .failed(
+            reason: "belay does not wait longer, because clients cannot work: \(problem)")
+          return attempt
+        }
+      } else {
+        outage = nil
       }
       // A check that holds and is only repeated for `steady:` has nothing left to do.
       if let why = detector?.stall(left: attempt.left, at: deadline.now), attempt.outcome != .done {

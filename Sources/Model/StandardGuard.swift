@@ -7,6 +7,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
   case hasSuccessor = "has_successor"
   case oneAtATime = "one_at_a_time"
   case connected
+  case restConnected = "rest_connected"
 
   package func declared(at place: SourceLocation) -> SystemGuard {
     func rule(on effects: [Effect.Kind], _ require: String, because: String, evidence: String) -> SystemGuard
@@ -41,12 +42,15 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(.closed == null) or any(.healthy and .closed == null and .arbitrator != true))"#,
         because: "${target} is the last member that takes writes",
         evidence: others + #" | map("\(.name) is \(.closed // .health)") | join(", ")"#)
-    case .connected:
+    case .connected, .restConnected:
+      let stays =
+        self == .connected ? "" : #" and ($effect == "transfer-leadership" or .name != $target.name)"#
       let cuts =
-        #"[$cluster.members[] | select(.healthy) as $one | $cluster.members[] | select(.healthy and .answered and (.id | IN($one.unseen[]?))) | "\($one.name) does not reach \(.name)"]"#
+        #"[$cluster.members[] | select(.healthy\#(stays))] as $all | [$all[] as $one | $all[] | select(.answered and (.id | IN($one.unseen[]?))) | "\($one.name) does not reach \(.name)"]"#
       return rule(
-        on: [.stop, .remove, .wipe, .join], cuts + " == []",
-        because: "members that run do not reach each other. Repair the network first",
+        on: self == .connected
+          ? [.stop, .remove, .wipe, .join] : [.stop, .remove, .wipe, .transferLeadership],
+        cuts + " == []", because: "members that run do not reach each other. Repair the network first",
         evidence: cuts + #" | join(", ")"#)
     case .hasSuccessor:
       return rule(

@@ -23,8 +23,17 @@ extension Plan {
       }
       let givesUp =
         afterRemoval.contains(step.id) || step.effect?.kind == .wipe || danger != nil || step.danger != nil
-      if step.isActiveAct, chosen[step.id] ?? (step.isIrreversible && givesUp) { steps[index].isFinal = true }
+      let isFinal = chosen[step.id] ?? (step.isIrreversible && givesUp || removesADeadMember(step))
+      if step.isActiveAct, isFinal { steps[index].isFinal = true }
     }
+  }
+
+  /// Its undo could only bring back a member that does not serve, and would cost the member that took its place.
+  private func removesADeadMember(_ step: PlannedStep) -> Bool {
+    guard let effect = step.effect, effect.kind == .remove, step.undo.effect?.kind.addsAMember == true,
+      let member = before?.membership?.member(of: effect.node)
+    else { return false }
+    return member.health != .healthy
   }
 
   /// The first final act.

@@ -55,9 +55,16 @@ extension PlannedStep {
   /// Whether this undo waits for the undo of a later act on the same node. A member that still runs needs its files.
   /// A start or stop with a check keeps its place in the order, so that a second rollback can go on from there.
   /// And while a removed member cannot come back, the node that took its place stays. Every undo waits for that of a
-  /// final act.
-  package func undoWaits(on node: NodeName?, for step: PlannedStep, on other: NodeName?) -> Bool {
+  /// final act. A new member that is still listed needs all that was prepared for it, also on the other nodes.
+  package func undoWaits(
+    on node: NodeName?, for step: PlannedStep, on other: NodeName?, in membership: Membership?
+  ) -> Bool {
     if step.isFinal == true { return true }
+    if undo.effect == nil, effect == nil, node != .controller, let new = step.effect, new.kind.addsAMember,
+      let member = membership?.member(of: new.node), member.health != .unhealthy
+    {
+      return true
+    }
     let later = step.undo.effect
     if let later, later.kind.addsAMember, let effect, effect.node != later.node {
       return undo.effect?.endsTheMember == true || effect.kind == .start

@@ -117,6 +117,39 @@ import Transport
     #expect(bench.acts() == ["start"])
   }
 
+  @Test("guarantee 6: a new node that has begun a cluster of its own is taken out again")
+  func splitOff() async throws {
+    let bench = try Bench(Self.join + "check: { verify: x, expect: $cluster.agreed }", spare: NodeName("n4"))
+    let transport = bench.transport { request in
+      guard request.isAct, request.command.contains("join") else { return .none }
+      let isUndo = request.command.contains("undo-join")
+      try? bench.show(members: ["n1", "n2", "n3", "n4"].prefix(isUndo ? 3 : 4).map { ($0, $0) })
+      let view = Bench.view(of: NodeName("n4")).replacing("\"k\"", with: "\"another\"")
+      try? replaceFile(
+        "\(bench.machines[NodeName("n4")]?.home ?? "")/view.json", with: Array(view.utf8), mode: 0o644)
+      return .none
+    }
+    #expect(try await bench.start(transport) == .rolledBack)
+    #expect(bench.acts() == ["prepare", "join", "undo-join", "undo-prepare"])
+  }
+
+  @Test("guarantee 6: while a new member cannot be taken out, the other nodes stay prepared for it")
+  func stillNeeded() async throws {
+    let join =
+      "join: { act: x, at: n1, run: echo join >> acts, effect: { join: n4 }, rollback: { run: 'false', effect: { remove: n4 } } }\n"
+    let bench = try Bench(
+      Self.act("prepare") + join + "check: { verify: x, expect: 'false' }", spare: NodeName("n4"))
+    let transport = bench.transport { request in
+      if request.isAct, request.command.contains("echo join") {
+        try? bench.show(members: ["n1", "n2", "n3", "n4"].map { ($0, $0) })
+      }
+      return .none
+    }
+    _ = try await bench.start(transport)
+    #expect(bench.acts() == ["prepare", "join"])
+    #expect(try bench.replay().machine.stillToUndo.count == 2)
+  }
+
   @Test("a run whose removal the members contradict does not succeed")
   func stillAMember() async throws {
     let bench = try Bench(Self.act("leave", ", effect: { remove: n3 }"))

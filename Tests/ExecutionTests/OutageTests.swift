@@ -1,3 +1,4 @@
+import Execution
 import Model
 import Planning
 import Platform
@@ -36,6 +37,53 @@ import Testing
     let cluster = clusterValue(try #require(try await plan(views).before))
     #expect(cluster["healthy"] == .bool(outage == nil))
     #expect(cluster["problems"] == .array(outage.map { [.string($0)] } ?? []))
+  }
+
+  @Test("guarantee 4: a run does not succeed if clients could work before it, and cannot now")
+  func newOutage() async throws {
+    let bench = try Bench(
+      "restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }")
+    let transport = bench.transport { request in
+      if request.isAct { try? Self.block(on: bench) }
+      return .none
+    }
+    #expect(try await bench.start(transport) == .interrupted)
+    #expect(try bench.replay().machine.stopReason == "every step has passed, but n2: it blocks all writes")
+    try bench.show(on: NodeName("n2"))
+    #expect(try await bench.resume(transport) == .done)
+  }
+
+  @Test("guarantee 4: a run does not succeed if a member that it has restarted has failed")
+  func failedMember() async throws {
+    for (node, exit) in [("n2", ExitCode.interrupted), ("n3", .done)] {
+      let bench = try Bench(
+        "restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }")
+      let transport = bench.transport { request in
+        if request.isAct { try? bench.show(on: NodeName(node), unhealthy: [NodeName(node)]) }
+        return .none
+      }
+      #expect(try await bench.start(transport) == exit)
+    }
+  }
+
+  @Test func aRunDoesNotWaitForANewMemberDuringAnOutage() async throws {
+    let join =
+      "join: { act: x, at: n1, run: 'true', effect: { join: n4 }, rollback: { run: 'true', effect: { remove: n4 } } }"
+    let bench = try Bench(
+      join + "\nwait: { verify: x, expect: $cluster.healthy, within: 1m, every: 100ms }",
+      spare: NodeName("n4"))
+    let transport = bench.transport { request in
+      if request.isAct { try? Self.block(on: bench) }
+      return .none
+    }
+    _ = try await bench.start(transport)
+    #expect(try bench.replay().machine.firstFailure?.contains("does not wait longer") == true)
+  }
+
+  private static func block(on bench: Bench) throws {
+    let text = Bench.view(of: NodeName("n2")).dropLast() + #","own":{"trouble":"it blocks all writes"}}"#
+    try replaceFile(
+      "\(bench.machines[NodeName("n2")]?.home ?? "")/view.json", with: Array(text.utf8), mode: 0o644)
   }
 
   @Test func theLastWriterStays() async throws {

@@ -61,7 +61,9 @@ extension Command {
 extension Workspace {
   /// Plans the rollback from the cluster's state and the files that the run wrote.
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
-    let observation = await observer?.expecting(replay.machine.changes).observeSettled()
+    let observation = await observer?.expecting(replay.machine.changes).doubting(
+      replay.machine.unprovenMembers
+    ).observeSettled()
     try observation?.refuseIfUnreachable()
     let later = try RunStore().runs(after: replay)
     try later.refuseNodesThatJoinedAgain(since: replay.machine, now: observation?.membership)

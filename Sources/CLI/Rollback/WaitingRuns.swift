@@ -21,6 +21,9 @@ extension Plan {
       if machine.isBetweenTurns, let next = machine.openTurns.first {
         paused.append("run \(run) has paused before \(next.node); it goes on with: \(resume)")
       }
+      if let node = machine.leavingMember(of: before?.membership), takesOut(anotherThan: node) {
+        refuse("\(node) is still leaving the cluster, so the guards cannot count on it: first \(resume)")
+      }
       for pending in machine.isOnlyWaiting || machine.linePause != nil ? machine.pendingWork : []
       where pending.node != machine.linePause?.joining || machine.linePause == nil {
         if machine.isOnlyWaiting {
@@ -32,6 +35,12 @@ extension Plan {
       }
     }
     warnings = deferred + paused + warnings
+  }
+
+  private func takesOut(anotherThan node: NodeName) -> Bool {
+    steps.filter { !$0.isSkipped }.compactMap(\.effect).contains {
+      $0.node != node && [.stop, .restart, .remove, .wipe].contains($0.kind)
+    }
   }
 }
 

@@ -145,7 +145,9 @@ package struct RollbackPlan: Sendable {
     }
     if let first = undos.first(where: { other in
       other.obstacle != nil && other.task.step != step.id
-        && plan.step(other.task.step).map { step.undoWaits(on: undo.node, for: $0, on: other.node) } == true
+        && plan.step(other.task.step).map {
+          step.undoWaits(on: undo.node, for: $0, on: other.node, in: observation?.membership)
+        } == true
     }) {
       undo.block("the undo of \(first.task.step) must succeed first")
     }

@@ -11,9 +11,11 @@ package struct Expectation: Sendable {
     self.effects = effects
   }
 
-  /// Whether only the members can show that the run has done its work.
-  package var needsMembers: Bool {
-    before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
+  /// What keeps the run from ending well, although the members contradict none of its effects.
+  package func doubts(in now: Observation) -> [String] {
+    if let membership = now.membership { return outages(in: membership) }
+    let needsMembers = before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
+    return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 
   /// The effects that the members contradict. With one of them, the run has not done its work.
@@ -30,12 +32,36 @@ package struct Expectation: Sendable {
     }
   }
 
+  /// Why clients cannot work now, although they could before. A run that leaves a member stopped was judged for that.
+  private func outages(in now: Membership) -> [String] {
+    let last = Dictionary(effects.map { ($0.node, $0.kind) }) { $1 }.values
+    guard let before, !last.isEmpty, !last.contains(.stop), !last.contains(.wipe)
+    else { return [] }
+    let hasLostItsLeader =
+      before.leader != nil && now.leader == nil && now.members.allSatisfy { $0.health != .unknown }
+    // The failure of another member is only a task for the operator: the run has not caused it, and clients go on.
+    let needed = failed(in: now).filter { member in
+      member.health == .unhealthy
+        && (member.record["leads"] == true || effects.contains { $0.node == member.node })
+    }
+    return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(\.failure)
+      + (before.outages.isEmpty ? now.outages : [])
+  }
+
   /// Members that were healthy, and are not now, although the run has not stopped them.
-  package func failures(in now: Membership) -> [String] {
+  package func failures(in now: Membership) -> [String] { failed(in: now).map(\.failure) }
+
+  private func failed(in now: Membership) -> [Member] {
     now.members.filter { member in
       let last = effects.last { $0.node == member.node && $0.kind != .transferLeadership }?.kind
       return member.health != .healthy && ![.stop, .wipe, .remove].contains(last)
         && before?.members.contains { $0.id == member.id && $0.health == .healthy } == true
-    }.map { "\($0.label) was healthy, and is \($0.health.rawValue) now" + ($0.why.map { ": \($0)" } ?? "") }
+    }
+  }
+}
+
+extension Member {
+  fileprivate var failure: String {
+    "\(label) was healthy, and is \(health.rawValue) now" + (why.map { ": \($0)" } ?? "")
   }
 }
