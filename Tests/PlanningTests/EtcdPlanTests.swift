@@ -99,7 +99,8 @@ import Testing
     #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
-        "join.reach", "join.vacant", "join.paths.data_dir", "join.seeds", "join.configure", "join.join",
+        "join.reach", "join.vacant", "join.quota", "join.paths.data_dir", "join.seeds", "join.configure",
+        "join.join",
         "join.start",
         "join.caught_up",
         "join.promote", "join.healthy", "living.paths.data_dir", "living.data", "living.heir",
@@ -114,9 +115,10 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.reach", "trial.empty", "trial.start", "dead.paths.data_dir", "dead.heir", "dead.remove",
+        "trial.reach", "trial.empty", "trial.quota", "trial.start", "dead.paths.data_dir", "dead.heir",
+        "dead.remove",
         "dead.quiet",
-        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.paths.data_dir",
+        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.quota", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",
       ])

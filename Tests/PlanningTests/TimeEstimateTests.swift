@@ -28,8 +28,10 @@ import Testing
     #expect(even.runs == 3 && even.seconds == 9)
     #expect(
       even.unknown
-        == ["reach", "vacant", "paths.data_dir", "seeds", "configure", "caught_up", "promote", "healthy"].map
-      { StepID($0) })
+        == [
+          "reach", "vacant", "quota", "paths.data_dir", "seeds", "configure", "caught_up", "promote",
+          "healthy",
+        ].map { StepID($0) })
     #expect(even.text.hasPrefix("about 9 s, judging by 3 earlier runs; never measured: reach, "))
   }
 

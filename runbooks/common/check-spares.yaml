@@ -3,9 +3,28 @@ summary: Check that a recovery leaves out no member that the inventory still cal
 inputs:
   left: { type: nodes, help: the nodes that go on }
   lost: { type: nodes, default: none, help: the nodes that are lost }
-  trust_list: { type: bool, default: false, help: whether a node's list of members also has the dead ones }
 
 steps:
+  disks:                                    # an empty mount point looks like lost data
+    diagnose: Check whether a data disk is not mounted
+    at: ["${left}", "${lost}", spares]
+    max_failures: 100%
+    run: |
+      data=$(realpath -m -- ${here.data_dir})/
+      { findmnt --fstab --list --noheadings --output TARGET; systemctl list-unit-files --plain --no-legend --type mount --state enabled |
+        while read -r unit _; do systemctl show -P Where -- "$unit"; done; } | while read -r place; do
+          case $data in "$place"/*) ;; *) case $place in "$data"*) ;; *) continue ;; esac ;; esac
+          [ -z "$place" ] || mountpoint -q -- "$place" || echo "$place"
+        done
+    out: { missing: . }
+
+  mounted:
+    diagnose: Every data disk is mounted
+    expect: '[$steps.disks.nodes[]? | select(.missing != "")] == []'
+    otherwise: |
+      [$steps.disks.nodes[] | select(.missing != "") | "\(.missing) is not mounted on \(.node)"] | join("; ")
+      + ". It may hold the newest data: mount it. If that disk is lost, take it out of /etc/fstab"
+
   spares:                                   # `is_member` of system.yaml prints yes or no
     diagnose: Check whether a spare has the data of a member
     at: spares
@@ -32,8 +51,7 @@ steps:
   known:
     diagnose: No spare is left unchecked
     expect: |
-      $inputs.trust_list and ($cluster.nodes | any(.listed))
-      or [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node] - [$inputs.left[].name, $inputs.lost[]?.name] == []
+      [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node] - [$inputs.left[].name, $inputs.lost[]?.name] == []
     otherwise: |
       [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node] - [$inputs.left[].name, $inputs.lost[]?.name]
       | "belay could not check whether \(join(", ")) is a member by now. Name it as lost. If it has never joined, take it out of the inventory"

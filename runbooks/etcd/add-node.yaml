@@ -24,6 +24,12 @@ steps:
       systemctl show -p EnvironmentFiles etcd | grep -qF -- =${node.env_file}" " ||
         fail "the unit etcd does not read" ${node.env_file}": correct env_file in the inventory"
 
+  quota:
+    diagnose: It has room for as much data as the members
+    at: ${node}
+    each: { peer: healthy }
+    run: check_quota ${peer.client_url}
+
   paths: { use: etcd/check-data-dir, needs: [] }
 
   seeds:
@@ -35,7 +41,7 @@ steps:
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, vacant, paths, seeds]
+    needs: [reach, quota, paths, seeds]
     at: ${node}
     file:                                   # other settings, such as those for TLS, stay as they are
       path: ${node.env_file}

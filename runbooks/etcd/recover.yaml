@@ -1,7 +1,7 @@
 runbook: etcd/recover
 summary: Rebuild an etcd cluster from one member, after its quorum is permanently lost.
 verb: recover
-danger: start anew from ${keep} and lose what only ${lost} have
+danger: start anew from ${keep} and lose its last writes and what only ${lost} have
 lost: lost                                  # they cannot take part in the lock
 inputs:
   keep: { type: node, help: the member with the newest data }
@@ -10,7 +10,7 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
-  spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}", trust_list: "true" } }
+  spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}" } }
 
   lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
     diagnose: ${keep} cannot write, and has its data

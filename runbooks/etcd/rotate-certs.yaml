@@ -17,8 +17,8 @@ steps:
   used:
     diagnose: etcd uses ${path}.crt
     at: members
-    run: grep -v '^#' ${here.env_file} | grep -F -- ${path}.crt
-    out: { for_peers: contains("PEER") }
+    run: all=$(settings) && printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- ${path}.crt
+    out: { for_peers: 'test("(?i)peer") or (test("(?i)(etcd_|--)cert.file") | not)' }   # in a YAML file, the line does not tell
 
   purposes:                                 # a follower only answers its leader, so a restart does not show this
     diagnose: Each certificate serves for both ends of a connection between members

@@ -1,5 +1,6 @@
 system: etcd
 summary: etcd 3.4 and later, with etcdctl on every node and systemd to start it.
+standard_guards: [rest_connected]   # followers need only the leader, so a missing firewall rule shows only under the next one
 
 node:                       # defaults for every node; the inventory can override them
   member_name: ${name}      # the name that a new member gets in etcd
@@ -20,13 +21,21 @@ before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   [ -n "$ETCDCTL_CACERT" ] || unset ETCDCTL_CACERT    # etcdctl warns of empty ones
   [ -n "$ETCDCTL_CERT" ] || unset ETCDCTL_CERT ETCDCTL_KEY
-  metrics() {
-    set -- --silent --show-error --fail --max-time 3 ${here.client_url}/metrics
+  metrics() {                 # [URL]
+    [ $# = 1 ] || set -- ${here.client_url}
+    set -- --silent --show-error --fail --noproxy '*' --max-time 3 "$1/metrics"
     [ -z "$ETCDCTL_CACERT" ] || set -- --cacert "$ETCDCTL_CACERT" "$@"
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
   fail() { echo "$*" >&2; exit 1; }
+  reaches() {                 # prints the IDs of the members that this one has a connection to, or can connect to
+    if all=$(metrics 2>/dev/null); then printf '%s\n' "$all" | sed -n 's/^etcd_network_active_peers{.*Remote="\([0-9a-f]*\)".*} [1-9].*/\1/p'; return; fi
+    type nc >/dev/null || fail "belay needs curl or nc there, to check the connections between the members"
+    all=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list) || exit
+    printf '%s\n' "$all" | sed -nE 's|^([0-9a-f]+), .*, [a-z]+://([^,]+):([0-9]+)[^ ]* [^ ]*, [a-z]+$|\1 \2 \3|p' | tr -d '[]' |
+      { while read -r id host port; do nc -z -w 2 "$host" "$port" >/dev/null 2>&1 && echo "$id" & done; wait; }
+  }
   contents() { for file; do [ ! -e "$file" ] || cat -- "$file" || return; done; }
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
@@ -48,8 +57,20 @@ before_run: |
     echo no
   }
   one_manifest() {            # DIRECTORY: the kubelet reads every file in it, with any extension
-    twins=$(grep -lE -e '^ *- +--(initial-cluster|listen-peer-urls)=' "$1"/* 2>/dev/null | grep -vxF "$1/etcd.yaml") || return 0
-    fail "the kubelet can also start etcd from" $twins". Move that out of $1"
+    for file in "$1"/*; do
+      [ -f "$file" ] && [ "$file" != "$1/etcd.yaml" ] || continue
+      text=$(cat -- "$file") || exit
+      case $text in *--initial-cluster=* | *--listen-peer-urls=*) fail "the kubelet can also start etcd from $file. Move that out of $1" ;; esac
+    done
+  }
+  check_quota() {             # URL of a member. One member that exceeds its quota blocks the writes on all of them
+    all=$(settings) && theirs=$(metrics "$1") || exit
+    own=$(printf '%s\n' "$all" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
+    wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
+    [ -n "$wanted" ] || fail "$1 does not tell its quota"
+    [ "$${own:-0}" != 0 ] || own=2147483648
+    [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
+      fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
   }
   check_start() {
     forced=$(forces_new "$@") || exit
@@ -64,8 +85,10 @@ observe:
   ask:                      # these run on every member, in parallel
     facts:                  # the member's own state, the leader and the cluster's alarms
       run: |
-        etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields || exit
-        echo '"ForceNew" :' "$(forces_new || echo unknown)"
+        s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
+        printf '%s\n"ForceNew" : %s\n' "$s" "$(forces_new || echo unknown)"
+        case $s in *'"IsLearner" : true'*) exit 0 ;; esac
+        ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
       run: |
@@ -78,7 +101,8 @@ observe:
       run: |
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
         case $s in *', false, true, '*) exit 0 ;; esac
-        etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint health
+        said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint health 2>&1) ||
+          case $said in *'Active Alarm'*) ;; *) fail "$said" ;; esac     # it looks for alarms only after a good answer
   view: |                   # a learner answers for itself but may not list the members
     # `facts` has decimal IDs, and other commands of etcdctl use hexadecimal ones. Arithmetic is exact for 32 bits at a time.
     def hex:
@@ -89,7 +113,7 @@ observe:
     .facts as $facts | ($facts.Leader | hex) as $leader
     | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, learner: (.learner == "true")}] else null end) as $members
     | ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", ")) as $alarms
-    | (if $facts.Leader == "0" then "it has no leader" elif $alarms != "" then "an alarm blocks writes: \($alarms)" else null end) as $down
+    | (if $facts.Leader == "0" then "it has no leader" elif $alarms | contains("CORRUPT") then "an alarm blocks writes: \($alarms)" else null end) as $down
     | {
         cluster: $facts.ClusterID,
         self: ($facts.MemberID | hex),
@@ -99,7 +123,9 @@ observe:
         down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: $alarms, force_new: ($facts.ForceNew | IN(null, "false") | not)}
+        own: {version: $facts.Version, alarms: $alarms, trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
+              unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end),
+              force_new: ($facts.ForceNew | IN(null, "false") | not)}
       }
   lists_dead: true          # only `member remove` takes a member from the list
   service: etcd
@@ -112,6 +138,11 @@ guards:
     on: [stop, restart]     # a member that is down does not tell: each runbook that starts one calls check_start
     require: $target.member.force_new != true
     because: its next start would remove all other members, or belay cannot read its settings. Delete ETCD_FORCE_NEW_CLUSTER from them
+  alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota
+    on: [add-learner, add-voter, promote, remove]
+    require: $effect == "remove" and $target.member.learner == true or ($cluster.members | all((.alarms // "") == ""))
+    because: an alarm blocks writes. Fix its cause, and run `etcdctl alarm disarm`
+    evidence: '[$cluster.members[].alarms | values] | max // ""'
   all_connected:
     on: [add-learner, add-voter]
     require: $cluster.voters | all(.health != "unhealthy")

@@ -21,6 +21,12 @@ steps:
       check_start
       [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
 
+  quota:
+    diagnose: It has room for as much data as the members
+    at: ${node}
+    each: { peer: healthy }
+    run: check_quota ${peer.client_url}
+
   start:                                    # in an environment file, the last line for a variable wins
     act: Start etcd on ${node} for a trial, and stop it again
     at: ${node}

@@ -24,7 +24,7 @@ hold_back() { for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-f
 let_go() { fault "$1" accept-all; }
 break_questions() { sed -i 's|/client.key|/missing.key|' "$BELAY_INVENTORY"; }
 lose_quorum() { on n2 'systemctl stop etcd' && on n3 'systemctl stop etcd'; }
-recover_all() { words=(recover n1 'n2,n3' --confirm 'start anew from n1 and lose what only n2,n3 have'); }
+recover_all() { words=(recover n1 'n2,n3' --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'); }
 
 case_rollback_stops_at_the_line() {
   start 1
@@ -180,7 +180,7 @@ case_late_rollback_of_a_recovery() {
   write_data
   for node in n2 n3; do on $node 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'; done
   eventually 30 eval '! takes_writes'
-  belay 0 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  belay 0 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
   etcd n1 put after recovery
   belay 4 rollback last --yes --confirm 'roll back across start'
   prints recovery etcd n1 get after --print-value-only
@@ -192,7 +192,7 @@ case_recover_with_a_member_that_is_a_spare() {
   for node in n2 n3 n4; do on $node 'systemctl stop etcd'; done
   for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
   eventually 30 eval '! takes_writes'
-  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
   says 'n4 has the data of a member'
 }
 
@@ -211,7 +211,7 @@ case_recover_while_unreachable_spares_are_members() {
   for node in n2 n3; do belay 0 remove-node $node --yes; done
   for node in n4 n5; do fault n1 drop-from $node && on $node 'systemctl stop ssh'; done
   eventually 30 eval '! etcd n1 put probe 1'
-  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose what only n2,n3 have'
+  belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
   says 'n4, n5'
 }
 
@@ -293,4 +293,45 @@ case_certificate_only_for_servers() {
   done
   belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
   says 'serverAuth and clientAuth'
+}
+
+case_recover_while_a_data_disk_is_not_mounted() {
+  start 0
+  fault n3 stop-host
+  on n2 'systemctl stop etcd && mv /var/lib/etcd /srv/disk && mkdir /var/lib/etcd && echo /srv/disk /var/lib/etcd none bind,nofail >> /etc/fstab'
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says '/var/lib/etcd is not mounted on n2'
+}
+
+case_spare_with_a_smaller_quota() {
+  start 1
+  on n4 'echo ETCD_QUOTA_BACKEND_BYTES=1 >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'Set ETCD_QUOTA_BACKEND_BYTES=2147483648'
+  # If a learner raises the alarm all the same, the rollback takes it out.
+  # shellcheck disable=SC2016 # belay expands it
+  sed -i 's/run: check_quota.*/run: "true"/; s/^  promote:/  fill: { verify: x, at: leader, run: "etcdctl --endpoints=${leader.client_url} put a b; false", within: 5s }\n&/' runbooks/etcd/add-node.yaml
+  belay 6 add-node n4 --yes
+  says NOSPACE
+  prints 3 eval 'any member list | wc -l'
+  any alarm disarm
+  takes_writes
+}
+
+case_followers_do_not_reach_each_other() {
+  start 0
+  local old one other
+  old=$(leader) one=$(follower) other=$(running | grep -vx -e "$old" -e "$one")
+  fault "$one" drop-from "$other"
+  fault "$other" drop-from "$one"
+  eventually 30 eval "! $program status"
+  belay 4 move-leader --yes
+  says "$one does not reach $other"
+  for node in n1 n2 n3; do on $node 'ln -s /bin/false /usr/local/bin/curl'; done
+  belay 4 move-leader --yes
+  says "$one does not reach $other"
+  never_says "$old does not reach"
+  prints "$old" leader
 }

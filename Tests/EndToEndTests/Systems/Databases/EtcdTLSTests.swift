@@ -101,7 +101,7 @@ extension EndToEndTests.Databases {
         try await Task.sleep(for: .seconds(2))
         for name in ["n2", "n3"] { try await lab.fault(name, "stop-host") }
         try await Task.sleep(for: .seconds(2))
-        let phrase = "start anew from n1 and lose what only n2,n3 have"
+        let phrase = "start anew from n1 and lose its last writes and what only n2,n3 have"
         let recover = ["recover", "n1", "n2,n3", "--yes", "--confirm", phrase]
         // Afterwards n1 does not answer, as after a reboot.
         try await belay.fail(recover, "alone:at")
