@@ -20,6 +20,21 @@ steps:
     expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // 0) == 0 or .server_id != $id)'
     otherwise: '"Scheduled events could run twice: \($inputs.node.name) has the server_id of a member that runs them. Give it its own"'
 
+  donor:                                    # only a backup tool copies while the donor goes on
+    diagnose: Copying the data does not block the only member that takes writes
+    at: ${node}
+    run: |
+      method=$(setting 'wsrep[_-]sst[_-]method') && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      printf 'method=%s\ndonors=%s\n' "$method" "$donors"
+    parse: keys
+    expect: |
+      [$before.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
+      | (.method | contains("backup")) or ($writers | length) != 1 or ($all | length) == 1
+      or .donors != "" and (.donors | split(",") | all(IN("", $writers[0].id, $writers[0].node_name) | not))
+    otherwise: |
+      "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="
+      + ([$before.members[] | select(.healthy and .closed != null) | .node_name] | join(","))
+
   reach:
     diagnose: It reaches every healthy member
     needs: []
@@ -55,7 +70,7 @@ steps:
 
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
-    needs: [own_id, reach, vacant, fits]
+    needs: [donor, reach, vacant, fits]
     steps:
       one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
 

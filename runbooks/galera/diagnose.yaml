@@ -52,6 +52,11 @@ findings:
     means: wsrep_cluster_address in the configuration of ${it.name} names no other member, so it cannot join after a restart
     evidence: '"it names \($it.peers | join(", "))"'
     mend: belay run galera/write-addresses ${it.name}
+  events_stopped:
+    when: |
+      $cluster.members | length > 0 and all(.events != null or .arbitrator)
+      and ([.[].events // 0] | add) < ([.[].all_events // 0] | max)
+    means: some scheduled events run on no member. Enable each on one member with ALTER EVENT … ENABLE
   local_tables:
     when: '[$cluster.members[] | select(.local_tables // [] | length > 0)]'
     means: ${it.name} has tables of other engines than InnoDB, which Galera does not replicate

@@ -60,9 +60,15 @@ steps:
   check_data:
     diagnose: Read which cluster their data is from
     at: ${nodes}
-    run: check_data_dir && cat -- ${here.data_dir}/grastate.dat
+    run: |
+      check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
+      [ ! -e ${here.data_dir}/gvwstate.dat ] || sed -n '/^view_id:/p' ${here.data_dir}/gvwstate.dat
     parse: keys
-    out: { cluster: .uuid, was_last: '.safe_to_bootstrap == "1"' }
+    out:
+      cluster: .uuid
+      was_last: .safe_to_bootstrap == "1"
+      # How its cluster ended: with this node as the last one, or in a crash. Null if it left a cluster that went on.
+      ending: if .safe_to_bootstrap == "1" then $here.name elif .seqno == "-1" then .view_id // $here.name else null end
 
   one_history:                              # after a forced start of an older node, equal positions hold different changes
     diagnose: At most one of them was the last member to stop
@@ -139,12 +145,14 @@ steps:
     rollback: none
     because: they must not start with their old data
 
+  # Nodes that did not end together may have different histories, because somebody forced a start in between.
   # A node that is lost or not named may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
   renew:
     act: Give the cluster a new identifier, so that every other node needs a full copy
     when: |
       ($inputs.lost // [] | length > 0) or ($steps.check_peers.nodes | any(.has_others))
       or ($steps.check_data.nodes | any(.was_last and .node != $steps.first.name))
+      or ([$steps.check_data.nodes[].ending | values] | unique | length > 1)
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value
     run: |

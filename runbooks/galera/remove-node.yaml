@@ -37,3 +37,7 @@ steps:
     within: 1m
     every: 1s
     steady: 3
+    out:
+      todo: |
+        if ([$cluster.members[].events // 0] | add // 0) >= ([$cluster.members[].all_events // 0] | max // 0) then ""
+        else "Some scheduled events run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end

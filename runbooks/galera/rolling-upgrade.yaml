@@ -20,3 +20,5 @@ rolling:
     upgrade:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
+  after:
+    events: { use: galera/check-events }

@@ -2,7 +2,7 @@ system: galera
 summary: MariaDB 10.11 with Galera 4, with systemd to start it. root can run `mariadb` on a node without typing a password.
 quorum: weighted
 leader: none
-standard_guards: [one_at_a_time, keep_a_writer]
+standard_guards: [one_at_a_time, keep_a_writer, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   port: 3306
@@ -24,7 +24,11 @@ before_run: |
     [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
-  is_member() { if [ -e ${here.data_dir}/grastate.dat ] && systemctl is-enabled --quiet ${here.service}; then echo yes; else echo no; fi; }
+  is_member() {               # remove-node leaves the data, and disables the unit
+    systemctl is-enabled --quiet ${here.service} || { echo no; return; }
+    check_data_dir
+    if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
+  }
   connects() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2"; }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
@@ -37,9 +41,20 @@ before_run: |
       if connects "$host" ${here.group_port}; then fail "Galera runs on $host again, so there would be two clusters. See belay status"; fi
     done
   }
+  unsaved() {                 # the variables that SET GLOBAL has changed, and that the next start sets to another value
+    options=$(my_print_defaults --mysqld) && rows=$(mariadb -NBe "set session wsrep_on = off; select variable_name, global_value, default_value
+      from information_schema.system_variables where global_value_origin = 'SQL' and variable_name <> 'wsrep_provider_options'") || return
+    printf '%s\n' "$options" "$rows" | tr 'A-Z-' 'a-z_' | awk -F '\t' '
+      function plain(text) {
+        if (text ~ /^[0-9]+[kmg]$/) return sprintf("%.0f", text * 1024 ^ index("kmg", substr(text, length(text))))
+        return text ~ /^(on|true)$/ ? 1 : text ~ /^(off|false)$/ ? 0 : text ~ /^[0-9]+[.][0-9]+$/ ? text + 0 : text
+      }
+      sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; saved[name] = substr($0, length(name) + 2); next }
+      NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
+  }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep|slaves)_';
-      show global variables where variable_name rlike '^(wsrep_(on|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id)$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id)$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -58,12 +73,19 @@ observe:
         printf '%s\n' "$answer"
         hosts=$(peers) || exit
         echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
+        # Galera relays between two members that cannot connect, until the third one stops.
+        links=$(ss -Htn state established "( sport = :"${here.group_port}" or dport = :"${here.group_port}" )" 2>/dev/null)
+        echo UNSEEN=$(for host in $(printf '%s\n' "$answer" | sed -n '/^WSREP_INCOMING_ADDRESSES=/ { s/^[^=]*=//; s/:[0-9]*//g; s/,/ /gp; }'); do
+          case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;; *) connects "$host" ${here.group_port} 2>/dev/null || echo "$host" & ;; esac
+        done; wait)
         # Without wsrep_on, this session may read in every state of the node.
         tables=$(mariadb -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
         mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
+        changed=$(unsaved) || exit
+        echo UNSAVED=$changed
         # Flow control comes and goes under load. It is an outage only if nothing is committed meanwhile.
         case $answer in *WSREP_FLOW_CONTROL_ACTIVE=true*)
           # belay: allow fixed-sleep because it measures the progress in one second
@@ -88,10 +110,12 @@ observe:
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members" else null end),
+          node_name: .WSREP_NODE_NAME, unseen: (.UNSEEN // "" | split(" ")),
           events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
+          unsaved: (.UNSAVED // "" | split(" ")),
           peers: (.PEERS | split(" ") | unique),
           replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
@@ -142,6 +166,17 @@ guards:                       # `stop` includes `restart`
       or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
     because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
     evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
+  saved_role:
+    on: stop
+    require: $target.member.unsaved // [] | all(IN("read_only", "tx_read_only", "event_scheduler") | not)
+    because: a restart of ${target} would undo a SET GLOBAL that decides who writes there. Write the value into its configuration
+    evidence: '$target.member.unsaved // [] | join(", ")'
+  saved_settings:
+    on: stop
+    severity: warning
+    require: $target.member.unsaved // [] | length == 0
+    because: a restart of ${target} undoes what was changed with SET GLOBAL
+    evidence: '$target.member.unsaved // [] | join(", ")'
   local_tables:               # any start may need a full copy, which replaces these rows
     on: [join, remove, stop]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))

@@ -298,3 +298,49 @@ case_settings_that_a_start_or_a_copy_changes() {
   belay 4 status
   says 'no member takes writes'
 }
+
+case_settings_that_are_not_saved() {
+  start 0
+  as_root n3 'set global read_only = on, global max_connections = 77, global max_allowed_packet = 33554432'
+  belay 4 restart-node n3 --yes
+  says 'would undo a SET GLOBAL'
+  on n3 "printf '[mysqld]\nread-only\nmax_allowed_packet = 32M\n' >> $config"
+  belay 0 restart-node n3 --yes
+  says 'SET GLOBAL (max_connections)'
+  prints 1 sql n3 'select @@read_only'
+}
+
+case_recover_after_a_forced_start() {
+  start 0
+  on n1 'systemctl stop mariadb'
+  sql n2 'insert into writes values (-1)'
+  for node in n2 n3; do on $node 'systemctl kill -s STOP mariadb'; done
+  crash n2 && crash n3
+  on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  for number in {1..100}; do echo "insert into writes values ($number);"; done | on n1 'mariadb lab'
+  on n1 'systemctl stop mariadb'
+  recover_all
+  belay 0 "${words[@]}" --yes
+  is_whole 3
+  prints 0 sql n2 'select count(*) from writes where number < 0'
+}
+
+case_copy_from_the_only_writer() {
+  start 1
+  for node in n2 n3; do as_root $node 'set global read_only = on'; done
+  belay 4 add-node n4 --yes
+  says 'could block the only member'
+  on n4 "printf '[mysqld]\nwsrep_sst_donor = $(grep -o 'wsrep_sst_donor=[a-z0-9,]*' <<<"$said" | tail -n 1 | cut -d = -f 2)\n' >> $config"
+  belay 0 add-node n4 --yes
+  prints 4 member_count
+}
+
+case_member_that_relays() {
+  start 0
+  fault n2 drop-from n3
+  fault n3 drop-from n2
+  eventually 60 eval "$program status | grep 'n2 does not reach n3'"
+  belay 4 remove-node n1 --yes
+  says 'n2 does not reach n3'
+  eventually 30 takes_writes
+}
