@@ -88,6 +88,12 @@ steps:
     within: ${patience}
     every: 2s
 
+  reached:                                  # a replica only connects to the leader, so a firewall would show only after a failover
+    verify: The members could follow it
+    at: healthy
+    run: rest --max-time 4 ${node.api}/patroni >/dev/null && can_follow ${node.address} ${node.port} ${node.member_name}
+    within: 15s
+
   healthy:
     verify: It is a healthy member, and stays one
     expect: $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))

@@ -16,7 +16,7 @@ steps:
           [$cluster.members[] | select(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
             and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)]
           | min_by([.tags.replicatefrom != null, -.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
-        | {name, id, api_url}
+        | {name, id, api_url, host, port}
     expect: |
       [$cluster.members[] | select(.leads)][0] as $old | $old != null and ($old.name != $inputs.node.name
         or ($cluster.members | any(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
@@ -32,6 +32,12 @@ steps:
           else "is \($old.position - .position) bytes behind, more than maximum_lag_on_failover" end)] | join("; ")) end
     within: 15s                             # a replica that has just started becomes synchronous a moment later
     every: 1s
+
+  paths:
+    diagnose: The other members could follow it
+    at: healthy
+    # belay: allow text-may-run because the values are a name and an address from the observation
+    run: '[ ${leader.name} != ${node.name} ] || can_follow ${steps.heir.next.host} ${steps.heir.next.port} ${steps.heir.next.id}'
 
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
     act: Move leadership away from ${node}

@@ -33,14 +33,19 @@ before_run: |
   sql() { runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@"; }
   # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops or reloads.
   make_synchronous() {        # MEMBER, on the leader
-    names=$(sql -c 'show synchronous_standby_names') || exit
-    [ -z "$names" ] || return 0
-    trap 'sql -c "alter system reset synchronous_standby_names" -c "select pg_reload_conf()" >/dev/null' EXIT; trap 'exit 1' HUP INT TERM
-    echo "alter system set synchronous_standby_names = :'name'; select pg_reload_conf()" | sql -v ON_ERROR_STOP=1 -v name="\"$1\"" >/dev/null || exit
+    # `back` takes the values out of the file again. They stay in effect until the next reload.
+    back=$(sql -c "select coalesce((select format('alter system set %s = %L;', name, setting) from pg_file_settings where name = own.name
+      and sourcefile like '%/postgresql.auto.conf' order by seqno desc limit 1), 'alter system reset ' || name || ';') from pg_settings own
+      where (name, setting) in (('synchronous_standby_names', ''), ('synchronous_commit', 'local'), ('synchronous_commit', 'off'))") || exit
+    [ -n "$back" ] || return 0
+    trap 'echo "$back select pg_reload_conf()" | sql >/dev/null' EXIT; trap 'exit 1' HUP INT TERM
+    { case $back in *_names*) echo "alter system set synchronous_standby_names = :'name';" ;; esac
+      case $back in *_commit*) echo "alter system set synchronous_commit = on;" ;; esac
+      echo 'select pg_reload_conf()'; } | sql -v ON_ERROR_STOP=1 -v name="\"$1\"" >/dev/null || exit
     for _ in $(seq 25); do
-      # After a checkpoint, every session obeys the setting. It must not stay in the file.
-      [ "$(sql -c "select count(*) from pg_stat_replication where sync_state = 'sync'")" != 1 ] ||
-        { sql -c checkpoint -c 'alter system reset synchronous_standby_names' && trap 'sql -c "select pg_reload_conf()" >/dev/null 2>&1' EXIT; return; }
+      # After a checkpoint, every session obeys the settings.
+      [ "$(sql -c "select count(*) > 0 from pg_stat_replication where sync_state in ('sync', 'quorum')")" != t ] ||
+        { echo "checkpoint; $back" | sql -v ON_ERROR_STOP=1 && trap 'sql -c "select pg_reload_conf()" >/dev/null 2>&1' EXIT; return; }
       sleep 0.2
     done
     fail "the next leader does not receive the newest writes from this leader, and they would be lost. Repair it, or choose another one with --to"
@@ -55,6 +60,13 @@ before_run: |
     done
     fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
   }
+  can_follow() {              # HOST PORT MEMBER. All members have the same passwords, but each has its own pg_hba.conf
+    [ "$3" != ${here.member_name} ] && ! grep -q '^[^#]*replicatefrom' ${here.config_file} || return 0
+    user=$(echo "select coalesce((select substring(conninfo from 'user=(\S+)') from pg_stat_wal_receiver),
+      (select min(usename) from pg_stat_replication where application_name = :'name'), 'postgres')" | sql -v ON_ERROR_STOP=1 -v name="$3") || exit
+    said=$(LC_ALL=C PGCONNECT_TIMEOUT=4 psql -XAtw -h "$1" -p "$2" -U "$user" -d replication=true -c IDENTIFY_SYSTEM 2>&1) ||
+      case $said in *password* | *certificate* | *authentication*) ;; *) fail "it could not follow $3: $said" ;; esac
+  }
   setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
   check_data_dir() {          # for a node on which PostgreSQL does not run
     configured=$(setting ' +data_dir') || exit
@@ -62,7 +74,10 @@ before_run: |
     [ "$(realpath -m -- "$configured")" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "Patroni keeps the data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
-  is_member() { if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi; }
+  is_member() {
+    [ ! -e ${here.config_file} ] || check_data_dir
+    if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi
+  }
   etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does
     section=$(sed -nE 's/#.*//; /^etcd3?:/,/^[a-z]/p' ${here.config_file}) || return
     value() { printf '%s\n' "$section" | sed -nE "s/^ +$1: *[\"']?([^\"' ]+).*/\\1/p"; }
@@ -102,8 +117,14 @@ observe:
           union all select 'read_only=' || current_setting('default_transaction_read_only')
           union all select 'receiver=' || coalesce((select status from pg_stat_wal_receiver), 'none')
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
-            and not exists (select from pg_stat_replication where sync_state in ('sync', 'quorum')))
+            and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
+              < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
+          union all select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method), ',' order by line_number), ''))
+            from pg_hba_file_rules where database <> '{replication}'
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
+          union all select 'local_commits=' || coalesce(string_agg(coalesce(rolname, datname, 'all roles'), ', '), '') from pg_db_role_setting
+            left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
+            where array_to_string(setconfig, ' ') ~* 'synchronous_commit=(local|off|false|no|0)'
           union all select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots
             where slot_type = 'logical' and not temporary
           union all select 'unlogged=' || coalesce(string_agg(datname, ', '), '') from pg_database d where not pg_is_in_recovery() and exists (
@@ -164,13 +185,15 @@ observe:
           can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
+          access: $postgres.access,
+          local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
           started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
-        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url}]
+        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url, host, port}]
       } end
   identify: $member.name == $node.member_name
   compare: '{paused, slots, synchronous_mode, patroni, postgresql}'
@@ -243,6 +266,17 @@ guards:                       # `stop` includes `restart`
     require: $target.member | .leads != true or (.unlogged // "") == ""
     because: replicas do not have the rows of UNLOGGED tables, so these tables would be empty on the next leader. Change them with ALTER TABLE … SET LOGGED
     evidence: '"databases with such tables: \($target.member.unlogged // "")"'
+  same_access:
+    on: transfer-leadership
+    require: |
+      $target.member as $old | $old.leads != true or ($cluster.members | all(.access == null or .barred != null or .access == ($old.access // .access)))
+    because: a replica has other rules for clients in pg_hba.conf than ${target}. As the leader, it may refuse them
+    evidence: '[$cluster.members[] | select(.access != null and .access != $target.member.access) | .name] | join(", ")'
+  local_commits:
+    on: transfer-leadership
+    require: $target.member | .leads != true or (.local_commits // "") == ""
+    because: these roles or databases never wait for a replica (synchronous_commit). Their last writes are lost if the connection breaks during the switchover. Stop their clients first
+    evidence: $target.member.local_commits // ""
   logical_slots:
     on: transfer-leadership
     require: |

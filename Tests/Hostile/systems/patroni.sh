@@ -360,3 +360,53 @@ case_last_replica_that_can_be_synchronous() {
   belay 4 remove-node "${others[1]}" --yes
   says 'cannot be synchronous'
 }
+
+case_commits_that_do_not_wait() {
+  start 0
+  local old new
+  old=$(leader) new=$(follower)
+  sql "$old" 'create role batch; alter role batch set synchronous_commit = off'
+  belay 4 move-leader --yes
+  says batch
+  sql "$old" 'drop role batch'
+  sql "$old" 'alter system set synchronous_commit = local' && sql "$old" 'select pg_reload_conf()'
+  on "$old" "runuser -u postgres -- sh -c 'for _ in \$(seq 200); do psql -XAtc \"select setting from pg_settings where name = (\$0)\"; sleep 0.1; done' \
+    \"'synchronous_commit'\" > /tmp/seen 2>&1 &"
+  belay 0 move-leader --to "$new" --yes
+  on "$old" 'grep -x on /tmp/seen'
+  prints local sql "$old" 'show synchronous_commit'
+  prints '' sql "$old" 'show synchronous_standby_names'
+}
+
+case_lowered_limit() {
+  start 0
+  configure '{"postgresql": {"parameters": {"max_connections": 30}}}'
+  eventually 30 prints 3 eval 'listed .pending_restart | wc -l'
+  belay 4 rolling-restart --set only=pending --yes
+  says 'A lower max_connections'
+  on "$(leader)" "curl -fsS http://$(address "$(leader)"):8008/restart -d '{}'"
+  eventually 60 "$program" status
+  sql "$(leader)" checkpoint
+  for node in $(followers); do sql "$node" checkpoint; done
+  belay 0 rolling-restart --set only=pending --yes
+  for node in $(members); do prints 30 sql "$node" 'show max_connections'; done
+}
+
+case_next_leader_with_another_pg_hba() {
+  start 0
+  local old new file
+  old=$(leader) new=$(follower) file=$(sql "$new" 'show hba_file')
+  on "$new" "sed -i '/^host.* replication /d' $file" && sql "$new" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$new" --yes
+  says 'no pg_hba.conf entry for replication'
+  on "$old" "echo host shop app 192.0.2.0/24 scram-sha-256 >> $file"
+  belay 4 move-leader --to "$(followers | tail -n 1)" --yes
+  says 'other rules for clients'
+  prints "$old" leader
+}
+
+case_too_few_synchronous_replicas() {
+  start 0
+  configure "{\"postgresql\": {\"parameters\": {\"synchronous_standby_names\": \"FIRST 2 ($(follower), barman)\"}}}"
+  eventually 40 eval "$program status | grep 'writes wait for a synchronous replica'"
+}
