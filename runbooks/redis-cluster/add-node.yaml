@@ -45,10 +45,7 @@ steps:
     diagnose: Its maxmemory is enough for the data
     when: $inputs.role == "replica"
     at: ${node}
-    run: |
-      limit=$(setting ${node.config_file} maxmemory) || exit
-      echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
-        printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+    run: memory_limit
     expect: |
       tonumber as $limit | $limit == 0
       or ([$before.members[] | select(.id == $steps.shard.id)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))

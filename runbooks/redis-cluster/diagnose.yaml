@@ -40,4 +40,4 @@ findings:
   no_persistence:
     when: '[$steps.saved.nodes[] | select(.ok and (.persistent | not))]'
     means: ${it.node} saves nothing. If it restarts as a master, its replicas delete their data too
-    mend: redis-cli config set appendonly yes
+    mend: redis-cli config set appendonly yes && redis-cli config rewrite

@@ -2,7 +2,7 @@ system: redis-cluster
 summary: Redis Cluster 7.0 and later, or Valkey, with one server on each node and systemd to start it.
 quorum: external              # only the masters vote: see `groups`
 leader: none                  # each shard has its own master: see `leads`
-standard_guards: [not_the_leader]
+standard_guards: [not_the_leader, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   product: redis              # in the names of programs, units and directories
@@ -46,11 +46,42 @@ before_run: |                 # the password stays on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  unsaved() (                 # INFO: the users and settings that a restart would drop
+    file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
+    users=$(redis acl list 2>/dev/null) || users=    # belay's user may lack this right
+    set -f
+    printf '%s\n' "$users" | while read -r _ user rules; do
+      [ "$${user:-default}" != default ] || continue
+      line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
+      for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
+      for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      [ -n "$line" ] || echo "user=$user"
+    done
+    [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
+    now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
+    [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
+    [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
+  )
+  memory_limit() {            # after the next start, in bytes
+    limit=$(setting ${here.config_file} maxmemory) || exit
+    echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
+      printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+  }
+  is_paused() {               # a script waits during CLIENT PAUSE, even if it writes nothing
+    secret=$(password) || exit
+    client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
+    [ $? = 124 ]
+  }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
-    words() { printf '%s\n' "$1" | awk '{ for (i = 3; i <= NF; i++) if ($i ~ /^(on$|nopass|[#~%&+])/) print $2, $i }'; }
-    missing=$(words "$theirs" | grep -vxF -e "$(words "$users")") || return 0
+    words() { printf '%s\n' "$1" | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
+    gives='^(on$|nopass|[#~%&+(])'
+    missing=$(words "$theirs" "$gives" | grep -vxF -e "$(words "$users" "$gives")"
+      words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
+        case $theirs in *"user $user "*) echo "$user $word" ;; esac
+      done)
+    [ -n "$missing" ] || return 0
     fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
   }
   check_data_dir() {
@@ -104,9 +135,10 @@ before_run: |                 # the password stays on the node
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
     nodes=$(redis cluster nodes) || exit
     pairs=
-    for other in $(echo "$nodes" | grep -vF -e " $1@" -e ',fail ' -e ',fail,' -e handshake | cut -d ' ' -f 2 | cut -d @ -f 1); do
+    for other in $(echo "$nodes" | grep -vF -e " $1@" -e ',fail ' -e ',fail,' -e handshake -e noaddr | cut -d ' ' -f 2 | cut -d @ -f 1); do
       known=$(at "$other" cluster nodes) || exit
-      for id in $(echo "$known" | grep -F " $1@" | cut -d ' ' -f 1); do
+      # After a start with an empty disk, the old entry of the node has no address.
+      for id in $({ echo "$known" | grep -F " $1@" || echo "$known" | awk '$3 ~ /noaddr/ && NF == 8'; } | cut -d ' ' -f 1); do
         echo "$known" | awk -v id="$id" '$1 == id && NF > 8 || $3 ~ /myself/ && $4 == id { exit 1 }' || fail "$other still sees $1 as a master in use"
         pairs="$pairs $other,$id"
       done
@@ -124,11 +156,13 @@ observe:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
         redis cluster info && info=$(redis info replication persistence memory keyspace) || exit
-        echo "$info"
-        case $info in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*)
-          lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save) || exit
-          echo "$lines" | paste -d : - -
-        esac
+        printf '%s\n' "$info"
+        lost=$(unsaved "$info") || exit
+        echo unsaved:$lost
+        if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
+        lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events 2>&1) ||
+          case $info in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;; *) exit 0 ;; esac   # CONFIG may be renamed
+        printf '%s\n' "$lines" | paste -d : - -
       parse: keys
     nodes:
       run: redis cluster nodes
@@ -160,8 +194,12 @@ observe:
         own: {
           role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
           shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
-          trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master" else null end),
+          trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
+            elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | contains("fail?")) | .id],
+          as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
+            policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },
         members: [$nodes[] | {id, name, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
@@ -193,9 +231,25 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.shard != $old.shard or (.maxmemory // 0) == 0
-        or .maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory)))
+        or (.maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
+        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1)))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.shard == $target.member.shard and .maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
+  saved:
+    on: stop
+    require: $target.member | .healthy != true or (.unsaved // "") == ""
+    because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
+    evidence: $target.member.unsaved // ""
+  like_the_master:            # these settings have no effect on a replica, so nobody notices that they differ
+    on: transfer-leadership
+    require: |
+      $target.member as $old | [$cluster.members[] | select(.healthy and (.joining or .shard == $target.member.shard))] as $all | $old.leads != true or $old.as_master == null
+      or ($all | all(.as_master == null or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
+        and (.policy == null or .policy == ($old.as_master.policy // .policy)) and (.events == $old.as_master.events or $old.as_master.events == ""))))
+    because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
+    evidence: |
+      [$cluster.members[] | select(.as_master != null and (.joining or .shard == $target.member.shard)) | .name as $name | .as_master
+       | "\($name): min-replicas-to-write \(.needs), appendonly \(if .aof then "yes" else "no" end), maxmemory-policy \(.policy // "unused"), notify-keyspace-events '\(.events)'"] | join("; ")
   min_replicas:
     on: [stop, remove, wipe]
     require: |

@@ -55,10 +55,7 @@ steps:
     diagnose: Its maxmemory is enough for the data
     needs: [vacant]
     at: ${node}
-    run: |
-      limit=$(setting ${node.config_file} maxmemory) || exit
-      echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
-        printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+    run: memory_limit
     expect: |
       tonumber as $limit | $limit == 0
       or ([$before.members[] | select(.leader)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
@@ -133,7 +130,8 @@ steps:
     # belay: allow text-may-run because the values are addresses from the observation
     rollback:
       run: |
-        ! at ${node.address}:${node.port} ping >/dev/null 2>&1 || fail ${node.name} "still runs"
+        ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
+        case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
         sentinel myid >/dev/null || watcher=${steps.whole.sentinel}:${here.sentinel_port}
         forget ${node.address} all
       timeout: 10m
@@ -146,7 +144,8 @@ steps:
     idempotent: true
     rollback:
       run: |
-        ! at ${node.address}:${node.port} ping >/dev/null 2>&1 || fail ${node.name} "still runs"
+        ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
+        case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
         systemctl is-active --quiet ${here.sentinel_service} || exit 0
         replicas=$(table 'ip place flags' replicas ${here.master}) || exit
         [ -n "$(dead "$replicas" ${node.address})" ] || exit 0

@@ -69,7 +69,7 @@ findings:
     when: '[$cluster.members[] | select(.persistent == false)]'
     means: ${it.name} writes nothing to disk; a master that restarts by itself comes back empty
     evidence: '"neither appendonly nor a snapshot"'
-    mend: redis-cli config set appendonly yes
+    mend: redis-cli config set appendonly yes && redis-cli config rewrite
   memory_full:
     when: '[$steps.memory.nodes[] | select(.ok and .limit > 0 and .used * 100 >= .limit * $inputs.memory_limit)]'
     means: ${it.node} is nearly out of memory, and refuses writes or drops keys at the limit

@@ -6,6 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   left: { type: nodes, help: "all remaining nodes: r3" }
   lost: { type: nodes, help: "the nodes that are permanently lost: r1,r2" }
+  empty: { type: bool, default: false, help: whether to go on although no remaining node has a key }
 
 steps:
   gone:
@@ -66,6 +67,11 @@ steps:
       master: .role == "master"
       has_keys: keys | any(test("^db[0-9]"))
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+
+  data:                                     # a lost node that returns would copy the empty master
+    diagnose: A remaining node has data
+    expect: $inputs.empty or ($steps.copies.nodes | any(.has_keys))
+    otherwise: '"No remaining node has a key, so all data would be lost. If a lost node still has its files, start Redis there. Otherwise add --set empty=true"'
 
   newest:                                   # offsets can be compared only within one history of replication
     diagnose: One node has all data that the others have

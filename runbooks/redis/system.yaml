@@ -2,7 +2,7 @@ system: redis
 summary: Redis 6.2 and later, or Valkey, with Sentinel and systemd.
 quorum: external              # the sentinels choose the master
 leader: movable
-standard_guards: [not_the_leader, keep_a_replica, has_successor, one_at_a_time]
+standard_guards: [not_the_leader, keep_a_replica, has_successor, one_at_a_time, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   master: mymaster            # the name that Sentinel gives the master
@@ -51,11 +51,42 @@ before_run: |                 # passwords stay on the node
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+  unsaved() (                 # INFO: the users and settings that a restart would drop
+    file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
+    users=$(redis acl list 2>/dev/null) || users=    # belay's user may lack this right
+    set -f
+    printf '%s\n' "$users" | while read -r _ user rules; do
+      [ "$${user:-default}" != default ] || continue
+      line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
+      for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
+      for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      [ -n "$line" ] || echo "user=$user"
+    done
+    [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
+    now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
+    [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
+    [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
+  )
+  memory_limit() {            # after the next start, in bytes
+    limit=$(setting ${here.config_file} maxmemory) || exit
+    echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
+      printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+  }
+  is_paused() {               # a script waits during CLIENT PAUSE, even if it writes nothing
+    secret=$(password) || exit
+    client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
+    [ $? = 124 ]
+  }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
-    words() { printf '%s\n' "$1" | awk '{ for (i = 3; i <= NF; i++) if ($i ~ /^(on$|nopass|[#~%&+])/) print $2, $i }'; }
-    missing=$(words "$theirs" | grep -vxF -e "$(words "$users")") || return 0
+    words() { printf '%s\n' "$1" | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
+    gives='^(on$|nopass|[#~%&+(])'
+    missing=$(words "$theirs" "$gives" | grep -vxF -e "$(words "$users" "$gives")"
+      words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
+        case $theirs in *"user $user "*) echo "$user $word" ;; esac
+      done)
+    [ -n "$missing" ] || return 0
     fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
   }
   is_member() {
@@ -128,6 +159,11 @@ before_run: |                 # passwords stay on the node
     own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
     [ "$own" = "$other" ] || fail "masterauth differs between $self and $1, so the old master could not follow the new one"
     same_users "$self" "$1"
+    # A refusal after the failover would leave the clients waiting.
+    [ -z ${here.user} ] || for words in 'replicaof no one' 'client kill type normal' 'client unpause'; do
+      said=$(redis acl dryrun ${here.user} $words 2>/dev/null) || continue
+      [ "$said" = OK ] || fail "$said"
+    done
     known=$(table 'place flags' replicas ${here.master}) || exit
     ranks=
     for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
@@ -209,11 +245,15 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-replication)" != yes ] || fail "belay does not support Redis with TLS (tls-replication yes)"
-        redis info
+        info=$(redis info) || exit
+        printf '%s\n' "$info"
+        lost=$(unsaved "$info") || exit
+        echo unsaved:$lost
+        if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
       parse: keys
     settings:
       run: |
-        for name in save replica-priority min-replicas-to-write stop-writes-on-bgsave-error; do
+        for name in save replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -283,8 +323,13 @@ observe:
           role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
+          unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
+          as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
+            policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
+          hidden: ($info.replica_announced == "0" and $info.slave_priority != "0"),
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
-          trouble: (if $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
+          trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
+            elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
             else null end),
@@ -297,6 +342,10 @@ observe:
   compare: '{priority, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum}] | sort_by(.name) end)}'
 
 unsupported:
+  hidden_replica:
+    found: .hidden
+    means: a replica has replica-announced no. Sentinel could elect it, but does not tell belay about it. Set its replica-priority to 0
+    on: [transfer-leadership]
   no_config_command:
     found: .priority == null
     means: belay cannot read the settings of Redis. It needs the CONFIG command under this name
@@ -329,9 +378,25 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.priority == 0 or (.maxmemory // 0) == 0
-        or .maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory)))
+        or (.maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
+        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1)))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
+  saved:
+    on: stop
+    require: $target.member | .healthy != true or (.unsaved // "") == ""
+    because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
+    evidence: $target.member.unsaved // ""
+  like_the_master:            # these settings have no effect on a replica, so nobody notices that they differ
+    on: transfer-leadership
+    require: |
+      $target.member as $old | [$cluster.members[] | select(.healthy)] as $all | $old.leads != true or $old.as_master == null
+      or ($all | all(.as_master == null or .priority == 0 or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
+        and (.policy == null or .policy == ($old.as_master.policy // .policy)) and (.events == $old.as_master.events or $old.as_master.events == ""))))
+    because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
+    evidence: |
+      [$cluster.members[] | select(.as_master != null) | .name as $name | .as_master
+       | "\($name): min-replicas-to-write \(.needs), appendonly \(if .aof then "yes" else "no" end), maxmemory-policy \(.policy // "unused"), notify-keyspace-events '\(.events)'"] | join("; ")
   stays_a_replica:            # it would take writes for some seconds, until Sentinel makes it a replica and they are lost
     on: stop
     require: $target.member | .role != "slave" or .starts_as_master == false

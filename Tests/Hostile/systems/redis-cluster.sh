@@ -216,3 +216,21 @@ case_slots_without_a_master() {
   belay 4 status
   says '1001 slots have no master'
 }
+
+case_replica_that_a_master_does_not_reach() {
+  start 0
+  fault n2 drop-from n4
+  fault n4 drop-from n2
+  eventually 60 eval "$program status | grep 'n2 does not reach n4'"
+  belay 4 move-leader n1 --yes
+  prints master role n1
+}
+
+case_node_that_started_with_an_empty_disk() {
+  start 0
+  on n4 'systemctl stop redis-server && rm -rf /var/lib/redis/* && systemctl start redis-server'
+  for node in n1 n2 n3 n5 n6; do eventually 60 eval "redis $node cluster nodes | grep noaddr"; done
+  on n4 'systemctl stop redis-server'
+  belay 0 remove-node n4 --yes
+  prints 5 eval 'redis n1 cluster nodes | grep -c .'
+}

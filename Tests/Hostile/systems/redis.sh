@@ -372,3 +372,59 @@ case_replica_with_an_old_password_or_a_full_disk() {
   belay 4 status
   says 'cannot save its data'
 }
+
+case_next_master_with_other_settings() {
+  start 0
+  redis n2 config set min-replicas-to-write 3
+  belay 4 move-leader --to n2 --yes
+  says 'n2: min-replicas-to-write 3'
+  redis n2 config set min-replicas-to-write 0
+  # n2 needs far more memory for the same data.
+  redis n2 config set hash-max-listpack-entries 0
+  for node in n1 n2 n3; do redis $node config set maxmemory 8mb maxmemory-policy allkeys-lru; done
+  redis n1 "eval \"for i = 1, 8000 do for j = 1, 20 do redis.call('hset', 'h' .. i, j, j) end end\" 0"
+  eventually 20 prints 8000 redis n2 dbsize
+  belay 4 move-leader --to n2 --yes
+  says 'too little maxmemory'
+  prints n1 leader
+}
+
+case_what_no_file_has() {
+  start 0
+  redis n3 acl setuser app on nopass
+  belay 4 restart-node n3 --yes
+  says user=app
+  redis n3 config rewrite
+  belay 0 restart-node n3 --yes
+  redis n3 acl users | grep -x app
+  redis n3 acl setuser app '\>new' && redis n3 config set appendonly yes maxmemory 200mb && redis n2 config set appendonly yes
+  on n3 "printf 'appendonly no\nmaxmemory 2mb\n' >> /etc/redis/redis.conf"
+  belay 4 restart-node n3 --yes
+  says 'user=app appendonly maxmemory'
+  redis n1 acl setuser reports on nopass +@all
+  redis n2 acl setuser reports on nopass +@all -@write
+  belay 4,5 move-leader --to n2 --yes
+  says 'or their passwords or rights: reports'
+  redis n1 client pause 20000 write
+  belay 4,10 status
+}
+
+case_recover_with_an_empty_replica() {
+  start 0
+  hold_back n3
+  write_data
+  lose_quorum
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'No remaining node has a key'
+  prints slave role n3
+}
+
+case_replicas_do_not_reach_each_other() {
+  start 0
+  fault n2 drop-from n3
+  fault n3 drop-from n2
+  eventually 60 eval "$program status | grep 'n2 does not reach n3'"
+  belay 4 move-leader --to n2 --yes
+  prints n1 leader
+}
