@@ -11,6 +11,11 @@ steps:
     use: zookeeper/start-spare
     with: { node: "${node}", patience: "${patience}" }
 
+  paths:
+    use: zookeeper/check-paths
+    when: $inputs.role == "participant"
+    with: { new: "${node}" }
+
   join:
     act: Give it a vote
     when: $inputs.role == "participant"

@@ -2,7 +2,7 @@ system: zookeeper
 summary: ZooKeeper 3.5 and later, with observers, and systemd to start it.
 quorum: majority
 leader: elected
-standard_guards: [same_node, one_at_a_time]
+standard_guards: [same_node, one_at_a_time, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   server_id: 0                # the number in `myid`, different for each node: write it into the inventory
@@ -76,6 +76,13 @@ observe:
   ask:                        # these run on every member, in parallel
     state: { run: ask srvr }
     members: { run: ask conf, parse: { lines: '^(?<key>[\w.]+)=(?<value>.*)' } }
+    links:                    # the voters that it could not follow. Only the leader listens at this port, so the others refuse
+      run: |
+        ask conf 2>/dev/null | sed -nE 's/^server[.]([0-9]+)=([^:]+):([0-9]+):[0-9]+:participant.*/\1 \2 \3/p' | {
+          while read -r id host port; do
+            [ -n "$(ss -Htn state established dst "$host:$port" 2>/dev/null)" ] || [ "$id" = ${here.server_id} ] ||
+              case $(nc -vz -w 2 "$host" "$port" 2>&1) in *'timed out'* | *'No route'*) echo "$id" ;; esac &
+          done; wait; }
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
         for key in dataDir dataLogDir reconfigEnabled oraclePath dynamicConfigFile; do value=$(setting $key) || exit; echo "$key=$value"; done
@@ -101,6 +108,7 @@ observe:
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
+               unseen: (.links // "" | split("\n") | sort),
                cannot_save: ($file.can_save == "no"),
                unsaved: ($file.saved != null and ($file.reconfigEnabled // "" | ascii_downcase) == "true"
                  and ($file.saved | split(" ") | unique) != ([$members[].id] | unique)),

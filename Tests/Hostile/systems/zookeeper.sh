@@ -227,3 +227,24 @@ case_recover_from_a_member_that_missed_two_joins() {
   belay 4 "${words[@]}" --yes
   says 'n4, n5 has the data of a member'
 }
+
+case_new_node_behind_a_firewall() {
+  start 1
+  on n4 'iptables -A INPUT -p tcp -m multiport --dports 2888,3888 -j DROP'
+  belay 5 add-node n4 --yes
+  says 'election port of n4'
+  prints 3 member_count
+}
+
+case_late_rollback_with_a_broken_path() {
+  start 1
+  local one other
+  belay 0 add-node n4 --yes
+  one=$(members | grep -vx "$(leader)" | sed -n 1p) other=$(members | grep -vx "$(leader)" | sed -n 2p)
+  fault "$one" drop-from "$other"
+  belay 4 status
+  says "does not reach"
+  belay 6 rollback last --yes
+  says 'Repair the network first'
+  prints 4 member_count
+}
