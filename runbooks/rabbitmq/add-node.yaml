@@ -80,6 +80,8 @@ steps:
         Self = atom_to_binary(node(), utf8),
         Self == _1 orelse throw(["its name is ", Self, ": correct rabbit_name in the inventory"]),
         string:prefix(Directory(), filename:join(_3, "mnesia")) /= nomatch orelse throw(["its data is in ", Directory(), ": correct data_dir in the inventory"]),
+        [throw(["it has a ", atom_to_list(What), " alarm, which would block the publishers on all members"])
+          || {{resource_limit, What, Node}, _} <- rabbit_alarm:get_alarms(), Node == node()],
         case {lists:member(binary_to_atom(_2, utf8), Members()), Members(), Now()} of
           {true, _, _} -> io:put_chars(["not needed: it has joined", 10]);
           {_, [_], []} -> ok;

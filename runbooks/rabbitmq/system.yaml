@@ -88,8 +88,10 @@ before_run: |
     return 1
   }
   is_member() {               # also if its data is not where the inventory says
-    other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' /etc/rabbitmq/rabbitmq-env.conf 2>/dev/null)
-    if [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ] || [ -n "$(find $${other:-/dev/null} -maxdepth 2 -name schema.DAT 2>/dev/null)" ]; then echo yes; else echo no; fi
+    file=/etc/rabbitmq/rabbitmq-env.conf other= found=
+    [ ! -e $file ] || other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' $file) || exit
+    for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
+    if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
@@ -138,6 +140,14 @@ observe:
           #{self => node(), version => iolist_to_binary(rabbit_misc:version()), members => Members(), unseen => Members() -- [node() | nodes()], directory => Directory(),
             partitions => try rabbit_node_monitor:partitions() catch error:undef -> [] end,
             alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
+            blocked_by => [N || {{resource_limit, _, N}, _} <- rabbit_alarm:get_alarms(), N /= node()],
+            unsaved => [Key || {Key, true} <- [
+              {disk_free_limit, catch rabbit_disk_monitor:get_disk_free_limit() + 1 < case application:get_env(rabbit, disk_free_limit, 0) of
+                {mem_relative, Times} -> Times * vm_memory_monitor:get_total_memory();
+                Limit -> {ok, Bytes} = rabbit_resource_monitor_misc:parse_information_unit(case Limit of {absolute, Size} -> Size; _ -> Limit end), Bytes end},
+              {vm_memory_high_watermark, catch vm_memory_monitor:get_memory_limit() - 1 > case application:get_env(rabbit, vm_memory_high_watermark, 1) of
+                {absolute, Most} -> {ok, Allowed} = rabbit_resource_monitor_misc:parse_information_unit(Most), Allowed;
+                Share -> Share * vm_memory_monitor:get_total_memory() end}]],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
@@ -163,6 +173,8 @@ observe:
         groups: [.groups[] | select(.kind != "other")
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
+               trouble: (.blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end),
+               unsaved: (.unsaved // []),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -200,6 +212,11 @@ guards:
     because: RabbitMQ does not keep its data in `mnesia` under the `data_dir` of the inventory
     evidence: '[$cluster.members[] | select(.wrong_directory) | "\(.name) uses \(.directory)"] | join(", ")'
     overridable: false
+  saved:
+    on: stop
+    require: $target.member.unsaved // [] | length == 0
+    because: a limit of ${target} was relaxed only with rabbitmqctl. After a restart, its alarm could block the publishers on all members. Write the limit into rabbitmq.conf, and override this guard
+    evidence: '$target.member.unsaved // [] | join(", ")'
   classic_queues:
     on: stop
     require: $target.member | .healthy != true or (.classic // []) == [] or ($cluster.members | length) == 1

@@ -240,3 +240,20 @@ case_rollback_keeps_three_copies() {
   belay 0 rollback last --yes
   prints 'n1 n2 n3' copies three
 }
+
+case_new_node_with_an_alarm() {
+  start 1
+  write_data
+  on n4 'echo disk_free_limit.absolute = 9000GB >> /etc/rabbitmq/rabbitmq.conf'
+  belay 5 add-node n4 --yes
+  says 'it has a disk alarm'
+  is_whole 3
+}
+
+case_limits_that_are_not_saved() {
+  start 0
+  belay 0 plan restart-node n3
+  on n3 "$ctl set_disk_free_limit 1MB && $ctl set_vm_memory_high_watermark 0.9"
+  belay 4 plan restart-node n3
+  says 'disk_free_limit, vm_memory_high_watermark'
+}
