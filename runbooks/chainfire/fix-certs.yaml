@@ -13,6 +13,11 @@ steps:
     at: ${node}
     run: cd ${node.certs} && ls ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
 
+  data:
+    diagnose: It has its data
+    at: ${node}
+    run: check_start
+
   mend:
     act: Make chainfire the owner of the files, and make the key private
     at: ${node}

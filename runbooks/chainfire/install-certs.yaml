@@ -46,10 +46,16 @@ steps:
     parse: keys
     out: { settings: .settings, runs: .runs }
 
+  data:
+    diagnose: As a member, it has its data
+    when: $steps.idle.runs == "yes" and $inputs.node.state == "member"
+    at: ${node}
+    run: check_start
+
   # belay: allow stop-without-effect because the node has no leader and is not part of a quorum
   stop:
     act: Stop it
-    needs: [sound, trusted, idle]
+    needs: [sound, trusted, data]
     when: $steps.idle.runs == "yes"
     at: ${node}
     service: { name: "${node.unit}", state: stopped }

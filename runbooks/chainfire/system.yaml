@@ -31,8 +31,9 @@ before_run: |
     [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
   }
   is_damaged() {              # [OPTIONS of journalctl]: since its last start
-    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" "$@" --no-pager -o cat 2>/dev/null |
-      grep -qi 'corrupted log entry'
+    start=$(systemctl show --property=InvocationID --value ${here.unit}) &&
+      log=$(journalctl _SYSTEMD_INVOCATION_ID="$start" --since "-1d" "$@" --no-pager -o cat) || exit
+    printf '%s\n' "$log" | grep -qi 'corrupted log entry'
   }
 
 wipe:

@@ -105,8 +105,8 @@ guards:
   others_up:
     on: [stop, wipe]
     require: |
-      $target.member == null or
-      ($cluster.members | all(.name == $target.member.name or .healthy or .regions == 0))
+      $target.member == null or $effect != "wipe" and $target.member.health == "unhealthy" and ($target.member.answered | not)
+      or ($cluster.members | all(.name == $target.member.name or .healthy or .regions == 0))
     because: another store is not up, and a region with replicas on both would lose its majority
     evidence: '[$cluster.members[] | "\(.name) \(.health)"]'
   settled:

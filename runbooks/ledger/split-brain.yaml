@@ -34,11 +34,15 @@ steps:
     when: $inputs.backup != ""
     at: ${survivor}
     run: |
-      tar -tf ${backup} >/dev/null && date +%s && stat -c %Y -- ${backup}
+      files=$(tar -tf ${backup}) || exit
+      printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
+        { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
+      date +%s && stat -c %Y -- ${backup}
     parse: { lines: '^(?<time>\d+)$' }
     expect: |
       def seconds: [scan("([0-9.]+)(ms|d|h|m|s)") | (.[0] | tonumber) * {d: 86400, h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
+    otherwise: '"the backup is \(((.[0].time | tonumber) - (.[1].time | tonumber)) / 3600 | floor) hours old. To use it, raise rpo"'
 
   sure:
     approve: Is the cluster really split or lost, and do you want to keep ${survivor}?

@@ -110,7 +110,7 @@ observe:
                 elif $node.counts == "equal" and ($others | any(.assertion_count >= $member.assertion_count - 1)) then 0
                 else null end)
           }]
-        }
+        } + if $shards == null then {} else {groups: [$shards[] | select(.replicas != []) | {name: "\(.id)", members: .replicas, needs: 0}]} end
       end
   identify: $member.id == $node.node_id
   service: ${service}

@@ -34,3 +34,22 @@ case_old_member_cannot_come_back() {
   says 'remove_living.leave must succeed first'
   eventually 30 prints 3 member_count
 }
+
+case_backup_with_another_top_directory() {
+  start 0
+  for node in n1 n2 n3; do on $node 'systemctl stop ledger'; done
+  on n1 'tar -C /var/lib -cf /var/backups/nightly.tar ledger'
+  recover_all
+  belay 4 "${words[@]}" --set backup=/var/backups/nightly.tar --yes
+  says 'does not have the files of a data directory'
+}
+
+case_replacement_of_a_dead_member_stays() {
+  start 1
+  local node
+  node=$(follower)
+  on "$node" 'systemctl stop ledger'
+  echo "  late: { verify: It fails, expect: 'false' }" >>runbooks/ledger/replace-node.yaml
+  belay 7 replace-node "$node" --with n4 --yes
+  prints 3 member_count
+}

@@ -42,3 +42,22 @@ case_late_rollback_of_a_bootstrap() {
   belay 4,6 rollback last --yes --confirm 'roll back across start'
   prints 3 eval 'running | wc -l'
 }
+
+case_second_removal_during_a_drain() {
+  start 0
+  on n1 'standin fault drain-stuck'
+  sed -i -E 's|vars: [{]|vars: {"factor":1,|' "$BELAY_INVENTORY"
+  belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  belay 4 remove-node n2 --yes --set patience=2s --deny ask
+  says 'n3 is still leaving'
+}
+
+case_last_copy_of_a_shard() {
+  start 0
+  on n1 'standin fault sole-copy node3'
+  on n3 "systemctl stop $service"
+  belay 4 status
+  says shard-00
+  belay 4 remove-node n3 --override sole_copy --because dead --yes
+  says "--confirm 'discard shard-00 on n3'"
+}

@@ -193,7 +193,7 @@ extension LedgerTable {
           what: "the backup is older than its target",
           trouble: [
             .run(
-              "tar -C /etc -cf /var/backups/old.tar hostname; touch -d '2 days ago' /var/backups/old.tar",
+              "tar -C /var/lib/ledger -cf /var/backups/old.tar node_id; touch -d '2 days ago' /var/backups/old.tar",
               on: "n1", cure: "rm /var/backups/old.tar")
           ], more: ["--set", "backup=/var/backups/old.tar"], exit: 4,
           says: ["The backup can be read, and is no older than 24h"]),
