@@ -14,6 +14,12 @@ steps:
     diagnose: PD does not list this node as a healthy store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or (.healthy | not)))
 
+  stranger:
+    diagnose: PD has no regions at the address of this node
+    when: $inputs.cause == "duplicate-id"
+    expect: $cluster.members | all(.name != $inputs.node.name or .regions == 0)
+    otherwise: '"PD lists \($inputs.node.name) as a store, so its ID is its own. To give up its data, use belay remove-node"'
+
   unique:
     diagnose: The store_id in the inventory is unused
     when: $inputs.cause == "duplicate-id"
@@ -36,7 +42,7 @@ steps:
 
   stop:                                     # first: the store must not register just before it is stopped
     act: Stop FlareDB on ${node}
-    needs: [newcomer, unique, firewall]
+    needs: [stranger, unique, firewall]
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: flaredb, state: stopped }

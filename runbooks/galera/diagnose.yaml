@@ -52,6 +52,15 @@ findings:
     means: wsrep_cluster_address in the configuration of ${it.name} names no other member, so it cannot join after a restart
     evidence: '"it names \($it.peers | join(", "))"'
     mend: belay run galera/write-addresses ${it.name}
+  events_twice:
+    severity: critical
+    when: ([$cluster.members[].events // 0] | add // 0) > ([$cluster.members[].all_events // 0] | max // 0)
+    means: a scheduled event runs on more than one member. Disable it on all but one, and give each member its own server_id
+    evidence: '[$cluster.members[] | "\(.events // 0) on \(.name)"] | join(", ")'
+  events_shared_id:
+    when: |
+      [$cluster.members[] | select((.events // 0) > 0) | . as $own | select($cluster.members | any(.name != $own.name and .server_id == $own.server_id))]
+    means: ${it.name} runs scheduled events, and shares its server_id. After a full copy, they would run twice. Give each member its own
   events_stopped:
     when: |
       $cluster.members | length > 0 and all(.events != null or .arbitrator)

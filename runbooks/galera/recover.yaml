@@ -205,3 +205,10 @@ steps:
       todo: |
         if ([$cluster.members[].events // 0] | add // 0) >= ([$cluster.members[].all_events // 0] | max // 0) then ""
         else "Some scheduled events run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
+
+  events:                                   # a full copy enables an event on each server with the server_id of its creator
+    verify: No scheduled event runs twice
+    expect: ([$cluster.members[].events // 0] | add // 0) <= ([$cluster.members[].all_events // 0] | max // 0)
+    otherwise: |
+      "The cluster serves, but scheduled events run twice: \([$cluster.members[] | "\(.events // 0) on \(.name)"] | join(", ")). "
+      + "On all members but one, run: SET wsrep_on = OFF; ALTER EVENT … DISABLE ON SLAVE. Give each member its own server_id"

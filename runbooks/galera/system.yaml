@@ -85,6 +85,8 @@ observe:
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
+        weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
+        printf '%s\n' "$answer" | grep -qx "pc.weight *= *$${weight:-1}" || changed="$changed pc.weight"
         echo UNSAVED=$changed
         # Flow control comes and goes under load. It is an outage only if nothing is committed meanwhile.
         case $answer in *WSREP_FLOW_CONTROL_ACTIVE=true*)

@@ -1,6 +1,7 @@
 system: stemedb
 summary: StemeDB, whose members find one another by gossip and keep copies of shards; there is no leader.
 quorum: external            # belay counts no quorum: the guards below protect the cluster
+standard_guards: [same_node]
 
 node:                       # defaults for every node; the inventory can override them
   node_id: ${name}          # cluster.node_id; a replacement needs one that was never used before
@@ -79,10 +80,12 @@ observe:
     quorum: { run: "curl -fsS --max-time 4 ${here.quorum_url}", parse: json }
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus }
+    id:                     # no answer of the server tells which member it is
+      run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p" ${here.config_file}'
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |
-    .health as $health | .quorum as $quorum | .metrics as $metrics
+    .health as $health | .quorum as $quorum | .id as $id | .metrics as $metrics
     | (.members == null and $metrics != null and ($metrics | all(.name | test("cluster_members$") | not))) as $alone
     | (if $alone then [{id: $node.node_id, status: "UP", assertion_count: $health.assertion_count}]
        else .members.members end) as $members
@@ -92,6 +95,7 @@ observe:
           cluster: "stemedb", self: $node.node_id, healthy: ($health.status == "healthy"),
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
+            node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)" and $id != null),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
             trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
             quorum: ($alone or $quorum.quorum == true),

@@ -110,8 +110,10 @@ observe:
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
                unseen: (.links // "" | split("\n") | sort),
                cannot_save: ($file.can_save == "no"),
-               unsaved: ($file.saved != null and ($file.reconfigEnabled // "" | ascii_downcase) == "true"
-                 and ($file.saved | split(" ") | unique) != ([$members[].id] | unique)),
+               # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
+               unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[].id] | unique) as $ids
+                 | if ($file.reconfigEnabled // "" | ascii_downcase) == "true" then $saved != $ids
+                   else ($saved - $ids) + ($ids - $saved) | length > 1 or ($saved | length) < 2 end)),
                directories: ([$conf.dataDir, $conf.dataLogDir] | map(directory | rtrimstr("/version-2"))),
                expected: (if $file == null then null else
                  [$node.data_dir, if ($file.dataLogDir // "") == "" then $file.dataDir // "" else $file.dataLogDir end] | map(directory) end) }
@@ -147,4 +149,4 @@ guards:
   saved:
     on: stop
     require: $target.member.unsaved != true
-    because: the configuration of ${target} lists other members than the ensemble has, so it may not find them after a start. Correct its `dynamicConfigFile`
+    because: the configuration of ${target} lists other members than the ensemble has, so it may not find them after a start, or serve alone. Correct its `server` lines

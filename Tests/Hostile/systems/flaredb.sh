@@ -40,3 +40,10 @@ case_store_hangs() {
   belay 4 status
   never_says ': healthy'
 }
+
+case_member_that_is_no_duplicate() {
+  start 0
+  on n3 "systemctl stop $service"
+  belay 4 run flaredb/mend-registration --set node=n3 --set cause=duplicate-id --yes
+  says 'its ID is its own'
+}

@@ -161,6 +161,7 @@ case_one_member_has_all_weight() {
   says weight
   belay 4 remove-node n1 --yes
   belay 0 restart-node n2 --yes
+  says 'SET GLOBAL (pc.weight)'
   is_whole 3
 }
 
@@ -343,4 +344,18 @@ case_member_that_relays() {
   belay 4 remove-node n1 --yes
   says 'n2 does not reach n3'
   eventually 30 takes_writes
+}
+
+case_event_that_a_recovery_doubles() {
+  start 0
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  on n2 'rm /var/lib/mysql/grastate.dat'
+  recover n1,n3 n2
+  belay 7 "${words[@]}" --yes
+  says 'scheduled events run twice'
+  belay 4 diagnose lab
+  says events_twice
+  as_root n3 'set wsrep_on = off; alter event lab.tick disable on slave'
+  belay 0 resume last
 }

@@ -61,3 +61,11 @@ case_last_copy_of_a_shard() {
   belay 4 remove-node n3 --override sole_copy --because dead --yes
   says "--confirm 'discard shard-00 on n3'"
 }
+
+case_swapped_identifiers() {
+  start 0
+  sed -i 's/"node2"/"nodeX"/; s/"node3"/"node2"/; s/"nodeX"/"node3"/' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes
+  says same_node
+  prints 3 member_count
+}

@@ -248,3 +248,10 @@ case_late_rollback_with_a_broken_path() {
   says 'Repair the network first'
   prints 4 member_count
 }
+
+case_static_member_that_would_start_alone() {
+  start 0
+  on n1 "sed -i -E '/^(reconfigEnabled|dynamicConfigFile|server[.])/d' /etc/zookeeper/conf/zoo.cfg && echo server.1=$(address n1):2888:3888 >> /etc/zookeeper/conf/zoo.cfg"
+  belay 4 restart-node n1 --yes
+  says 'or serve alone'
+}
