@@ -27,6 +27,11 @@ extension RunMachine {
     if case .postponed? = tasks[task] { true } else { false }
   }
 
+  /// Whether the run has stopped after its last step. Other runs may then lock the cluster, to repair it.
+  var isOnlyUnconfirmed: Bool {
+    phase == .forward && stopReason != nil && interruption == nil && plan.steps.allSatisfy(isPassed)
+  }
+
   /// Whether only deferred acts are left. Other runs may then lock the cluster.
   package var isOnlyWaiting: Bool {
     guard phase == .forward, reopening == nil, interruption == nil, !waiting.isEmpty else { return false }

@@ -228,7 +228,9 @@ package struct RunMachine: Sendable {
   }
 
   /// Whether the run has acted and not ended, so that the cluster may be half changed.
-  package var mayBeHalfDone: Bool { !hasEnded && hasActed && !isOnlyWaiting && !isBetweenTurns }
+  package var mayBeHalfDone: Bool {
+    !hasEnded && hasActed && !isOnlyWaiting && !isBetweenTurns && !isOnlyUnconfirmed
+  }
 
   /// Makes the run look like an interrupted one. belay checks unknown outcomes again, and then undoes all remaining
   /// acts.
@@ -239,7 +241,7 @@ package struct RunMachine: Sendable {
     try require(hasActed, "the run changed nothing, so there is nothing to undo")
     if hasEnded {
       membershipAtStop = lastMembership
-    } else if isOnlyWaiting || isBetweenTurns {
+    } else if !mayBeHalfDone {
       membershipAtStop = membershipAtStop ?? lastMembership
     }
     (rollingPause, linePause) = (nil, nil)

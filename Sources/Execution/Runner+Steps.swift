@@ -61,13 +61,14 @@ extension Runner {
     let isJudged =
       (exit == ExitCode.done.rawValue || machine.isOnlyWaiting) && !machine.deferred.isCatchingUp
       && !machine.deferred.hadOtherRuns
+    let isLast = exit == ExitCode.done.rawValue && !machine.deferred.isCatchingUp
     var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var fresh = freshObservation
     while canAct {
       let start = world.clock.now
       let observation = if let fresh { fresh } else { await observer.observe() }
       let unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
-      let doubts = isJudged ? machine.expectation.doubts(in: observation) : []
+      let doubts = isJudged || isLast ? machine.expectation.doubts(in: observation) : []
       if unmet.isEmpty && doubts.isEmpty || deadline.isOver || isStopping {
         remember(observation, from: start)
         record(.observed(purpose: "at the end", observation: observation))

@@ -75,7 +75,7 @@ extension EndToEndTests.OnOneLab {
     }
 
     /// The disk has no room for the records of the first act, so belay refuses the act.
-    @Test(.timeLimit(.minutes(10)), arguments: [64, 512]) func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
+    @Test(.timeLimit(.minutes(10)), arguments: [128, 512]) func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
       kilobytes: Int
     ) async throws {
       let lab = try EtcdLab.lab

@@ -35,7 +35,7 @@ import Transport
             exit: .status(0), stdout: CapturedOutput(bytes: Array(text.utf8), total: text.utf8.count)))
       }
       if request.command.hasSuffix("\nforces_new") { return printed("false") }
-      if stopped.contains(node), ["endpoint status", "alarm list"].contains(where: request.command.contains) {
+      if stopped.contains(node), request.command.contains("etcdctl --") {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }
       if request.command.contains("metrics | sed") {

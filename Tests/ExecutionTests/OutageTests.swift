@@ -49,6 +49,7 @@ import Testing
     }
     #expect(try await bench.start(transport) == .interrupted)
     #expect(try bench.replay().machine.stopReason == "every step has passed, but n2: it blocks all writes")
+    #expect(try !bench.replay().machine.mayBeHalfDone, "another run may repair the cluster")
     try bench.show(on: NodeName("n2"))
     #expect(try await bench.resume(transport) == .done)
   }

@@ -29,13 +29,6 @@ before_run: |
     curl "$@"
   }
   fail() { echo "$*" >&2; exit 1; }
-  reaches() {                 # prints the IDs of the members that this one has a connection to, or can connect to
-    if all=$(metrics 2>/dev/null); then printf '%s\n' "$all" | sed -n 's/^etcd_network_active_peers{.*Remote="\([0-9a-f]*\)".*} [1-9].*/\1/p'; return; fi
-    type nc >/dev/null || fail "belay needs curl or nc there, to check the connections between the members"
-    all=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list) || exit
-    printf '%s\n' "$all" | sed -nE 's|^([0-9a-f]+), .*, [a-z]+://([^,]+):([0-9]+)[^ ]* [^ ]*, [a-z]+$|\1 \2 \3|p' | tr -d '[]' |
-      { while read -r id host port; do nc -z -w 2 "$host" "$port" >/dev/null 2>&1 && echo "$id" & done; wait; }
-  }
   contents() { for file; do [ ! -e "$file" ] || cat -- "$file" || return; done; }
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
@@ -85,6 +78,13 @@ observe:
   ask:                      # these run on every member, in parallel
     facts:                  # the member's own state, the leader and the cluster's alarms
       run: |
+        reaches() {                 # prints the IDs of the members that this one has a connection to, or can connect to
+          if all=$(metrics 2>/dev/null); then printf '%s\n' "$all" | sed -n 's/^etcd_network_active_peers{.*Remote="\([0-9a-f]*\)".*} [1-9].*/\1/p'; return; fi
+          type nc >/dev/null || fail "belay needs curl or nc there, to check the connections between the members"
+          all=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list) || exit
+          printf '%s\n' "$all" | sed -nE 's|^([0-9a-f]+), .*, [a-z]+://([^,]+):([0-9]+)[^ ]* [^ ]*, [a-z]+$|\1 \2 \3|p' | tr -d '[]' |
+            { while read -r id host port; do nc -z -w 2 "$host" "$port" >/dev/null 2>&1 && echo "$id" & done; wait; }
+        }
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
         printf '%s\n"ForceNew" : %s\n' "$s" "$(forces_new || echo unknown)"
         case $s in *'"IsLearner" : true'*) exit 0 ;; esac

@@ -34,9 +34,10 @@ package struct Expectation: Sendable {
 
   /// Why clients cannot work now, although they could before. A run that leaves a member stopped was judged for that.
   private func outages(in now: Membership) -> [String] {
-    let last = Dictionary(effects.map { ($0.node, $0.kind) }) { $1 }.values
-    guard let before, !last.isEmpty, !last.contains(.stop), !last.contains(.wipe)
-    else { return [] }
+    let removed = Set(effects.filter { $0.kind == .remove }.map(\.node))
+    let last = Dictionary(effects.filter { !removed.contains($0.node) }.map { ($0.node, $0.kind) }) { $1 }
+      .values
+    guard let before, !effects.isEmpty, !last.contains(.stop), !last.contains(.wipe) else { return [] }
     let hasLostItsLeader =
       before.leader != nil && now.leader == nil && now.members.allSatisfy { $0.health != .unknown }
     // The failure of another member is only a task for the operator: the run has not caused it, and clients go on.
