@@ -83,7 +83,9 @@ struct ShippedCast {
       Part(
         with: ["keep": "orders-1", "lost": "orders-2,orders-3"],
         granted: [
-          "common/check-lost:gone", "etcd/recover:majority", "etcd/recover:lost_quorum", "etcd/recover:most",
+          "common/check-lost:gone", "common/check-spares:mounted", "common/check-spares:known",
+          "etcd/recover:majority",
+          "etcd/recover:lost_quorum", "etcd/recover:most",
           "etcd/recover:serves",
         ])
     ],

@@ -14,7 +14,8 @@ steps:
     run: cd ${node.certs} && ls ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
 
   data:
-    diagnose: It has its data
+    diagnose: As a member, it has its data
+    when: $inputs.node.state == "member"
     at: ${node}
     run: check_start
 
