@@ -16,7 +16,7 @@ steps:
     at: ${nodes}
     run: |
       check_start
-      ! is_damaged || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
+      ! is_damaged all || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
       [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 
   paths:

@@ -30,10 +30,10 @@ before_run: |
   check_start() {
     [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
   }
-  is_damaged() {              # [OPTIONS of journalctl]: since its last start
-    start=$(systemctl show --property=InvocationID --value ${here.unit}) &&
-      log=$(journalctl _SYSTEMD_INVOCATION_ID="$start" --since "-1d" "$@" --no-pager -o cat) || exit
-    printf '%s\n' "$log" | grep -qi 'corrupted log entry'
+  is_damaged() {              # LINES: how many of the log since its last start, or "all"
+    journalctl --quiet --lines=1 >/dev/null || exit
+    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" --lines="$1" --no-pager -o cat |
+      grep -qi 'corrupted log entry'
   }
 
 wipe:
@@ -44,7 +44,7 @@ observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
     status:
-      run: status ${here.client_url} && if is_damaged --lines 200; then echo damaged; fi
+      run: status ${here.client_url} && if is_damaged 200; then echo damaged; fi
       parse: { lines: '^(?<line>.*\S.*)$' }
     list:
       run: client ${here.client_url} member-list
