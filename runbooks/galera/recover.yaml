@@ -145,7 +145,7 @@ steps:
     rollback: none
     because: they must not start with their old data
 
-  # Nodes that did not end together may have different histories, because somebody forced a start in between.
+  # Nodes that did not end together may have different histories, because an operator may have forced a start in between.
   # A node that is lost or not named may be ahead. Under the old identifier it would fetch only the changes after its own position, and keep other rows for ever.
   renew:
     act: Give the cluster a new identifier, so that every other node needs a full copy

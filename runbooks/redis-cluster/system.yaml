@@ -240,7 +240,7 @@ guards:                       # `stop` includes `restart`
     require: $target.member | .healthy != true or (.unsaved // "") == ""
     because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
     evidence: $target.member.unsaved // ""
-  like_the_master:            # these settings have no effect on a replica, so nobody notices that they differ
+  like_the_master:            # a replica ignores these settings, so a difference shows only when it is the master
     on: transfer-leadership
     require: |
       $target.member as $old | [$cluster.members[] | select(.healthy and (.joining or .shard == $target.member.shard))] as $all | $old.leads != true or $old.as_master == null
