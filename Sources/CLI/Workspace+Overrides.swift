@@ -3,7 +3,7 @@ import Planning
 import Report
 
 extension Workspace {
-  /// The guards that the operator overrides: those of `system.yaml` and of its groups, never the quorum guard.
+  /// The guards that the operator overrides: those of `system.yaml`, `groups` and `answers`, never the quorum guard.
   static func overrides(of system: ClusterSystem?, _ arguments: Arguments) throws -> [GuardOverride] {
     let names = arguments.values(.override)
     let because = arguments.because
@@ -17,7 +17,9 @@ extension Workspace {
     let known = system?.guards ?? []
     return try names.map { name in
       guard let declared = known.first(where: { $0.name == name }) else {
-        if name == MemberGroups.guardName { return GuardOverride(guardName: name, because: because) }
+        if name == MemberGroups.guardName || name == Membership.answersGuardName {
+          return GuardOverride(guardName: name, because: because)
+        }
         let near = didYouMean(name, among: known.map(\.name))
         throw Stop(
           .usage,

@@ -61,7 +61,7 @@ struct FindingJudge {
       clusterValue(observation)["healthy"] == false
     else { return found }
     let down = observation.reports.filter { $0.state == .down && $0.isSpare != true }
-    guard observation.unchecked.isEmpty || !down.isEmpty else { return found }
+    guard observation.incomplete.isEmpty || !down.isEmpty else { return found }
     let isCritical = !observation.works && observation.unchecked.isEmpty
     guard !found.contains(where: { $0.severity == .critical || $0.severity == .warning && !isCritical })
     else {
@@ -79,7 +79,7 @@ struct FindingJudge {
 
   /// Nodes and steps that gave no answer. A node that is known to be down explains its own steps.
   var unchecked: [String] {
-    let reports = observation?.unchecked ?? []
+    let reports = observation?.incomplete ?? []
     let explained = Set(
       reports.map(\.node) + (observation?.reports ?? []).filter { $0.state == .down }.map(\.node))
     let strangers = (observation?.membership?.members ?? []).filter {

@@ -52,7 +52,7 @@ package struct Observer: Sendable {
   }
 
   /// Asks the inventory's members, then any other members that they list: a node that just joined is still a spare in
-  /// the inventory. If none of them lists members, it asks all other nodes.
+  /// the inventory. If none of them lists members, or none serves, it asks all other nodes.
   package func observe() async -> Observation {
     let expected = cluster.nodes.filter { $0.state == .member }.map(\.name)
     // A node that this run has added is asked at once, to save a round trip. Its report counts only if it is listed.
@@ -60,7 +60,8 @@ package struct Observer: Sendable {
     let members = Set(expected)
     var reports = first.filter { members.contains($0.node) }
     let lists = reports.compactMap { $0.view?.members }
-    let others = lists.isEmpty ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
+    let isLost = lists.isEmpty || !reports.contains { $0.state == .serves }
+    let others = isLost ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
     reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
     reports += await ask(others.subtracting(first.map(\.node)).sorted())
     for index in reports.indices where !members.contains(reports[index].node) {
@@ -84,13 +85,17 @@ package struct Observer: Sendable {
   }
 
   /// Observes again while the members disagree or have no leader, as during an election: they learn of a membership
-  /// change one after the other.
+  /// change one after the other. A question to a healthy member may also fail for a moment.
   package func observeSettled(within limit: Duration = .seconds(8)) async -> Observation {
     // Asking a node that is off takes longer than an election, so the timeout starts after the first observation.
     var deadline: ContinuousClock.Instant?
     while true {
       let observation = await observe()
-      let isSettled = observation.membership.map { $0.leader != nil || !system.voting.hasLeader } ?? false
+      let isSettled =
+        observation.membership.map {
+          ($0.leader != nil || !system.voting.hasLeader) && $0.partlyChecked.isEmpty
+        }
+        ?? false
       let isOver = deadline.map { clock.now >= $0 } ?? false
       if isSettled || isOver || Task.isCancelled { return observation }
       deadline = deadline ?? clock.now + limit
@@ -130,7 +135,10 @@ package struct Observer: Sendable {
       if var view = reading.memberView(of: node, identifying: self.node(of:)) {
         let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
         if !problems.isEmpty { view.problems = problems }
-        if !view.isHealthy {
+        if view.isHealthy {
+          let needed = Set(questions.filter { !$0.rule.isOptional }.map(\.rule.name))
+          view.doubt = answers.filter { needed.contains($0.question) }.compactMap(\.problem).min()
+        } else {
           view.doubt =
             failure ?? (value["healthy"] == false ? nil : "its answers do not say whether it serves")
         }

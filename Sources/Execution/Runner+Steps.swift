@@ -95,10 +95,7 @@ extension Runner {
     await syncJournal()
     let eventsBefore = eventCount
     var checker = checker
-    // A new member may be the cause, and the rollback takes it out.
-    if !machine.changes.joined.isEmpty, plan.before?.membership?.outages.isEmpty == true {
-      checker.outageLimit = world.comparing
-    }
+    if machine.hasActed { checker.outageLimit = (world.comparing, machine.expectation) }
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }
     while attempt.outcome != .done, !isStopping,

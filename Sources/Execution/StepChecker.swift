@@ -14,7 +14,7 @@ package struct StepChecker: Sendable {
   /// Called after each attempt of a step that polls.
   var tried: @Sendable (Attempt) -> Void = { _ in }
   /// How long a step polls while the cluster has an outage; nil if that is no reason to stop.
-  var outageLimit: Duration?
+  var outageLimit: (time: Duration, run: Expectation)?
 
   package struct Attempt: Sendable {
     package var outcome: TaskOutcome
@@ -69,8 +69,8 @@ package struct StepChecker: Sendable {
         }
         return attempt
       }
-      if let outageLimit, let problem = attempt.observation?.membership?.outages.first {
-        outage = outage ?? AwakeDeadline(outageLimit, clock: clock)
+      if let outageLimit, let problem = attempt.observation?.membership.flatMap(outageLimit.run.harm) {
+        outage = outage ?? AwakeDeadline(outageLimit.time, clock: clock)
         if outage?.isOver == true {
           attempt.outcome = .failed(
             reason: "belay does not wait longer, because clients cannot work: \(problem)")

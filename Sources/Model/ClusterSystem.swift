@@ -117,11 +117,14 @@ package struct ObserveRules: Sendable {
     package var name: String
     package var run: ScalarText
     package var parse: OutputFormat
+    /// It may fail on a healthy member: the view and the guards expect that.
+    package var isOptional: Bool
 
-    package init(name: String, run: ScalarText, parse: OutputFormat) {
+    package init(name: String, run: ScalarText, parse: OutputFormat, isOptional: Bool = false) {
       self.name = name
       self.run = run
       self.parse = parse
+      self.isOptional = isOptional
     }
   }
 

@@ -59,8 +59,11 @@ package enum StandardGuard: String, CaseIterable, Sendable {
     case .oneAtATime:
       return rule(
         on: [.stop, .wipe],
-        #"$target.member == null or $target.member.health == "unhealthy" or (\#(others) | all(.healthy or .joining))"#,
-        because: "another member is not healthy", evidence: unwell)
+        #"$target.member == null or $target.member.health == "unhealthy" or (\#(others) | all(.joining or .healthy and (.trouble == null or $target.member.trouble != null)))"#,
+        because: "another member is not healthy",
+        evidence: others
+          + #" | map(if .healthy then select(.trouble) | "\(.name): \(.trouble)" else "\(.name) is \(.health)" end) | join(", ")"#
+      )
     }
   }
 }

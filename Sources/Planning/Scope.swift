@@ -208,6 +208,7 @@ package func clusterValue(_ observation: Observation) -> Value {
   let isHealthy =
     (membership.leader != nil || !membership.wantsLeader) && outages.isEmpty
     && membership.members.allSatisfy { $0.health == .healthy } && !membership.mayHaveLostAny
+    && membership.partlyChecked.isEmpty
   return [
     "healthy": .bool(isHealthy), "agreed": true, "id": .string(membership.cluster),
     "term": .integer(membership.term),

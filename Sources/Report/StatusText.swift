@@ -18,7 +18,7 @@ package struct StatusText {
 
   /// Whether belay could not check some members, and has no evidence of a problem.
   package var isUnknown: Bool {
-    guard !isHealthy, !observation.unchecked.isEmpty, observation.membership?.mayHaveLostAny != true else {
+    guard !isHealthy, !observation.incomplete.isEmpty, observation.membership?.mayHaveLostAny != true else {
       return false
     }
     return !observation.reports.contains { $0.state == .down && $0.isSpare != true }
@@ -36,7 +36,7 @@ package struct StatusText {
   /// `notes`: lines such as `lock: free`, with their labels.
   package func text(_ notes: [(label: String, text: String)]) -> String {
     let head = "\(paint("\(cluster.name)", .strong)) (\(cluster.system.value)): "
-    let unchecked = observation.unchecked.map(\.node).commaList
+    let unchecked = observation.incomplete.map(\.node).commaList
     let verdict = isHealthy ? "healthy" : isUnknown ? "could not check \(unchecked)" : "not healthy"
     var lines = [head + paint(verdict, isHealthy ? .good : .error) + summary]
     let rows = rows
@@ -98,6 +98,7 @@ package struct StatusText {
 
   private func remark(on member: Member) -> String {
     if member.health != .healthy, let node = member.node { return problem(of: node) }
+    if member.health == .healthy, let why = member.why { return "could not check \(why)" }
     let version = [member.record["version"]?.stringValue, member.closed].compactMap(\.self)
       .joined(separator: ", ")
     guard let index = member.index, let newest = observation.membership?.leader?.index, newest > index else {

@@ -50,17 +50,19 @@ struct Bench {
   /// `steps` is the YAML below `steps:`. Every node shows all three as healthy voters, with n1 as the leader. `library`
   /// holds the steps of runbooks that it may call, as `mini/…`.
   init(
-    _ steps: String, library: [String: String] = [:], spare: NodeName? = nil, system: String = ""
+    _ steps: String, library: [String: String] = [:], spare: NodeName? = nil, system: String = "",
+    question: String = ""
   ) throws {
     let names = Self.names + [spare].compactMap(\.self)
     machines = try Dictionary(uniqueKeysWithValues: names.map { ($0, try LocalShell()) })
-    planner = try Bench.planner(steps, homes: machines.mapValues(\.home), library: library, system: system)
+    planner = try Bench.planner(
+      steps, homes: machines.mapValues(\.home), library: library, system: system, question: question)
     for name in Self.names { try show(on: name) }
   }
 
   static func planner(
     _ steps: String, homes: [NodeName: String] = [:], library: [String: String] = [:],
-    system more: String = ""
+    system more: String = "", question: String = ""
   ) throws -> Planner {
     let wipeable = homes.isEmpty ? "" : "\nwipe: { allow: [\(homes.values.joined(separator: ", "))] }"
     let spares = homes.keys.filter { !names.contains($0) }
@@ -83,6 +85,7 @@ struct Bench {
             timeout: 5s
             ask:
               view: { run: "cat ${here.home}/view.json", parse: json }
+              \(question)
             view: .view
             identify: $member.name == $node.name
           """ + "\n" + more + wipeable), name: SystemName("mini"))

@@ -54,6 +54,34 @@ import Testing
     #expect(try await bench.resume(transport) == .done)
   }
 
+  @Test("guarantee 4: an old outage does not hide a new one")
+  func secondOutage() async throws {
+    for (trouble, exit) in [("it has 5 faults", ExitCode.done), ("it is on fire", .interrupted)] {
+      let bench = try Bench(
+        "restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }")
+      try Self.block(on: bench, "it has 4 faults")
+      let transport = bench.transport { request in
+        if request.isAct { try? Self.block(on: bench, trouble) }
+        return .none
+      }
+      let found = try await bench.start(transport, plan: try await bench.survey(transport))
+      #expect(found == exit, "\(trouble)")
+    }
+  }
+
+  @Test("rule 2: a failed question to a healthy member passes no guard", arguments: [false, true])
+  func failedQuestion(isOptional: Bool) async throws {
+    let bench = try Bench(
+      Self.stop, question: "more: { run: 'test ${here.name} != n3', optional: \(isOptional) }")
+    let plan = try await bench.survey(bench.transport())
+    let refusals = plan.refusals.map(\.reason).joined()
+    #expect(refusals.contains("answers: a question") != isOptional, "\(refusals)")
+    #expect(refusals.contains("n3: more: exit status 1") != isOptional)
+    let before = try #require(plan.before)
+    #expect(clusterValue(before)["healthy"] == .bool(isOptional))
+    #expect(before.incomplete.map(\.node.rawValue) == (isOptional ? [] : ["n3"]))
+  }
+
   @Test("guarantee 4: a run does not succeed if a member that it has restarted has failed")
   func failedMember() async throws {
     for (node, exit) in [("n2", ExitCode.interrupted), ("n3", .done)] {
@@ -67,22 +95,24 @@ import Testing
     }
   }
 
-  @Test func aRunDoesNotWaitForANewMemberDuringAnOutage() async throws {
-    let join =
-      "join: { act: x, at: n1, run: 'true', effect: { join: n4 }, rollback: { run: 'true', effect: { remove: n4 } } }"
+  @Test(arguments: [
+    "join: { act: x, at: n1, run: 'true', effect: { join: n4 }, rollback: { run: 'true', effect: { remove: n4 } } }",
+    "restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }",
+  ])
+  func aRunDoesNotWaitForAMemberDuringAnOutage(act: String) async throws {
     let bench = try Bench(
-      join + "\nwait: { verify: x, expect: $cluster.healthy, within: 1m, every: 100ms }",
+      act + "\nwait: { verify: x, expect: $cluster.healthy, within: 1m, every: 100ms }",
       spare: NodeName("n4"))
     let transport = bench.transport { request in
       if request.isAct { try? Self.block(on: bench) }
       return .none
     }
-    _ = try await bench.start(transport)
+    #expect(try await bench.start(transport) == .needsOperator, "the outage is still there")
     #expect(try bench.replay().machine.firstFailure?.contains("does not wait longer") == true)
   }
 
-  private static func block(on bench: Bench) throws {
-    let text = Bench.view(of: NodeName("n2")).dropLast() + #","own":{"trouble":"it blocks all writes"}}"#
+  private static func block(on bench: Bench, _ trouble: String = "it blocks all writes") throws {
+    let text = Bench.view(of: NodeName("n2")).dropLast() + #","own":{"trouble":"\#(trouble)"}}"#
     try replaceFile(
       "\(bench.machines[NodeName("n2")]?.home ?? "")/view.json", with: Array(text.utf8), mode: 0o644)
   }

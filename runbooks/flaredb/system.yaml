@@ -61,9 +61,11 @@ observe:
     metrics:                  # a missing metric counts as unknown, never as 0
       run: request --fail ${here.metrics_url}
       parse: prometheus
+      optional: true
     unfinished:               # the total for all stores; used for a store that has no metrics
       run: request --fail ${here.pending_peers}
       parse: json
+      optional: true
   view: |
     .process as $process
     | (([.metrics[]? | select(.name == "flaredb_pending_peers_total") | .value] | add) // .unfinished.pending_peers?) as $pending

@@ -60,6 +60,7 @@ observe:
     metrics:                # a missing metric counts as unknown, never as 0
       run: metrics
       parse: prometheus
+      optional: true
   # grpcurl prints nodeId, quotes 64-bit numbers, and omits fields that are 0 or false. The document uses node_id. This
   # query reads both forms. It returns null for a removed node.
   view: |

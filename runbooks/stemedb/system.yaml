@@ -76,10 +76,10 @@ observe:
   timeout: 6s
   ask:                      # run on every member, in parallel
     health: { run: "curl -fsS --max-time 4 ${here.health_url}", parse: json }
-    members: { run: "curl -fsS --max-time 4 ${here.members_url}", parse: json }
-    quorum: { run: "curl -fsS --max-time 4 ${here.quorum_url}", parse: json }
-    shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json }
-    metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus }
+    members: { run: "curl -fsS --max-time 4 ${here.members_url}", parse: json, optional: true }
+    quorum: { run: "curl -fsS --max-time 4 ${here.quorum_url}", parse: json, optional: true }
+    shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json, optional: true }
+    metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
       run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p" ${here.config_file}'
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
@@ -95,6 +95,7 @@ observe:
           cluster: "stemedb", self: $node.node_id, healthy: ($health.status == "healthy"),
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
+            identified: ($alone or ($id // "") != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)" and $id != null),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
             trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
@@ -121,6 +122,11 @@ observe:
   port: ${api_port}
 
 guards:
+  identified:
+    on: remove
+    require: $cluster.members | all(.identified != false)
+    because: belay finds no node_id in the configuration of a member, so it could remove another member than it stops. Set config_file in the inventory
+    evidence: '[$cluster.members[] | select(.identified == false) | .name] | join(", ")'
   sole_copy:
     on: [stop, remove, wipe]
     require: |                # a node that joins only in the plan has no observation yet

@@ -104,7 +104,10 @@ struct SystemReader {
       readDefinition(entry, "the question", problems) { keys in
         let run = keys.required("run", .text)
         let parse = keys.optional("parse", .outputFormat)
-        return run.map { .init(name: entry.key.value, run: $0, parse: parse ?? .text) }
+        let isOptional = keys.optional("optional", .flag) ?? false
+        return run.map {
+          .init(name: entry.key.value, run: $0, parse: parse ?? .text, isOptional: isOptional)
+        }
       }
     }
   }

@@ -49,7 +49,7 @@ struct SystemRules {
     expressions(["member", "node"], nodes: ["node"]).checkQuery(system.observe.identify)
 
     let guards = expressions(
-      ["cluster", "after", "target", "effect"], nodes: ["target"], suggestsNode: false)
+      ["cluster", "after", "before", "target", "effect"], nodes: ["target"], suggestsNode: false)
     for feature in system.unsupported {
       expressions(["cluster"], nodes: []).checkQuery(feature.found)
       guards.checkText(feature.means)

@@ -18,7 +18,7 @@ package struct MemberView: Hashable, Codable, Sendable {
   package var groups: MemberGroups?
   /// Parts of the view that belay could not use, such as misspelt keys; nil if there are none.
   package var problems: [String]?
-  /// Why `isHealthy` being false proves nothing: a question failed, or the view left it open.
+  /// A question that failed, or that the view left the health open. Then `isHealthy` being false proves nothing.
   package var doubt: String?
 
   package struct ReportedMember: Hashable, Codable, Sendable {
@@ -195,7 +195,7 @@ private func merged(
     isSilent: own == nil ? true : nil)
   // An arbitrator has no view, and is listed only while it runs.
   if own?.isHealthy ?? member.isArbitrator {
-    member.health = .healthy
+    (member.health, member.why) = (.healthy, own?.doubt)
   } else {
     if report?.state == .down { member.health = .unhealthy }
     member.why = report?.why

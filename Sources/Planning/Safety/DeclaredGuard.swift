@@ -55,9 +55,10 @@ package struct DeclaredVerdict: Codable, Hashable, Sendable {
 
 extension PlannedGuard {
   /// Judges an effect on the cluster as it is now and as it will be afterwards.
-  func judge(_ effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object])
-    -> DeclaredVerdict
-  {
+  /// `before`: the cluster before the run. An undo may bring back a member that only this one knows.
+  func judge(
+    _ effect: PlannedEffect, on membership: Membership, before: Membership?, _ nodes: [NodeName: Value.Object]
+  ) -> DeclaredVerdict {
     func value(_ membership: Membership) -> Value {
       clusterValue(Observation(reports: [], membership: membership, disagreements: []))
     }
@@ -66,6 +67,8 @@ extension PlannedGuard {
     let bindings: [String: Value] = [
       "cluster": value(membership), "after": value(membership.applying(effect)),
       "target": .object(target), "effect": .string(effect.kind.rawValue),
+      // The proof judges many memberships, and few guards need this one.
+      "before": require.contains("$before") ? before.map(value) ?? .null : .null,
     ]
     func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String) -> DeclaredVerdict {
       var seen = evidence.map { query in
@@ -100,15 +103,16 @@ extension Plan {
     // A guard must hold whether an unknown member serves or not. For a removal, the operator has named it as lost.
     let hopeful = effect.kind.givesUpAMember ? membership : membership.ifUnknownMembersServe
     let declared = (guards ?? []).filter { $0.effects.contains(effect.kind) }.map { declared in
-      var verdict = declared.judge(effect, on: membership, nodes)
+      var verdict = declared.judge(effect, on: membership, before: before?.membership, nodes)
       if verdict.decision == .allow, hopeful != membership {
-        verdict = declared.judge(effect, on: hopeful, nodes)
+        verdict = declared.judge(effect, on: hopeful, before: before?.membership, nodes)
         if verdict.decision != .allow { verdict.evidence = membership.uncheckedTexts }
       }
       return declared.isOverridable ? overriding(verdict) : verdict
     }
     let groups = membership.groups?.judge(effect, on: membership).map(overriding)
-    return declared + [groups, verdictOnData(effect, on: membership)].compactMap(\.self)
+    let answers = effect.kind == .start ? nil : membership.verdictOnAnswers.map(overriding)
+    return declared + [groups, verdictOnData(effect, on: membership), answers].compactMap(\.self)
   }
 
   /// Nil if the effect gives up no data.
@@ -162,6 +166,17 @@ extension NodeName {
 }
 
 extension Membership {
+  package static let answersGuardName = "answers"
+
+  /// A guard would read a missing fact as "nothing found". Nil if no fact is missing.
+  fileprivate var verdictOnAnswers: DeclaredVerdict? {
+    guard !partlyChecked.isEmpty else { return nil }
+    return DeclaredVerdict(
+      guardName: Self.answersGuardName, decision: .refuse,
+      reason: "a question to a healthy member has failed, so the other guards may miss a danger",
+      evidence: partlyChecked.map { "\($0.label): \($0.why ?? "")" })
+  }
+
   /// One sentence for each member whose health is unknown.
   var uncheckedTexts: [String] {
     members.filter { $0.health == .unknown && !$0.isJoining }.map { member in

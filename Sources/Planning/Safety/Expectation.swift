@@ -18,6 +18,17 @@ package struct Expectation: Sendable {
     return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 
+  /// A new outage that waiting does not end: a new or restarted member may be its cause.
+  package func harm(in now: Membership) -> String? {
+    guard let before else { return nil }
+    if effects.contains(where: { $0.kind.addsAMember }) { return now.outages(since: before).first }
+    guard effects.contains(where: { $0.kind == .start || $0.kind == .restart }) else { return nil }
+    // The copies of a restarted member need their time.
+    var members = now
+    members.groups = nil
+    return members.outages(since: before).first
+  }
+
   /// The effects that the members contradict. With one of them, the run has not done its work.
   package func unmet(by now: Membership) -> [String] {
     effects.map(\.node).withoutRepetitions.compactMap { node in
@@ -46,7 +57,7 @@ package struct Expectation: Sendable {
         && (member.record["leads"] == true || effects.contains { $0.node == member.node })
     }
     return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(\.failure)
-      + (before.outages.isEmpty ? now.outages : [])
+      + now.outages(since: before)
   }
 
   /// Members that were healthy, and are not now, although the run has not stopped them.

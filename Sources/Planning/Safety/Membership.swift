@@ -18,7 +18,7 @@ package struct Member: Codable, Hashable, Sendable {
   package var index: Int?
   /// Everything else from the system's view, for `${node.member.…}`.
   package var record: Value.Object
-  /// Why it is not healthy, if belay knows.
+  /// Why it is not healthy, if belay knows. For a healthy member: a question that it has not answered.
   package var why: String?
   /// True if the member gave no view; nil means false.
   package var isSilent: Bool?
@@ -70,6 +70,8 @@ package struct Membership: Codable, Hashable, Sendable {
   package var voters: [Member] { members.filter(\.isVoter) + absentVoters }
   package var learners: [Member] { members.filter { !$0.isVoter } }
   package var healthyVoters: [Member] { voters.filter { $0.health == .healthy } }
+  /// Healthy members with a failed question. Facts are missing from their records.
+  package var partlyChecked: [Member] { members.filter { $0.health == .healthy && $0.why != nil } }
   package var leader: Member? { members.first(where: \.isLeader) }
   package func member(of node: NodeName) -> Member? { members.first { $0.node == node } }
 

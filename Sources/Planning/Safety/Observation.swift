@@ -82,6 +82,12 @@ package struct Observation: Codable, Hashable, Sendable {
     reports.filter { !$0.state.isKnown && ($0.isSpare != true || membership?.member(of: $0.node) != nil) }
   }
 
+  /// Also those that serve, but have not answered every question.
+  package var incomplete: [NodeReport] {
+    let nodes = Set(unchecked.map(\.node) + (membership?.partlyChecked ?? []).compactMap(\.node))
+    return reports.filter { nodes.contains($0.node) }
+  }
+
   package var reasonForNoMembership: String { Self.reasonForNoMembership(self) }
 
   package static func reasonForNoMembership(_ observation: Observation?) -> String {

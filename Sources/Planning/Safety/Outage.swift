@@ -7,16 +7,26 @@ extension Member {
 
 extension Membership {
   /// One sentence for each reason why clients cannot work, although the members may be healthy.
-  package var outages: [String] {
+  package var outages: [String] { outagesBySubject.map(\.text) }
+
+  /// The outages that an earlier membership did not have. An outage stays the same if its numbers or witnesses change.
+  package func outages(since before: Membership) -> [String] {
+    let known = Set(before.outagesBySubject.map(\.subject))
+    return outagesBySubject.filter { !known.contains($0.subject) }.map(\.text)
+  }
+
+  private typealias Outage = (subject: String, text: String)
+
+  private var outagesBySubject: [Outage] {
     let serving = members.filter { $0.health == .healthy && !$0.isArbitrator }
-    let troubles = serving.compactMap { member in
-      member.record["trouble"]?.stringValue.map { "\(member.label): \($0)" }
+    let troubles = serving.compactMap { member -> Outage? in
+      member.record["trouble"]?.stringValue.map { ($0.filter { !$0.isNumber }, "\(member.label): \($0)") }
     }
-    let splits = serving.compactMap { member -> String? in
+    let splits = serving.compactMap { member -> Outage? in
       let unseen = member.record["unseen"]?.arrayValue ?? []
       let others = serving.filter { $0.isSilent != true && unseen.contains(.string($0.id.rawValue)) }
-      return others.isEmpty
-        ? nil : "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
+      let text = "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
+      return others.isEmpty ? nil : (text, text)
     }
     let closed = serving.compactMap { member in member.closed.map { "\(member.label) is \($0)" } }
     // An unknown member may take writes, and may have the missing copy.
@@ -24,16 +34,19 @@ extension Membership {
     let isClosed =
       !closed.isEmpty
       && hopeful.members.allSatisfy { $0.closed != nil || $0.health != .healthy || $0.isArbitrator }
-    let stopped = (groups?.list ?? []).compactMap { group -> String? in
+    let stopped = (groups?.list ?? []).compactMap { group -> Outage? in
       let (copies, needed) = (group.copies.serving(in: hopeful).count, max(group.copies.needs, 1))
       let isKnown = group.copies.members.allSatisfy { id in
         !members.contains { $0.id == id && $0.health == .unknown }
       }
       return copies < needed && isKnown
-        ? "\(group.label): \(copies) of \(group.copies.members.count) copies work, and it needs \(needed)"
+        ? (
+          group.label,
+          "\(group.label): \(copies) of \(group.copies.members.count) copies work, and it needs \(needed)"
+        )
         : nil
     }
-    return (isClosed ? ["no member takes writes: \(closed.joined(separator: ", "))"] : []) + troubles + splits
-      + stopped.prefix(5)
+    let noWriter: Outage = ("writes", "no member takes writes: \(closed.joined(separator: ", "))")
+    return (isClosed ? [noWriter] : []) + troubles + splits + stopped.prefix(5)
   }
 }
