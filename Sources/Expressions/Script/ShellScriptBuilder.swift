@@ -202,7 +202,9 @@ struct ShellScriptBuilder: Sendable {
     let isLine = byte == UInt8(ascii: "\n")
     if isLine, frame.current.isEmpty { return }
     let hadCommand = !frame.current.isEmpty
-    if byte == UInt8(ascii: "|") || byte == UInt8(ascii: "&"), frame.current.words.isEmpty {
+    if byte == UInt8(ascii: "|") || byte == UInt8(ascii: "&"), frame.current.words.isEmpty,
+      frame.current.assignments.isEmpty
+    {
       // `f() { …; } | cat` defines the function only in a subshell.
       for index in frame.commands.indices { frame.commands[index].definesFunction = false }
     }
