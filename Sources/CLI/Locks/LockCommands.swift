@@ -1,6 +1,7 @@
 import Execution
 import Model
 import Platform
+import Report
 
 extension Command {
   static let locks = Command(
@@ -39,22 +40,34 @@ extension Command {
 }
 
 extension ClusterLock {
-  fileprivate func unlock(_ because: String, _ arguments: Arguments, _ session: Session) async throws
-    -> ExitCode
-  {
+  /// `silent`: members that are left out, because the lock of a dead run must not keep `belay recover` from starting.
+  fileprivate func unlock(
+    _ because: String, _ arguments: Arguments, _ session: Session, silent: [NodeName] = []
+  ) async throws -> ExitCode {
     let view = await read(.unlock(force: true))
-    guard view.answered >= view.majority else { throw Stop(.tooFew(view), cluster: cluster) }
+    guard view.answered >= view.majority else {
+      guard view.answered > 0, view.barred.isEmpty, silent.isEmpty else {
+        throw Stop(.tooFew(view), cluster: cluster)
+      }
+      let silent = members.filter { view.records[$0] == nil }
+      for text in view.failureTexts { session.say("no answer: \(visible(text))") }
+      return try await without(silent).unlock(because, arguments, session, silent: silent)
+    }
     session.say(view.text(cluster))
     if view.holding == nil, view.highestToken == view.token {
-      session.say("this cluster is not locked")
+      session.say(silent.isEmpty ? "this cluster is not locked" : "the members that answer are not locked")
       return .done
     }
     var phrases: [String] = []
-    if let holding = view.holding, holding.isFresh {
-      phrases = ["take \(cluster) from run \(holding.run)"]
+    var danger = "the last heartbeat is recent, so the run may be in the middle of an act"
+    if !silent.isEmpty {
+      phrases = ["unlock \(cluster) without \(silent.map(\.rawValue).joined(separator: ","))"]
+      danger = "most members do not answer. If they still run, the run may go on with them"
     }
-    let confirmed = try session.confirmDanger(
-      phrases, arguments, danger: "the last heartbeat is recent, so the run may be in the middle of an act")
+    if let holding = view.holding, holding.isFresh {
+      phrases.append("take \(cluster) from run \(holding.run)")
+    }
+    let confirmed = try session.confirmDanger(phrases, arguments, danger: danger)
     var note = LockNote.ofThisProcess(run: view.holding?.run ?? RunID(""))
     note.because = because
     let log = try LocksLog(cluster)

@@ -11,7 +11,7 @@ package struct ClusterLock: Sendable {
   /// All other nodes. A resume or unlock writes its token there too, so that they refuse acts of the old run.
   package let others: [NodeName]
   /// Members that are lost for good. Their tokens count, if they still answer, and their votes do not.
-  private let lost: Set<NodeName>
+  private var lost: Set<NodeName>
   let transport: any CommandTransport
 
   /// A heartbeat expires after `leaseSeconds`. The lock holder sends one every `renewalSeconds`.
@@ -29,12 +29,20 @@ package struct ClusterLock: Sendable {
     let nodes = cluster.nodes.map(\.name)
     var members = seen?.lockMembers ?? []
     if members.isEmpty { members = cluster.nodes.filter { $0.state == .member }.map(\.name) }
-    if members.isEmpty { members = nodes }
+    if members.allSatisfy(lost.contains) { members = nodes }
     members.removeAll(where: lost.contains)
     self.lost = lost
     self.members = members
     others = nodes.filter { !members.contains($0) }
     self.transport = transport
+  }
+
+  /// The lock of the members that are left.
+  package func without(_ nodes: [NodeName]) -> ClusterLock {
+    var lock = self
+    lock.members.removeAll(where: nodes.contains)
+    lock.lost.formUnion(nodes)
+    return lock
   }
 
   package func read() async -> LockObservation { await send(LockScript.read(cluster), to: members) }
