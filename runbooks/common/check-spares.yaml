@@ -10,13 +10,24 @@ steps:
     at: ["${left}", "${lost}", spares]
     max_failures: 100%
     run: |
-      data=$(realpath -m -- ${here.data_dir})/
-      { findmnt --fstab --list --noheadings --output TARGET; systemctl list-unit-files --plain --no-legend --type mount --state enabled |
-        while read -r unit _; do systemctl show -P Where -- "$unit"; done; } | while read -r place; do
-          case $data in "$place"/*) ;; *) case $place in "$data"*) ;; *) continue ;; esac ;; esac
-          [ -z "$place" ] || mountpoint -q -- "$place" || echo "$place"
-        done
+      list() { found=$("$@" 2>&1) || [ -z "$found" ] || { echo "$found" >&2; exit 1; }; echo "$found"; }   # both fail if they find nothing
+      data=$(realpath -m -- ${here.data_dir})/ || exit
+      places=$([ ! -e /etc/fstab ] || list findmnt --fstab --list --noheadings --output TARGET) || exit
+      units=$(list systemctl list-unit-files --plain --no-legend --type mount --state enabled) || exit
+      for unit in $(echo "$units" | cut -d ' ' -f 1); do places=$(echo "$places" && systemctl show -P Where -- "$unit") || exit; done
+      echo "$places" | while read -r place; do
+        case $data in "$place"/*) ;; *) case $place in "$data"*) ;; *) continue ;; esac ;; esac
+        [ -z "$place" ] || mountpoint -q -- "$place" || echo "$place"
+      done
     out: { missing: . }
+
+  disks_known:
+    diagnose: belay has seen the disks of each node that it reaches
+    expect: |
+      [$inputs.left[].name, ($cluster.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[]?.name)))] - [$steps.disks.nodes[]?.node] == []
+    otherwise: |
+      [$inputs.left[].name, ($cluster.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[]?.name)))] - [$steps.disks.nodes[]?.node]
+      | "belay could not check whether the data disk of \(join(", ")) is mounted. It needs findmnt and systemctl there"
 
   mounted:
     diagnose: Every data disk is mounted

@@ -18,6 +18,9 @@ steps:
     at: ${keep}
     run: |
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      case $(etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null) in
+        *'"IsLearner" : true'*) fail "it is a learner, and etcd cannot start a cluster from one. Keep a voter, or restore a snapshot" ;;
+      esac
       systemctl is-active etcd || true
     expect: . == "activating" or ($cluster.nodes | any(.name == $inputs.keep.name and .state == "down"))
     otherwise: |
@@ -61,13 +64,15 @@ steps:
       else .other == "" and ($each.name as $name | [$steps.others.nodes[]? | select(.node == $name and .data == "yes")] == []) end
     otherwise: |
       if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
-      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer" end
+      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. To give it up, move it away there" end
+
+  room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }
 
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [spares, lost_quorum, most]
+    needs: [spares, lost_quorum, room]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }

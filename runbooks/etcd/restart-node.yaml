@@ -7,9 +7,12 @@ inputs:
 
 steps:
   check:
-    diagnose: ${node} does not have ETCD_FORCE_NEW_CLUSTER
+    diagnose: ${node} has its data, and does not have ETCD_FORCE_NEW_CLUSTER
     at: ${node}
-    run: check_start
+    run: |
+      check_start
+      data=$(is_member) || exit
+      [ "$data" = yes ] || fail "belay finds no data in" ${node.data_dir}", and without it etcd could start a cluster of its own. Mount its disk, correct data_dir in the inventory, or replace the node"
 
   lead:
     use: etcd/move-leader

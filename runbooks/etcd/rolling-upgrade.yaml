@@ -2,6 +2,7 @@ runbook: etcd/rolling-upgrade
 summary: Upgrade etcd with apt, one member after the other.
 verb: rolling-upgrade
 inputs:
+  directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: where the snapshot is saved }
   version: { type: string, help: "the new version, as `apt-cache madison` shows it" }
   package: { type: string, default: etcd-server, help: the Debian package }
   irreversible: { type: bool, default: false, help: whether to allow an upgrade that has no rollback }
@@ -12,7 +13,7 @@ steps:
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }
-  backup: { use: etcd/snapshot }
+  backup: { use: etcd/snapshot, with: { directory: "${directory}" } }
 
 rolling:
   nodes: members - ${skip}

@@ -1,7 +1,7 @@
 runbook: etcd/snapshot
 summary: Save a snapshot on one member, and prove that etcd starts from it.
 inputs:
-  directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: "where it is saved; needs room for two copies of the data" }
+  directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: "where it is saved; needs room for two copies of the data, and 384 MB more" }
 
 steps:
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
@@ -15,6 +15,12 @@ steps:
       revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s get none -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
       mkdir -p ${directory}/${run.id}.trial
       cd ${directory}/${run.id}.trial
+      trap 'rm -rf -- "$PWD"' EXIT          # at once: the member may need this disk
+      size=$(etcdctl --endpoints=${here.client_url} endpoint status -w fields | sed -n 's/^"DBSize" : //p')
+      free=$(df -B1M --output=avail . | tail -n 1 | tr -d ' ')
+      [ -n "$size" ]
+      needed=$((size / 524288 + 384))       # the trial server's log, and the next ones of the member
+      [ "$free" -ge "$needed" ] || fail "a snapshot needs $needed MB, and" ${directory} "has $free MB. A full disk would stop etcd: make room, or choose another directory"
       before=$(revision ${here.client_url})
       etcdctl --endpoints=${here.client_url} snapshot save snapshot.db
       set -- snapshot restore snapshot.db --data-dir data
@@ -26,7 +32,6 @@ steps:
       kill "$trial" && wait "$trial" || true
       [ "$restored" -ge "$before" ] || { tail -n 5 log >&2; echo "the restored etcd does not have revision $before" >&2; exit 1; }
       mv snapshot.db ../${run.id}.db
-      rm -r -- ../${run.id}.trial
     timeout: 30m
     rollback: rm -rf -- ${directory}/${run.id}.trial   # a proven snapshot stays: a failed run may need it
 

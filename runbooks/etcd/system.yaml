@@ -87,7 +87,7 @@ observe:
         }
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
         printf '%s\n"ForceNew" : %s\n' "$s" "$(forces_new || echo unknown)"
-        case $s in *'"IsLearner" : true'*) exit 0 ;; esac
+        case $s in *'"IsLearner" : true'*) metrics >/dev/null 2>&1 || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
@@ -113,7 +113,10 @@ observe:
     .facts as $facts | ($facts.Leader | hex) as $leader
     | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, learner: (.learner == "true")}] else null end) as $members
     | ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", ")) as $alarms
-    | (if $facts.Leader == "0" then "it has no leader" elif $alarms | contains("CORRUPT") then "an alarm blocks writes: \($alarms)" else null end) as $down
+    | (if $facts.Leader == "0" then "it has no leader"
+       # A learner holds no election, so it remembers a leader that is gone.
+       elif $facts.IsLearner == "true" and $facts.Reaches != null and ($facts.Reaches | split(" ") | all(. != $leader)) then "it is a learner, and does not reach its leader"
+       elif $alarms | contains("CORRUPT") then "an alarm blocks writes: \($alarms)" else null end) as $down
     | {
         cluster: $facts.ClusterID,
         self: ($facts.MemberID | hex),

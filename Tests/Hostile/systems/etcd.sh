@@ -335,3 +335,46 @@ case_followers_do_not_reach_each_other() {
   never_says "$old does not reach"
   prints "$old" leader
 }
+
+case_snapshot_on_a_small_disk() {
+  start 0
+  for node in n1 n2 n3; do on $node 'mkdir -p /var/backups/etcd && mount -t tmpfs -o size=100m none /var/backups/etcd'; done
+  belay 5 run etcd/snapshot --yes
+  says 'A full disk would stop etcd'
+  belay 0 run etcd/snapshot --set directory=/srv/copies --yes
+  prints 1 echo "$(for node in n1 n2 n3; do on $node 'ls /srv/copies 2>/dev/null || true'; done | wc -l)"
+}
+
+case_recover_behind_the_lock_of_a_dead_run() {
+  start 0
+  write_data
+  killed_after 'act  *restart' restart-node "$(follower)" --yes
+  for node in n2 n3; do fault $node stop-host; done
+  on n1 'systemctl start --no-block etcd'
+  recover_all
+  belay 8 "${words[@]}" --yes
+  belay 4 unlock lab --because 'belay was killed'
+  says 'unlock lab without n2,n3'
+  belay 0 unlock lab --because 'belay was killed' --confirm 'unlock lab without n2,n3' --confirm "$(grep -o 'take lab from run [0-9a-z-]*' <<<"$said" | head -n 1)"
+  belay 0,7 "${words[@]}" --yes
+  is_whole 1
+}
+
+case_only_a_learner_is_left() {
+  start 1
+  killed_after 'ok  *start' add-node n4 --yes
+  belay 0 unlock lab --because killed --confirm "take lab from run $(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)"
+  for node in n1 n2 n3; do on $node 'systemctl kill -s KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/default/member'; done
+  belay 4 recover n4 n1,n2,n3 --yes --confirm 'start anew from n4 and lose its last writes and what only n1,n2,n3 have'
+  says 'it is a learner'
+}
+
+case_restart_without_data() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'
+  belay 4 restart-node "$node" --yes
+  says 'finds no data'
+  on "$node" '! systemctl is-active etcd'
+}
