@@ -17,14 +17,14 @@ steps:
     with: { left: "${keep}", lost: "${lost}" }
 
   named:                                    # a member that is left out could form an ensemble with those that come back
-    diagnose: ${keep} and ${lost} are the only members
+    diagnose: ${keep} knows no other members than ${lost}
     at: ${keep}
     run: |
       dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' ${keep.config_file} "$${dynamic:-/dev/null}"
     parse: { lines: '^(?<kind>\w+)\.(?<id>\d+)=(?<value>.*)' }
-    expect: all(.kind == "server") and ([.[].id] | unique) == ([$inputs.keep, $inputs.lost[] | "\(.server_id)"] | unique)
+    expect: all(.kind == "server") and [.[].id] - [$inputs.keep, $inputs.lost[] | "\(.server_id)"] == []   # others may have joined later
     otherwise: |
-      if all(.kind == "server") then "\($inputs.keep.name) knows the servers \([.[].id] | unique | join(", ")). Name exactly these, each with its server_id"
+      if all(.kind == "server") then "\($inputs.keep.name) knows the servers \([.[].id] | unique | join(", ")). Name all of these, each with its server_id"
       else "belay cannot recover an ensemble with `group` or `weight` settings" end
     out:
       voters: '[.[] | select(.value | contains(":observer") | not).id] as $ids | [$inputs.keep, $inputs.lost[] | select("\(.server_id)" | IN($ids[])).name]'

@@ -32,6 +32,10 @@ before_run: |
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
     logs=$${logs:-$snapshots}/version-2 snapshots=$snapshots/version-2
   }
+  saved_members() {           # NUMBER=HOST of each server that its next start knows
+    dynamic=$(setting dynamicConfigFile) && ids=$(sed -n 's/^server[.]\([0-9]*=[^:]*\).*/\1/p' ${here.config_file} "$${dynamic:-/dev/null}") || exit
+    echo $ids
+  }
   is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
   can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
     user=$(systemctl show -P User ${here.service}) || return
@@ -78,15 +82,28 @@ observe:
     members: { run: ask conf, parse: { lines: '^(?<key>[\w.]+)=(?<value>.*)' } }
     links:                    # the voters that it could not follow. Only the leader listens at this port, so the others refuse
       run: |
-        ask conf 2>/dev/null | sed -nE 's/^server[.]([0-9]+)=([^:]+):([0-9]+):[0-9]+:participant.*/\1 \2 \3/p' | {
+        conf=$(ask conf) || exit
+        echo "$conf" | sed -nE 's/^server[.]([0-9]+)=([^:]+):([0-9]+):[0-9]+:participant.*/\1 \2 \3/p' | {
           while read -r id host port; do
             [ -n "$(ss -Htn state established dst "$host:$port" 2>/dev/null)" ] || [ "$id" = ${here.server_id} ] ||
-              case $(nc -vz -w 2 "$host" "$port" 2>&1) in *'timed out'* | *'No route'*) echo "$id" ;; esac &
+              said=$(nc -vz -w 2 "$host" "$port" 2>&1) || case $said in *refused*) ;; *) echo "$id" ;; esac &
           done; wait; }
+    commit:                   # a new session is a change that a majority must log. `srvr` answers even while a disk hangs
+      run: |
+        before=$(ask srvr) || exit
+        case $before in *'Mode: leader'* | *'Mode: follower'*) ;; *) exit 0 ;; esac
+        since=$(date +%s.%N -d '-0.02 seconds') logs=$(setting dataLogDir)
+        [ -n "$logs" ] || logs=$(setting dataDir)
+        size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero; printf '\0\0\0\10\0\0\0\1\377\377\377\365'; } |
+          nc -w 3 ${here.address} ${here.port} | wc -c)
+        [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
+        [ "$(setting localSessionsEnabled)" != true ] && [ -d "$logs/version-2" ] || exit 0
+        for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
+        fail "it does not write its log in $logs. Its disk may hang"
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
-        for key in dataDir dataLogDir reconfigEnabled oraclePath dynamicConfigFile; do value=$(setting $key) || exit; echo "$key=$value"; done
-        echo saved=$(sed -n 's/^server[.]\([0-9]*\)=.*/\1/p' ${here.config_file} "$${value:-/dev/null}")
+        for key in dataDir dataLogDir reconfigEnabled oraclePath; do value=$(setting $key) || exit; echo "$key=$value"; done
+        echo "saved=$(saved_members)"
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
@@ -111,9 +128,11 @@ observe:
                unseen: (.links // "" | split("\n") | sort),
                cannot_save: ($file.can_save == "no"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
-               unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[].id] | unique) as $ids
-                 | if ($file.reconfigEnabled // "" | ascii_downcase) == "true" then $saved != $ids
-                   else ($saved - $ids) + ($ids - $saved) | length > 1 or ($saved | length) < 2 end)),
+               unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[] | "\(.id)=\(.name)"] | unique) as $now
+                 # Its own address may be written as 0.0.0.0.
+                 | [$saved, $now | map(if startswith("\($conf.serverId)=") then $conf.serverId else . end)] as [$saved, $now]
+                 | ($saved - $now) + ($now - $saved) | map(split("=")[0]) | unique
+                 | if ($file.reconfigEnabled // "" | ascii_downcase) == "true" then . != [] else length > 1 or ($saved | length) < 2 end)),
                directories: ([$conf.dataDir, $conf.dataLogDir] | map(directory | rtrimstr("/version-2"))),
                expected: (if $file == null then null else
                  [$node.data_dir, if ($file.dataLogDir // "") == "" then $file.dataDir // "" else $file.dataLogDir end] | map(directory) end) }

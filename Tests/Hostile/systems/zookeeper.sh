@@ -255,3 +255,37 @@ case_static_member_that_would_start_alone() {
   belay 4 restart-node n1 --yes
   says 'or serve alone'
 }
+
+case_stopped_member_that_would_serve_alone() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "systemctl stop zookeeper && cp $config /tmp/kept && sed -i '/^dynamicConfigFile/d; /^standaloneEnabled/d' $config"
+  belay 4 restart-node "$node" --yes
+  says 'serve alone'
+  on "$node" "cat /tmp/kept > $config"
+  belay 0 restart-node "$node" --yes
+}
+
+case_file_with_other_addresses() {
+  start 0
+  on n1 "sed -i 's/$(address n2)/192.0.2.2/' \$(sed -n 's/^dynamicConfigFile=//p' $config)"
+  belay 4 restart-node n1 --yes
+  says 'lists other members'
+}
+
+case_disk_of_a_voter_hangs() {
+  start 0
+  belay 0 status
+  local node
+  node=$(leader)
+  # A thread that is traced stays stopped, as it does in a write to a disk that hangs.
+  on "$node" "thread=\$(grep -l ^SyncThread /proc/[0-9]*/task/*/comm | cut -d / -f 5); timeout 90 python3 -c \"
+import ctypes, time
+for request in (0x4206, 0x4207): assert ctypes.CDLL(None).ptrace(request, \$thread, 0, 0) == 0
+time.sleep(80)\" >/dev/null 2>&1 &"
+  sleep 2
+  belay 4 remove-node "$(follower)" --yes
+  says 'does not write its log'
+  takes_writes
+}
