@@ -50,7 +50,21 @@ steps:
       type mariadbd >/dev/null || fail "mariadb-server is missing"
       case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "MariaDB is already running" ;; esac
       [ -n "$(peers)" ] || fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
+      why=$(starts_alone) || exit
+      [ -z "$why" ] || fail "it would start as a second cluster: $why"
       check_data_dir
+
+  strangers:                                # it would connect two clusters, and one of them would stop on all its members
+    diagnose: Its wsrep_cluster_address names no other cluster
+    needs: [vacant]
+    at: ${node}
+    run: |
+      hosts=$(peers) || exit
+      for host in $hosts; do ! connects "$host" ${here.group_port} 2>/dev/null || echo "$host" $(resolve "$host"); done
+    expect: '[$before.members[] | .id, .peers[]?] as $known | split("\n") | all(split(" ") | . == [] or any(IN($known[])))'
+    otherwise: |
+      [$before.members[] | .id, .peers[]?] as $known | [split("\n")[] | split(" ") | select(any(IN($known[])) | not)[0]]
+      | "Galera runs on \(join(", ")), which no member knows. Take it out of wsrep_cluster_address on \($inputs.node.name)"
 
   room:                                     # a donor sends all its data
     diagnose: Read the size of the data
@@ -70,7 +84,7 @@ steps:
 
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
-    needs: [donor, reach, vacant, fits]
+    needs: [donor, reach, strangers, fits]
     steps:
       one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
 

@@ -7,6 +7,7 @@ inputs:
   nodes: { type: nodes, help: "all remaining members: n1,n2,n3" }
   lost: { type: nodes, default: none, help: the members that are permanently lost }
   discard_local: { type: bool, default: false, help: whether rows in tables that Galera does not replicate may be lost }
+  overwrite: { type: nodes, default: none, help: remaining nodes whose own changes may be lost }
   patience: { type: duration, default: 30m, help: how long copying the data to each of the others may take }
 
 steps:
@@ -62,10 +63,12 @@ steps:
     at: ${nodes}
     run: |
       check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
-      [ ! -e ${here.data_dir}/gvwstate.dat ] || sed -n '/^view_id:/p' ${here.data_dir}/gvwstate.dat
+      [ ! -e ${here.data_dir}/gvwstate.dat ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' ${here.data_dir}/gvwstate.dat
     parse: keys
     out:
       cluster: .uuid
+      self: .my_uuid
+      view: .view // "" | split(" ") - [""]
       was_last: .safe_to_bootstrap == "1"
       # How its cluster ended: with this node as the last one, or in a crash. Null if it left a cluster that went on.
       ending: if .safe_to_bootstrap == "1" then $here.name elif .seqno == "-1" then .view_id // $here.name else null end
@@ -86,7 +89,7 @@ steps:
     diagnose: They have no tables that Galera does not replicate
     when: ($inputs.nodes | length > 1) and ($inputs.discard_local | not)
     at: ${nodes}
-    run: cd ${here.data_dir} && find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+    run: own_rows
     expect: . == ""
     otherwise: |
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
@@ -125,6 +128,19 @@ steps:
     out: { name: '$steps.position.nodes | max_by(.position) | .node' }
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+
+  # A node that ended in a Primary component without the first one has changes that the first one may lack: somebody has forced a start.
+  no_fork:
+    diagnose: It has all that the others have
+    expect: |
+      [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
+      | [$steps.check_data.nodes[] | select(.node != $first.node and (.was_last or .view != [] and (.view | length < $all and all(. != $first.self)))).node]
+      - [$inputs.overwrite[]?.name] == []
+    otherwise: |
+      [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
+      | [$steps.check_data.nodes[] | select(.node != $first.node and (.was_last or .view != [] and (.view | length < $all and all(. != $first.self)))).node]
+      | "\($first.node) has the highest position, but \(join(",")) may have taken writes without it. A full copy would replace them. "
+      + "Save that data, and recover again with --set overwrite=\(join(",")). To keep it instead, move the data of \($first.node) away, and name it as lost"
 
   # Lost nodes that return together can restore a Primary component of their own.
   # belay: allow stop-without-effect because it stops no member of the new cluster
@@ -208,7 +224,10 @@ steps:
 
   events:                                   # a full copy enables an event on each server with the server_id of its creator
     verify: No scheduled event runs twice
-    expect: ([$cluster.members[].events // 0] | add // 0) <= ([$cluster.members[].all_events // 0] | max // 0)
+    expect: |
+      $cluster.agreed and ([$cluster.members[] | select(.arbitrator != true)]
+        | (map(.all_events) | max) as $all | $all == 0 or (all(.events != null) and (map(.events) | add) <= $all))
+    within: 10s
     otherwise: |
-      "The cluster serves, but scheduled events run twice: \([$cluster.members[] | "\(.events // 0) on \(.name)"] | join(", ")). "
+      "The cluster serves, but scheduled events may run twice: \([$cluster.members[] | "\(.events // "unknown") on \(.name)"] | join(", ")). "
       + "On all members but one, run: SET wsrep_on = OFF; ALTER EVENT … DISABLE ON SLAVE. Give each member its own server_id"

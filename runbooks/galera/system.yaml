@@ -25,7 +25,7 @@ before_run: |
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
   is_member() {               # remove-node leaves the data, and disables the unit
-    systemctl is-enabled --quiet ${here.service} || { echo no; return; }
+    state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
     check_data_dir
     if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
   }
@@ -52,9 +52,23 @@ before_run: |
       sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; saved[name] = substr($0, length(name) + 2); next }
       NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
   }
+  starts_alone() {            # prints why its next start would make a second cluster, or a server without Galera
+    hosts=$(peers) && on=$(setting 'wsrep[_-]on') && options=$(my_print_defaults --mysqld && systemctl show-environment) || return
+    [ -n "$hosts" ] || echo "its wsrep_cluster_address is empty"
+    case $on in 0 | [oO][fF][fF] | [fF]*) echo "it has wsrep_on=$on" ;; esac
+    case $options in *wsrep[_-]new[_-]cluster*) echo "it has --wsrep-new-cluster" ;; esac
+  }
+  filters() {                 # Galera obeys the filters of the binary log and of replicas
+    options=$(my_print_defaults --mysqld) || return
+    printf '%s\n' "$options" | grep -E '^--(loose[_-])?(binlog|replicate)[_-](wild[_-])?(do|ignore)[_-](db|table)=.' | sed 's/^--//'
+  }
+  own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
+    filters && cd ${here.data_dir} || return
+    find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+  }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
-    rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep|slaves)_';
-      show global variables where variable_name rlike '^(wsrep_(on|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id)$'") || return
+    rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
+      show global variables where variable_name rlike '^(wsrep_(on|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -83,6 +97,10 @@ observe:
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
         mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
+        list=$(filters) || exit
+        echo FILTERS=$list
+        list=$(starts_alone) || exit
+        echo ALONE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
         weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
@@ -111,13 +129,22 @@ observe:
         own: {
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
-            then "it does not apply changes, so flow control has stopped the writes on all members" else null end),
+            then "it does not apply changes, so flow control has stopped the writes on all members"
+            # belay itself comes through the socket, and root has a connection of its own.
+            elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
+            elif .PORT != null and .PORT != "\($node.port)" then "it listens on port \(.PORT), but port in the inventory is \($node.port)"
+            elif (.THREADS_CONNECTED // "0" | tonumber) > (.MAX_CONNECTIONS // "1" | tonumber) then "clients cannot connect: it has reached max_connections"
+            else null end),
+          filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
+          position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
+          copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
           node_name: .WSREP_NODE_NAME, unseen: (.UNSEEN // "" | split(" ")),
           events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
+          starts_alone: (.ALONE // ""),
           peers: (.PEERS | split(" ") | unique),
           replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
@@ -131,7 +158,7 @@ observe:
             | {id: ., name: ., arbitrator: true, weight: ($node.arbitrator_weight | tonumber)}] end)
       } end
   identify: $member.id == $node.address
-  compare: '{state, weight, read_only}'
+  compare: '{state, weight, read_only, events}'
 
 unsupported:
   ignored_quorum:
@@ -168,6 +195,12 @@ guards:                       # `stop` includes `restart`
       or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
     because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
     evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
+  starts_alone:
+    on: stop
+    require: ($target.member.starts_alone // "") == ""
+    because: ${target} would start as a second cluster
+    evidence: $target.member.starts_alone // ""
+    overridable: false
   saved_role:
     on: stop
     require: $target.member.unsaved // [] | all(IN("read_only", "tx_read_only", "event_scheduler") | not)
@@ -184,6 +217,22 @@ guards:                       # `stop` includes `restart`
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
     because: Galera does not replicate tables of other engines than InnoDB, so each member has its own rows, and a full copy replaces them. Convert them to InnoDB
     evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
+  filters:
+    on: [join, remove, stop]
+    require: $target.member == null and $effect == "remove" or ($cluster.members | all(.filters // [] | length == 0))
+    because: a filter keeps tables out of the replication, so each member has its own rows, and a full copy replaces them. Save these tables first
+    evidence: '[$cluster.members[].filters[]?] | unique | join(", ")'
+  full_copy:                  # for a member that an undo brings back. `add-node` asks a new node the same
+    on: join
+    require: |
+      [$before.members[]? | select(.name == $target.name)][0] as $old
+      | [$cluster.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
+      | $old.position == null or ($all | any(.cached_from != null and .cached_from <= $old.position + 1) or all(.position <= $old.position))
+      or ($all | all((.events // 0) == 0 or .server_id != $old.server_id))
+        and ($old.copy_blocks != true or ($writers | length) != 1 or ($all | length) == 1
+          or $old.donors != [] and ($old.donors | all(IN("", $writers[0].id, $writers[0].node_name) | not)))
+    because: ${target} needs a full copy now, which could run scheduled events twice or block the only member that takes writes. `belay add-node ${target}` says what to change
+    evidence: '"its server_id is \([$before.members[]? | select(.name == $target.name)][0].server_id)"'
   replication:
     on: remove
     require: $target.member.replicates != true

@@ -321,7 +321,9 @@ case_recover_after_a_forced_start() {
   for number in {1..100}; do echo "insert into writes values ($number);"; done | on n1 'mariadb lab'
   on n1 'systemctl stop mariadb'
   recover_all
-  belay 0 "${words[@]}" --yes
+  belay 7 "${words[@]}" --yes
+  says 'n2,n3 may have taken writes without it'
+  belay 0 "${words[@]}" --set overwrite=n2,n3 --yes
   is_whole 3
   prints 0 sql n2 'select count(*) from writes where number < 0'
 }
@@ -358,4 +360,57 @@ case_event_that_a_recovery_doubles() {
   says events_twice
   as_root n3 'set wsrep_on = off; alter event lab.tick disable on slave'
   belay 0 resume last
+}
+
+case_restart_closes_a_member_to_clients() {
+  start 0
+  for node in n1 n2 n3; do on $node "printf '[mysqld]\nskip-networking\n' >> $config"; done
+  belay 6,7 rolling-restart --yes
+  says skip_networking
+  prints 2 eval 'serving | wc -l'
+  belay 4 status
+}
+
+case_replication_filter() {
+  start 0
+  on n2 "printf '[mysqld]\nbinlog_ignore_db=reports\n' >> $config && systemctl restart mariadb"
+  belay 4 remove-node n2 --yes
+  says binlog_ignore_db=reports
+  as_root n1 'set global max_connections = 10'
+  on n1 "for _ in \$(seq 10); do timeout 60 mariadb -h $(address n1) -uapp -plab -e 'do sleep(60)' >/dev/null 2>&1 & done"
+  eventually 20 eval '! sql n1 "select 1"'
+  belay 4 status
+  says max_connections
+}
+
+case_spare_that_names_another_cluster() {
+  start 2
+  on n5 "printf '[mysqld]\nwsrep_cluster_address=gcomm://\n' >> $config && systemctl start mariadb"
+  on n4 "printf '[mysqld]\nwsrep_cluster_address=gcomm://$(address n5)\n' >> $config"
+  belay 4 add-node n4 --yes
+  says "Galera runs on $(address n5)"
+}
+
+case_late_rollback_that_needs_a_full_copy() {
+  start 0
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  belay 0 remove-node n3 --yes
+  as_root n1 'create table lab.large (id int primary key, text longtext)'
+  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  belay 4,6 rollback last --yes
+  says 'n3 needs a full copy now'
+  prints 2 member_count
+}
+
+case_stopped_member_that_would_start_alone() {
+  start 0
+  on n2 "cp $config /tmp/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config"
+  belay 4 restart-node n2 --yes
+  says wsrep_on=OFF
+  on n2 "systemctl stop mariadb && cp /tmp/kept $config && printf '[mysqld]\nwsrep_cluster_address=gcomm://\n' >> $config"
+  belay 4 restart-node n2 --yes
+  says 'wsrep_cluster_address is empty'
+  on n2 "cp /tmp/kept $config"
+  belay 0 restart-node n2 --yes
+  prints 3 member_count
 }
