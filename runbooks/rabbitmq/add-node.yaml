@@ -15,6 +15,8 @@ steps:
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
+      limit=$(next_alarm) || exit
+      [ -z "$limit" ] || fail "its disk alarm would block the publishers on all members: it has less free space than $limit"
 
   cookie:
     diagnose: Read the Erlang cookie of the members

@@ -31,9 +31,11 @@ steps:
   stopped:                                  # a node with an alarm does not serve, but it still votes
     diagnose: RabbitMQ is stopped on ${lost}
     expect: |
-      [$inputs.lost[].name] - [$steps.others.nodes[] | select(.runs == false).node] - [$before.nodes[] | select(.state == "unreachable").name] == []
+      [($steps.others.nodes[] | select(.runs).node), ($before.nodes[] | select(.state != "unreachable" and .listens != false).name)]
+      - [$steps.others.nodes[] | select(.runs == false).node] | unique | map(select(IN($inputs.lost[].name))) == []
     otherwise: |
-      [$inputs.lost[].name] - [$steps.others.nodes[] | select(.runs == false).node] - [$before.nodes[] | select(.state == "unreachable").name]
+      [($steps.others.nodes[] | select(.runs).node), ($before.nodes[] | select(.state != "unreachable" and .listens != false).name)]
+      - [$steps.others.nodes[] | select(.runs == false).node] | unique | map(select(IN($inputs.lost[].name)))
       | "RabbitMQ may still run on \(join(", "))"
 
   majority:
@@ -48,7 +50,7 @@ steps:
     run: |
       case $(ask '#{runs => rabbit:is_running()}' 2>/dev/null) in *true*) ;; *)
         echo 'RabbitMQ must run there. If it waits for the others, stop it and copy its data first: a mirror that starts without its master is emptied.' \
-          'With mirrored queues, type `rabbitmqctl forget_cluster_node --offline NODE` for each lost node. Otherwise type `rabbitmqctl force_boot`. Then start it' >&2
+          'With mirrored queues, type `rabbitmqctl forget_cluster_node --offline NODE` for each lost node: this deletes, for ever, each queue that has no copy here. Otherwise type `rabbitmqctl force_boot`. Then start it' >&2
         exit 1
       esac
       ask '

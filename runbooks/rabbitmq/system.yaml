@@ -93,6 +93,14 @@ before_run: |
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
+  next_alarm() {              # prints the disk_free_limit of its files, if the disk has less than that
+    free=$(df -B1 --output=avail -- ${here.data_dir}) || return
+    for file in /etc/rabbitmq/rabbitmq.conf /etc/rabbitmq/conf.d/*.conf; do [ ! -e "$file" ] || cat "$file"; echo; done | cat /proc/meminfo - | awk -F ' *= *' -v free="$${free##*[!0-9]}" '
+      /^MemTotal/ { split($0, words, " "); memory = words[2] * 1024 }
+      $1 == "disk_free_limit.relative" { line = $0; limit = $2 * memory }
+      $1 == "disk_free_limit.absolute" { line = $0; unit = toupper($2); sub(/^[0-9]+/, "", unit); limit = $2 * (unit ~ /I/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("KMGT", substr(unit, 1, 1))) }
+      END { if (limit > free + 0) print line }'
+  }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
@@ -141,16 +149,19 @@ observe:
             partitions => try rabbit_node_monitor:partitions() catch error:undef -> [] end,
             alarms => [case A of {_, R, _} -> R; _ -> A end || {A, _} <- rabbit_alarm:get_alarms(), is_atom(A) orelse element(3, A) == node()],
             blocked_by => [N || {{resource_limit, _, N}, _} <- rabbit_alarm:get_alarms(), N /= node()],
-            unsaved => [Key || {Key, true} <- [
+            unsaved => [Key || {Key, Differs} <- [
               {disk_free_limit, catch rabbit_disk_monitor:get_disk_free_limit() + 1 < case application:get_env(rabbit, disk_free_limit, 0) of
                 {mem_relative, Times} -> Times * vm_memory_monitor:get_total_memory();
                 Limit -> {ok, Bytes} = rabbit_resource_monitor_misc:parse_information_unit(case Limit of {absolute, Size} -> Size; _ -> Limit end), Bytes end},
               {vm_memory_high_watermark, catch vm_memory_monitor:get_memory_limit() - 1 > case application:get_env(rabbit, vm_memory_high_watermark, 1) of
                 {absolute, Most} -> {ok, Allowed} = rabbit_resource_monitor_misc:parse_information_unit(Most), Allowed;
-                Share -> Share * vm_memory_monitor:get_total_memory() end}]],
+                Share -> Share * vm_memory_monitor:get_total_memory() end}], Differs /= false],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
+            local => [true] == lists:usort([lists:member(element(5, L), [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}])
+              || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
+            stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, suspended | _]} -> true; {_, {timeout, _}} -> true; _ -> false end,
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
@@ -162,10 +173,12 @@ observe:
                     down => Coordinator -- [N || {N, rabbit_stream_coordinator} <- Votes]} || Coordinator /= []]}
         end'
       parse: json
+    next_alarm: { run: next_alarm }
   view: |
-    .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
+    .next_alarm as $next_alarm | .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
       ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)"),
         (.stopped_hosts[]? | "its virtual host \(.) is stopped. See its log, then run `rabbitmqctl restart_vhost`"),
+        (select(.stalled) | "the log of its quorum queues does not answer. Its disk may hang"),
         (select(.deaf and (.drained or .suspended | not)) | "it has no listener for clients")][0]) as $why
       | {
         cluster: "rabbitmq", self, healthy: ($why == null), down: $why,
@@ -173,8 +186,9 @@ observe:
         groups: [.groups[] | select(.kind != "other")
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
-               trouble: (.blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end),
-               unsaved: (.unsaved // []),
+               trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
+                 else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
+               unsaved: (.unsaved // []), next_alarm: ($next_alarm // ""),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -217,9 +231,14 @@ guards:
     require: $target.member.unsaved // [] | length == 0
     because: a limit of ${target} was relaxed only with rabbitmqctl. After a restart, its alarm could block the publishers on all members. Write the limit into rabbitmq.conf, and override this guard
     evidence: '$target.member.unsaved // [] | join(", ")'
+  next_alarm:
+    on: stop
+    require: $target.member | (.next_alarm // "") == "" or (.alarms | any(. == "disk"))
+    because: ${target} has less free disk space than its configuration asks for. After a restart, its alarm would block the publishers on all members
+    evidence: $target.member.next_alarm // ""
   classic_queues:
     on: stop
-    require: $target.member | .healthy != true or (.classic // []) == [] or ($cluster.members | length) == 1
+    require: $target.member | (.classic // []) == [] or ($cluster.members | length) == 1
     because: >-
       ${target} has classic queues without mirrors. While it is down, the other nodes confirm messages for these queues and drop them,
       unless the publisher sets `mandatory`. Stop these publishers first

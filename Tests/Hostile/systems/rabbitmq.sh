@@ -257,3 +257,32 @@ case_limits_that_are_not_saved() {
   belay 4 plan restart-node n3
   says 'disk_free_limit, vm_memory_high_watermark'
 }
+
+case_restart_and_alarms() {
+  start 0
+  client n3 "c.queue_declare('invoices', durable=True)"
+  on n3 "$ctl set_vm_memory_high_watermark absolute 20MB"
+  belay 4 restart-node n3 --yes
+  says classic_queues
+  on n3 "$ctl set_vm_memory_high_watermark 0.4"
+  on n1 'echo disk_free_limit.absolute = 500GB >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 restart-node n1 --yes
+  says 'disk_free_limit.absolute = 500GB'
+  on n2 'systemctl stop rabbitmq-server && rm -r /var/lib/rabbitmq/mnesia/*'
+  belay 4 restart-node n2 --yes
+  says 'n2 has no data'
+}
+
+case_closed_to_clients() {
+  start 1
+  on n4 'echo disk_free_limit.absolute = 500GB >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 add-node n4 --yes
+  says 'less free space'
+  for node in n1 n2 n3; do on $node 'echo listeners.tcp.1 = 127.0.0.1:5672 >> /etc/rabbitmq/rabbitmq.conf'; done
+  belay 6,7 rolling-restart --yes
+  says 'only on localhost'
+  on n1 "nc -z $(address n3) 5672"
+  on n2 "$ctl eval 'sys:suspend(ra_log_wal).'"
+  belay 4 status
+  says 'disk may hang'
+}
