@@ -18,9 +18,10 @@ steps:
     at: leader
     run: |
       config=$(rest ${here.api}/config) || exit
+      limits=$(printf '%s\n' "$config" | grep -oE '"max_[a-z_]+": *"?[0-9]+"?' | paste -sd ,)    # the rest may have passwords
       echo "select string_agg(name, ', ') from pg_settings where name in ('max_connections', 'max_worker_processes', 'max_wal_senders',
-        'max_locks_per_transaction', 'max_prepared_transactions') and (:'config'::json #>> array['postgresql', 'parameters', name])::int < setting::int" |
-        sql -v ON_ERROR_STOP=1 -v config="$config"
+        'max_locks_per_transaction', 'max_prepared_transactions') and (:'limits'::json ->> name)::int < setting::int" |
+        sql -v ON_ERROR_STOP=1 -v limits="{$limits}"
     expect: . == "" or $inputs.only == "all"
     otherwise: |
       "A lower \(.) takes effect only when the leader restarts without a switchover, which stops the writes for a moment. "

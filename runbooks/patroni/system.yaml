@@ -17,6 +17,7 @@ node:                         # defaults for every node; the inventory can overr
   config_file: /etc/patroni/config.yml
   data_dir: /var/lib/postgresql/${version}/${scope}
   bin_dir: /usr/lib/postgresql/${version}/bin
+  may_differ: ""              # settings in which the next leader may differ from the old one, with commas between them
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
 data_programs: [rest]
@@ -65,9 +66,14 @@ before_run: |
     user=$(echo "select coalesce((select substring(conninfo from 'user=(\S+)') from pg_stat_wal_receiver),
       (select min(usename) from pg_stat_replication where application_name = :'name'), 'postgres')" | sql -v ON_ERROR_STOP=1 -v name="$3") || exit
     said=$(LC_ALL=C PGCONNECT_TIMEOUT=4 psql -XAtw -h "$1" -p "$2" -U "$user" -d replication=true -c IDENTIFY_SYSTEM 2>&1) ||
-      case $said in *password* | *certificate* | *authentication*) ;; *) fail "it could not follow $3: $said" ;; esac
+      # The server asks for these only after a line of its pg_hba.conf has matched.
+      case $said in *'no password supplied'* | *'password authentication failed'* | *'requires a valid client certificate'* | *GSSAPI\ continuation*) ;; *) fail "it could not follow $3: $said" ;; esac
   }
   setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
+  finds() {                   # MEMBER. With another scope, namespace or store, it would lead a cluster of its own
+    list=$(timeout 30 patronictl -c ${here.config_file} list -f json) || exit
+    case $list in *"\"Member\": \"$1\""*) ;; *) fail "with" ${here.config_file} "it does not find $1, so it would start as a second primary. Check scope, namespace and the store there" ;; esac
+  }
   check_data_dir() {          # for a node on which PostgreSQL does not run
     configured=$(setting ' +data_dir') || exit
     [ -n "$configured" ] || fail ${here.config_file} "has no line with data_dir"
@@ -108,7 +114,7 @@ observe:
     file:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
-          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})"
+          printf 'name=%s\nscope=%s\nsections=%s\ndata_dir=%s\n' "$name" "$(setting scope)" "$sections" "$(realpath -m -- ${here.data_dir})"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
@@ -121,6 +127,8 @@ observe:
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
           union all select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method), ',' order by line_number), ''))
             from pg_hba_file_rules where database <> '{replication}'
+          union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
+            from pg_stat_activity where backend_type = 'client backend'
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(coalesce(rolname, datname, 'all roles'), ', '), '') from pg_db_role_setting
             left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
@@ -185,7 +193,8 @@ observe:
           can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          access: $postgres.access,
+          access: $postgres.access, scope: $self.patroni.scope, next_scope: $file.scope,
+          trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections" else null end),
           local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
@@ -224,6 +233,11 @@ guards:                       # `stop` includes `restart`
     because: '`data_dir` in the inventory is not the data directory of PostgreSQL'
     evidence: '[$cluster.members[].wrong_data_dir | values] | join(", ")'
     overridable: false
+  scope:
+    on: stop
+    require: $target.member | (.next_scope // "") == "" or .next_scope == .scope
+    because: the configuration of ${target} has another scope than the cluster, so it would start as a second primary
+    evidence: $target.member.next_scope // ""
   paused:
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | any(.paused == true) | not

@@ -11,6 +11,7 @@ node:                         # defaults for every node; the inventory can overr
   config_file: /etc/${product}/${product}.conf
   data_dir: /var/lib/${product}
   user: ""                    # an ACL user
+  may_differ: ""              # settings in which the next master may differ from the old one, with commas between them
   password_file: ""           # a file on the node; otherwise belay reads requirepass
 
 dialects:
@@ -48,11 +49,12 @@ before_run: |                 # the password stays on the node
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
   unsaved() (                 # INFO: the users and settings that a restart would drop
     file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
-    users=$(redis acl list 2>/dev/null) || users=    # belay's user may lack this right
+    users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
     set -f
     printf '%s\n' "$users" | while read -r _ user rules; do
-      [ "$${user:-default}" != default ] || continue
+      [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
+      [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       [ -n "$line" ] || echo "user=$user"
@@ -71,6 +73,17 @@ before_run: |                 # the password stays on the node
     secret=$(password) || exit
     client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
     [ $? = 124 ]
+  }
+  settings_of() (             # SERVER: without passwords, places, tuning, and what a guard compares
+    pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
+    printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name == "save" || name == "unixsocket" || name == "tls-port" { $0 = $0 != "" && $0 != "0" }
+      name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
+    echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
+  )
+  same_settings() {           # HEIR EXCEPTIONS. Many settings matter only on a master. One that only one version has does not count
+    own=$(settings_of ${here.address}:${here.port}) && theirs=$(settings_of "$1") || exit
+    names=$(printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d | grep -vxF -e "$(echo "$2" | tr ', ' '\n\n')")
+    [ -z "$names" ] || fail "as the master, $1 would have other settings:" $names". Make them equal, or name them in the variable may_differ of the inventory"
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -138,7 +151,11 @@ before_run: |                 # the password stays on the node
     for other in $(echo "$nodes" | grep -vF -e " $1@" -e ',fail ' -e ',fail,' -e handshake -e noaddr | cut -d ' ' -f 2 | cut -d @ -f 1); do
       known=$(at "$other" cluster nodes) || exit
       # After a start with an empty disk, the old entry of the node has no address.
-      for id in $({ echo "$known" | grep -F " $1@" || echo "$known" | awk '$3 ~ /noaddr/ && NF == 8'; } | cut -d ' ' -f 1); do
+      entries=$(echo "$known" | grep -F " $1@") || {
+        entries=$(echo "$known" | awk '$3 ~ /noaddr/ && NF == 8')
+        [ "$(echo "$entries" | wc -l)" = 1 ] || fail "$other knows several nodes without an address, and belay cannot tell which one was $1. Use CLUSTER FORGET"
+      }
+      for id in $(echo "$entries" | cut -d ' ' -f 1); do
         echo "$known" | awk -v id="$id" '$1 == id && NF > 8 || $3 ~ /myself/ && $4 == id { exit 1 }' || fail "$other still sees $1 as a master in use"
         pairs="$pairs $other,$id"
       done
@@ -161,7 +178,8 @@ observe:
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
         lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events 2>&1) ||
-          case $info in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;; *) exit 0 ;; esac   # CONFIG may be renamed
+          case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
+            *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. `hand_over` refuses then
         printf '%s\n' "$lines" | paste -d : - -
       parse: keys
     nodes:
@@ -237,7 +255,7 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | select(.shard == $target.member.shard and .maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
   saved:
     on: stop
-    require: $target.member | .healthy != true or (.unsaved // "") == ""
+    require: ($target.member.unsaved // "") == ""
     because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
     evidence: $target.member.unsaved // ""
   like_the_master:            # a replica ignores these settings, so a difference shows only when it is the master

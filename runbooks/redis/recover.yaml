@@ -9,6 +9,12 @@ inputs:
   empty: { type: bool, default: false, help: whether to go on although no remaining node has a key }
 
 steps:
+  began:                                    # the new epoch is the time. A lost node may have that of an earlier recovery
+    diagnose: Read the clock
+    at: ${left}
+    run: date +%s
+    out: { time: tonumber - 30 }
+
   gone:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
@@ -149,8 +155,9 @@ steps:
     act: Stop and disable Redis and the sentinel on the lost nodes, unless they follow the new master
     at: ${lost}
     unreachable: later
+    # belay: allow text-may-run because the value is a number
     run: |
-      if epoch=$(table config-epoch master ${here.master} 2>/dev/null) && [ "$epoch" -gt 1000000000 ] &&
+      if epoch=$(table config-epoch master ${here.master} 2>/dev/null) && [ "$epoch" -gt ${steps.began.time} ] &&
         master=$(current_master) && own=$(redis info replication 2>/dev/null); then
         case $master in ${here.address}:${here.port} | "$(field master_host "$own"):$(field master_port "$own")")
           echo "not needed: it has joined the new master"; exit ;;
@@ -175,7 +182,7 @@ steps:
     verify: Their epoch is higher than that of any lost sentinel
     at: ${left}
     run: table config-epoch master ${here.master}
-    expect: tonumber > 1000000000
+    expect: tonumber > $steps.began.time
     otherwise: '"The sentinel on \($here.name) has only epoch \(.). Keep the lost nodes switched off: they could overwrite the new master"'
     within: 30s
     every: 1s

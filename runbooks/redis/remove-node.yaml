@@ -13,6 +13,22 @@ steps:
       ($before.missing - [$inputs.node.name] | join(",")) as $names
       | "The sentinels would forget \($names) too, and no longer make it a replica when it returns. Start it first. If it must not return, add --set forget=\($names)"
 
+  dead:                                     # the inventory may still call a member a spare
+    diagnose: List the spare nodes
+    at: controller
+    each: { spare: spares }
+    empty: ok
+    run: 'true'
+    out: { name: $each.name, place: '"\($each.address):\($each.port)"' }
+
+  no_dead_spare:
+    diagnose: The sentinels know none of them as a server that is down
+    expect: |
+      [$steps.dead.nodes[]? | select(.place | IN($before.members[].unseen[]?)).name] - [$inputs.node.name, $inputs.forget[]?.name] == []
+    otherwise: |
+      ([$steps.dead.nodes[]? | select(.place | IN($before.members[].unseen[]?)).name] - [$inputs.node.name] | join(",")) as $names
+      | "The sentinels would forget \($names) too, and no longer make it a replica when it returns. Start it first. If it must not return, add --set forget=\($names)"
+
   others:
     diagnose: Another member runs a sentinel
     expect: $cluster.members | any(.sentinel == "running" and .name != $inputs.node.name)

@@ -15,6 +15,7 @@ node:                         # defaults for every node; the inventory can overr
   sentinel_file: /etc/${product}/sentinel.conf
   data_dir: /var/lib/${product}
   user: ""                    # an ACL user
+  may_differ: ""              # settings in which the next master may differ from the old one, with commas between them
   password_file: ""           # a file on the node; otherwise belay reads requirepass
 
 dialects:
@@ -53,11 +54,12 @@ before_run: |                 # passwords stay on the node
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
   unsaved() (                 # INFO: the users and settings that a restart would drop
     file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
-    users=$(redis acl list 2>/dev/null) || users=    # belay's user may lack this right
+    users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
     set -f
     printf '%s\n' "$users" | while read -r _ user rules; do
-      [ "$${user:-default}" != default ] || continue
+      [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
+      [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       [ -n "$line" ] || echo "user=$user"
@@ -77,6 +79,17 @@ before_run: |                 # passwords stay on the node
     client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
     [ $? = 124 ]
   }
+  settings_of() (             # SERVER: without passwords, places, tuning, and what a guard compares
+    pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
+    printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name == "save" || name == "unixsocket" || name == "tls-port" { $0 = $0 != "" && $0 != "0" }
+      name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
+    echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
+  )
+  same_settings() {           # HEIR EXCEPTIONS. Many settings matter only on a master. One that only one version has does not count
+    own=$(settings_of ${here.address}:${here.port}) && theirs=$(settings_of "$1") || exit
+    names=$(printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d | grep -vxF -e "$(echo "$2" | tr ', ' '\n\n')")
+    [ -z "$names" ] || fail "as the master, $1 would have other settings:" $names". Make them equal, or name them in the variable may_differ of the inventory"
+  }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
@@ -90,7 +103,8 @@ before_run: |                 # passwords stay on the node
     fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
   }
   is_member() {
-    systemctl is-enabled --quiet ${here.service} && [ -e ${here.sentinel_file} ] || { echo no; return; }
+    state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
+    [ -e ${here.sentinel_file} ] || { echo no; return; }
     known=$(setting ${here.sentinel_file} 'sentinel\s+known-sentinel\s+'${here.master}) || exit
     if [ -n "$known" ]; then echo yes; else echo no; fi
   }
@@ -159,10 +173,9 @@ before_run: |                 # passwords stay on the node
     own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
     [ "$own" = "$other" ] || fail "masterauth differs between $self and $1, so the old master could not follow the new one"
     same_users "$self" "$1"
-    # A refusal after the failover would leave the clients waiting.
-    [ -z ${here.user} ] || for words in 'replicaof no one' 'client kill type normal' 'client unpause'; do
-      said=$(redis acl dryrun ${here.user} $words 2>/dev/null) || continue
-      [ "$said" = OK ] || fail "$said"
+    # A refusal after the failover would leave the clients waiting. Redis checks the right before it sees that the words are wrong.
+    for words in 'replicaof no port' 'client kill type none' 'client unpause'; do
+      said=$(redis $words 2>&1) || case $said in *NOPERM* | *'unknown command'* | *'nknown subcommand'* | *'no answer') fail "$said" ;; *ERR*) ;; *) fail "$said" ;; esac
     done
     known=$(table 'place flags' replicas ${here.master}) || exit
     ranks=
@@ -364,11 +377,27 @@ guards:                       # `stop` includes `restart`
       | all(all(.sentinels | index($target.address) == null) or ([.[].sentinels - [$target.address] | length] | max) + $new >= ([.[].quorum] | max))
     because: without the sentinel on ${target}, a master would have fewer sentinels than its quorum. Add a node first, or lower the quorum
     evidence: '[$cluster.members[].watches[]? | "\(.name): \(.sentinels | length) sentinels, quorum \(.quorum)"] | unique | join("; ")'
+  can_fail_over:              # the master's sentinel may fail with it, and the rest must have a majority of all
+    on: remove
+    severity: warning
+    require: |
+      ([$after.members[] | select(.sentinel == "running" or .joining)] | length) as $count
+      | $target.member.sentinel != "running" or $count - 1 >= ([$count / 2 | floor + 1, ($cluster.members[].watches[]? | .quorum)] | max)
+    because: without the sentinel on ${target}, too few sentinels are left for a failover if the master's machine fails. Add a node
+    evidence: '"\([$after.members[] | select(.sentinel == "running" or .joining)] | length) sentinels on the members"'
   heir:
     on: transfer-leadership
     require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .priority > 0)))
     because: no healthy replica has a replica-priority above 0, so Sentinel cannot elect one
     overridable: false
+  keep_an_heir:               # keep_a_replica does not know the priorities
+    on: [remove, wipe]
+    require: |
+      [$cluster.members[] | select(.healthy and (.leader | not) and .name != $target.name)] as $others
+      | $target.member.healthy != true or $target.member.priority == 0 or $target.member.joining
+      or $others == [] or ($others | any(.joining or .priority > 0))
+    because: all other replicas have replica-priority 0, so Sentinel could not replace the master
+    evidence: '[$cluster.members[] | select(.priority == 0) | .name] | join(", ")'
   cut_off:
     on: transfer-leadership
     require: $target.member.leads != true or [$cluster.members[].electable[]?] - [$cluster.members[].id] == []
@@ -384,7 +413,7 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
   saved:
     on: stop
-    require: $target.member | .healthy != true or (.unsaved // "") == ""
+    require: ($target.member.unsaved // "") == ""
     because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
     evidence: $target.member.unsaved // ""
   like_the_master:            # a replica ignores these settings, so a difference shows only when it is the master

@@ -410,3 +410,32 @@ case_too_few_synchronous_replicas() {
   configure "{\"postgresql\": {\"parameters\": {\"synchronous_standby_names\": \"FIRST 2 ($(follower), barman)\"}}}"
   eventually 40 eval "$program status | grep 'writes wait for a synchronous replica'"
 }
+
+case_next_leader_differs_in_any_setting() {
+  start 0
+  local new
+  new=$(follower)
+  sql "$new" "alter system set statement_timeout = '1h'" && sql "$new" "alter system set work_mem = '9MB'" && sql "$new" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$new" --yes
+  says 'other settings: statement_timeout.'
+  set_variable "$(leader)" 'may_differ: statement_timeout'
+  belay 0 move-leader --to "$new" --yes
+  prints "$new" leader
+}
+
+case_restart_with_another_scope() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "sed -i 's/^scope:.*/scope: staging/' $config"
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  on "$node" 'systemctl stop patroni'
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  on "$node" "sed -i 's/^scope:.*/scope: orders/' $config && cp $config /tmp/kept && sed -i '/^namespace:/d; 1i namespace: /staging/' $config"
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  on "$node" "cat /tmp/kept > $config"
+  belay 0 restart-node "$node" --yes
+}

@@ -234,3 +234,13 @@ case_node_that_started_with_an_empty_disk() {
   belay 0 remove-node n4 --yes
   prints 5 eval 'redis n1 cluster nodes | grep -c .'
 }
+
+case_next_master_differs_in_any_setting() {
+  lab 4 0
+  redis n4 config set cluster-require-full-coverage no
+  belay 4 move-leader n1 --yes
+  says 'other settings: cluster-require-full-coverage.'
+  belay 0 restart-node n4 --yes
+  belay 0 move-leader n1 --yes
+  prints master role n4
+}

@@ -428,3 +428,44 @@ case_replicas_do_not_reach_each_other() {
   belay 4 move-leader --to n2 --yes
   prints n1 leader
 }
+
+case_next_master_differs_in_any_setting() {
+  start 0
+  redis n2 config set maxclients 20 appendfsync no lazyfree-lazy-expire yes
+  belay 4 move-leader --to n2 --yes
+  says 'other settings: appendfsync maxclients.'
+  belay 0 plan move-leader --to n3
+  sed -i 's/"master":"orders"/&,"may_differ":"appendfsync,maxclients"/' "$BELAY_INVENTORY"
+  belay 0 move-leader --to n2 --yes
+  prints n2 leader
+  belay 0 plan remove-node n3
+  says 'too few sentinels are left'
+}
+
+case_user_without_the_rights_for_a_failover() {
+  start 0
+  for node in n1 n2 n3; do redis $node "acl setuser operator on '>lab' '~*' '&*' +@all -replicaof '-acl|dryrun'" && redis $node config rewrite; done
+  sed -i 's/"master":"orders"/&,"user":"operator"/' "$BELAY_INVENTORY"
+  belay 5 move-leader --yes
+  says NOPERM
+  prints n1 leader
+  takes_writes
+  redis n3 "acl setuser operator '-config|get'"
+  belay 4 status
+  says 'could not check n3'
+}
+
+case_removal_and_restart_that_take_too_much() {
+  start 1
+  redis n3 config set replica-priority 0
+  belay 4 remove-node n2 --yes
+  says keep_an_heir
+  redis n2 acl setuser default '\>next'
+  belay 4 restart-node n2 --yes
+  says user=default
+  belay 0 add-node n4 --yes
+  on n4 'systemctl stop redis-server'
+  eventually 30 eval 'sentinel n1 replicas orders | grep s_down'
+  belay 4 remove-node n3 --yes
+  says 'would forget n4 too'
+}
