@@ -102,6 +102,7 @@ findings:
     evidence:
       - '[$steps.status.nodes[] | select(.ok) | "\(.node): leader \(.leader), term \(.term), raft_index \(.index)"]'
       - '[$steps.list.nodes[] | select(.ok) | "\(.node) knows \(.ids)"]'
+      - '"\($it.keep) has the highest raft_index. To keep the side that most members or your clients follow, name its leader, and add --set behind=true"'
     mend: belay split-brain ${it.keep} --set losers=${it.losers}
   no_majority:
     severity: critical

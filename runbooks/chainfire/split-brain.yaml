@@ -6,6 +6,7 @@ danger: discard what only ${losers} have written and keep ${keep}
 inputs:
   keep: { type: node, help: the member with the highest raft_index }
   losers: { type: nodes, help: "all the other members, as in n2,n3" }
+  behind: { type: bool, default: false, help: "whether the kept member may have a lower raft_index, for example because most members follow it" }
 
 # belay compares the indexes before it stops any member. If the kept member lists no other members, it runs alone: add the
 # others with belay add-node. If it lists them, they start empty, vote for it and copy its data.
@@ -25,7 +26,10 @@ steps:
     run: |
       status ${peer.client_url} | grep -w 'raft_index:' && status ${keep.client_url} | grep -w 'raft_index:'  # last, as it may still grow
     parse: { lines: '^\s*raft_index: (?<index>[0-9]+)\b' }
-    expect: length == 2 and (.[1].index | tonumber) >= (.[0].index | tonumber)
+    expect: length == 2 and ($inputs.behind or (.[1].index | tonumber) >= (.[0].index | tonumber))
+    otherwise: |
+      if length != 2 then "belay could not read the raft_index of \($inputs.keep.name) and \($each.name)"
+      else "\($each.name) has a higher raft_index than \($inputs.keep.name). If the clients use \($inputs.keep.name) all the same, add --set behind=true" end
 
   everybody:
     diagnose: You named every member that the kept member lists
@@ -100,8 +104,19 @@ steps:
     verify: The kept member is the leader
     at: ${keep}
     run: status ${keep.client_url}
-    parse: { lines: '^\s*leader: (?<leader>[0-9]+)\b' }
-    expect: length == 1 and .[0].leader == ($inputs.keep.node_id | tostring)
+    parse: { lines: '^\s*(?<key>leader|raft_index): (?<value>[0-9]+)\b' }
+    expect: from_entries | .leader == ($inputs.keep.node_id | tostring) and .raft_index != null
     within: 1m
     every: 500ms
     steady: 2
+    out: { index: from_entries | .raft_index // 0 | tonumber }
+
+  copied:                                   # until then, the empty members could elect one of their own
+    verify: The others have copied its data
+    at: ${losers}
+    run: if echo ${steps.everybody.known} | grep -qxF ${here.peer_url}; then status ${here.client_url}; else echo raft_index:" "${steps.one.index}; fi
+    parse: { lines: '^\s*raft_index: (?<index>[0-9]+)\b' }
+    expect: length == 1 and (.[0].index | tonumber) >= $steps.one.index
+    otherwise: '"\($here.name) does not have all data yet. Do not stop \($inputs.keep.name)"'
+    within: 1h
+    every: 500ms

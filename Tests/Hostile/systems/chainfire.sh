@@ -28,6 +28,19 @@ case_late_rollback_of_a_split_brain() {
   prints n1 leader
 }
 
+case_split_brain_keeps_the_majority() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  index() { client "$1" status | sed -n 's/^raft_index: //p'; }
+  local kept node
+  kept=$(index n3)
+  words=(split-brain n3 --set 'losers=n1,n2' --confirm 'discard what only n1,n2 have written and keep n3' --yes)
+  belay 0 "${words[@]}" --set behind=true
+  for node in n1 n2; do [ "$(index $node)" -ge "$kept" ]; done
+  belay 0 restart-node n3 --yes
+}
+
 case_rollback_of_a_promotion_with_a_member_down() {
   start 1
   belay 0 add-node n4 --set way=learner-only --yes
@@ -55,4 +68,17 @@ case_member_without_data_or_with_a_damaged_log() {
   on n1 'systemctl stop chainfire && rm /var/lib/chainfire/*'
   belay 4 restart-node n1 --yes
   prints '' on n1 'ls /var/lib/chainfire'
+}
+
+case_followers_do_not_reach_each_other() {
+  start 0
+  local old others
+  old=$(leader)
+  mapfile -t others < <(members | grep -vx "$old")
+  fault "${others[0]}" drop-from "${others[1]}"
+  belay 4 step-down "$old" --yes
+  says 'Repair the network first'
+  prints "$old" leader
+  fault "${others[0]}" accept-all
+  belay 0 step-down "$old" --yes
 }

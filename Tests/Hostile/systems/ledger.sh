@@ -53,3 +53,16 @@ case_replacement_of_a_dead_member_stays() {
   belay 7 replace-node "$node" --with n4 --yes
   prints 3 member_count
 }
+
+case_followers_do_not_reach_each_other() {
+  start 0
+  local old others
+  old=$(leader)
+  mapfile -t others < <(members | grep -vx "$old")
+  fault "${others[0]}" drop-from "${others[1]}"
+  belay 4 transfer-leadership "$old" --yes
+  says 'Repair the network first'
+  prints "$old" leader
+  fault "${others[0]}" accept-all
+  belay 0 transfer-leadership "$old" --yes
+}
