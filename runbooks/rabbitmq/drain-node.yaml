@@ -15,7 +15,11 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .version != null)
     at: ${node}
     effect: { stop: "${node}" }
-    run: rabbitmq-upgrade drain
+    run: |                                  # during an election, the guard of the next act would find no copy that works
+      rabbitmq-upgrade drain || exit
+      rabbit 'catch Until(20, fun() -> Others = [Found || Found = {N, _} <- Raft(), N /= node()], States = lists:append([L || {_, L} <- Others]),
+        ["an election" || length(Voting(Others)) < length(States)] ++ ["no leader" || {Q, quorum, [_, _, _ | _], _} <- Now(),
+          [] == [S || S <- States, element(1, S) == element(1, amqqueue:get_pid(Q)), element(2, S) == leader]] end), ok'
     timeout: 5m
     idempotent: true
     rollback:

@@ -279,7 +279,7 @@ case_closed_to_clients() {
   belay 4 add-node n4 --yes
   says 'less free space'
   for node in n1 n2 n3; do on $node 'echo listeners.tcp.1 = 127.0.0.1:5672 >> /etc/rabbitmq/rabbitmq.conf'; done
-  belay 6,7 rolling-restart --yes
+  belay 6,7 rolling-restart --yes --set patience=1m
   says 'only on localhost'
   on n1 "nc -z $(address n3) 5672"
   on n2 "$ctl eval 'sys:suspend(ra_log_wal).'"
