@@ -68,7 +68,8 @@ extension Runner {
       let start = world.clock.now
       let observation = if let fresh { fresh } else { await observer.observe() }
       let unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
-      let doubts = isJudged || isLast ? machine.expectation.doubts(in: observation) : []
+      var doubts = isJudged || isLast ? machine.expectation.doubts(in: observation) : []
+      if isJudged, let now = observation.membership { doubts += machine.expectation.vanished(from: now) }
       if unmet.isEmpty && doubts.isEmpty || deadline.isOver || isStopping {
         remember(observation, from: start)
         record(.observed(purpose: "at the end", observation: observation))

@@ -3,6 +3,7 @@ summary: Check that a cluster is really split or has no leader, and that its rep
 inputs:
   keep: { type: node, help: the node whose data stays }
   others: { type: nodes, help: all other members }
+  lost: { type: nodes, default: none, help: those of them that are switched off or gone }
 
 steps:
   named:                                    # the kept node may be the one that split off, and list only itself
@@ -14,10 +15,18 @@ steps:
 
   known:                                    # members that belay cannot ask do not agree either, but they may work well
     diagnose: belay knows whether each of them serves
-    expect: '[$cluster.nodes[] | select(.name | IN($inputs.keep.name, $inputs.others[].name))] | all(.state == "serves" or .state == "down")'
+    expect: |
+      [$cluster.nodes[] | select(.name | IN($inputs.keep.name, $inputs.others[].name))]
+      | all(.state == "serves" or .state == "down" or .state == "unreachable" and .listens == false and (.name | IN($inputs.lost[]?.name)))
     otherwise: |
       [$cluster.nodes[] | select((.name | IN($inputs.keep.name, $inputs.others[].name)) and .state != "serves" and .state != "down")
        | "could not check \(.name): \(.why)"] | join("; ")
+
+  gone:
+    diagnose: Each lost node is one of the others, and belay cannot reach it
+    when: $inputs.lost // [] | length > 0
+    expect: '[$inputs.lost[].name] | . - [$inputs.others[].name] == [] and . - [$cluster.nodes[] | select(.listens == false).name] == []'
+    otherwise: '"Name as lost only those of the others that are switched off"'
 
   split:
     diagnose: The members do not agree, or there is no leader

@@ -153,7 +153,8 @@ findings:
     severity: critical
     when: |
       [$steps.health.nodes[] | select(.ok) | .node] as $up
-      | [$steps.mesh.nodes[] | select(.ok | not) | {from: .node, to: .each, problem} | select(.to as $to | $up | any(. == $to))]
+      | [$cluster.nodes[] | select(.state == "unreachable" or .listens == false).name] as $away
+      | [$steps.mesh.nodes[] | select((.ok | not) and (.node | IN($away[]) | not)) | {from: .node, to: .each, problem} | select(.to as $to | $up | any(. == $to))]
     means: ${it.from} cannot reach ${it.to}
     evidence: $it.problem
     mend: ssh ${it.to} ss -ltn

@@ -3,15 +3,17 @@ summary: Rebuild a split or lost Ledger cluster from one node or from a backup. 
 verb: split-brain
 covers: [LG10]
 danger: start anew from ${survivor} and lose what only ${others} have
+lost: lost                  # they cannot take part in the lock
 inputs:
   survivor: { type: node, help: the node that the new cluster starts from }
   others: { type: nodes, help: "all other nodes of the cluster: n2,n3" }
+  lost: { type: nodes, default: none, help: those of the others that are switched off or gone }
   backup: { type: string, default: "", pattern: '(/[A-Za-z0-9_./-]+)?', help: "a tar archive on the survivor to start from, in place of its data" }
   rpo: { type: duration, default: 24h, help: how old the backup may be }
   rto: { type: duration, default: 20m, help: how long it may take until the new cluster serves }
 
 steps:
-  check: { use: common/check-split, with: { keep: "${survivor}", others: "${others}" } }
+  check: { use: common/check-split, with: { keep: "${survivor}", others: "${others}", lost: "${lost}" } }
 
   units:                    # the steps below would move the data of a running container
     diagnose: All of them run under systemd, not in Docker or Kubernetes
@@ -21,7 +23,8 @@ steps:
     diagnose: No other node has more data than ${survivor}
     when: $inputs.backup == ""
     at: ${survivor}
-    each: { peer: "${others}" }
+    each: { peer: "${others} - ${lost}" }
+    empty: ok
     run: |
       curl -s ${survivor.metrics_url} && curl -s ${peer.metrics_url} ||
         { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first" >&2; exit 1; }
@@ -37,7 +40,7 @@ steps:
       files=$(tar -tf ${backup}) || exit
       printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
         { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
-      date +%s && stat -c %Y -- ${backup}
+      date +%s && { stat -c %Y -- ${backup} && date -ud "$(tar --utc --full-time -tvf ${backup} | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s; } | sort -n | head -n 1   # a copy of the archive has a new date
     parse: { lines: '^(?<time>\d+)$' }
     expect: |
       def seconds: [scan("([0-9.]+)(ms|d|h|m|s)") | (.[0] | tonumber) * {d: 86400, h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
@@ -54,7 +57,16 @@ steps:
   # belay: allow stop-without-effect because the guards cannot check a cluster whose members disagree
   stop_others:
     act: Stop and disable Ledger on the other nodes
-    at: ${others}
+    at: ${others} - ${lost}
+    empty: ok
+    service: { name: ledger, state: stopped, enabled: false }
+
+  # belay: allow stop-without-effect because the guards cannot check a cluster whose members disagree
+  stop_lost:
+    act: Stop and disable Ledger on the lost nodes, when they are back
+    when: $inputs.lost // [] | length > 0
+    at: ${lost}
+    unreachable: later
     service: { name: ledger, state: stopped, enabled: false }
 
   # belay: allow stop-without-effect because the guards cannot check a cluster whose members disagree
@@ -65,7 +77,7 @@ steps:
 
   aside:                    # all data stays on its node; the new cluster starts from a copy
     act: Set the data aside on every node
-    at: ["${survivor}", "${others}"]
+    at: ["${survivor}", "${others} - ${lost}"]
     timeout: 1h             # data on its own disk must be copied
     move-aside: { path: "${here.data_dir}", missing: ok }
 
@@ -92,10 +104,12 @@ steps:
     rollback: { run: rm -f /run/systemd/system/ledger.service.d/single.conf; systemctl daemon-reload }
 
   start:
-    act: Start Ledger on it, as a cluster of its own
+    act: Start Ledger on it as a cluster of its own, and remove --single again
     at: ${survivor}
     # belay: allow stop-without-effect because the undo stops only the new one-node cluster
-    run: systemctl start ledger
+    run: |                  # in one act: after a pause, the next start would force a new cluster again
+      systemctl start ledger; status=$?
+      rm -f /run/systemd/system/ledger.service.d/single.conf && systemctl daemon-reload && exit $status
     rollback: { run: systemctl stop ledger }
     final: true             # clients write to it from then on, and a rollback would put the old data back
 
@@ -106,12 +120,6 @@ steps:
     every: 1s
     steady: 2
     out: { took: now - $steps.began.at | floor }
-
-  back:
-    act: Remove --single, so that later starts resume this cluster
-    at: ${survivor}
-    run: rm -f /run/systemd/system/ledger.service.d/single.conf; systemctl daemon-reload
-    rollback: { covered-by: single }
 
   tell:
     verify: Show the recovery time and the next command

@@ -27,7 +27,9 @@ steps:
     diagnose: The backup is fully readable, and holds db and wal
     at: ${node}
     timeout: 1h
-    run: tar -tf ${backup} db wal >/dev/null && stat -c %Y -- ${backup}
+    run: |                  # a copy of the archive has a new date
+      tar -tf ${backup} db wal >/dev/null || exit
+      { stat -c %Y -- ${backup} && date -ud "$(tar --utc --full-time -tvf ${backup} | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s; } | sort -n | head -n 1
     out: { age: tonumber | now - . | floor, began: now }
 
   room: { use: common/check-room, with: { node: "${node}", data: "${backup}", to: "${node.data_dir}" } }

@@ -18,6 +18,14 @@ package struct Expectation: Sendable {
     return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 
+  /// Members that have left during a run that only stops and starts members: one may have begun a new cluster.
+  package func vanished(from now: Membership) -> [String] {
+    guard let before, before.listsDead == true, !effects.isEmpty,
+      !effects.contains(where: \.kind.changesMembers)
+    else { return [] }
+    return now.missing.filter { before.member(of: $0) != nil }.map { "\($0) is no longer a member" }
+  }
+
   /// A new outage that waiting does not end: a new or restarted member may be its cause.
   package func harm(in now: Membership) -> String? {
     guard let before else { return nil }

@@ -66,3 +66,24 @@ case_followers_do_not_reach_each_other() {
   fault "${others[0]}" accept-all
   belay 0 transfer-leadership "$old" --yes
 }
+
+case_the_other_machines_are_gone() {
+  start 0
+  on n1 "tar -C /var/lib/ledger --mtime='40 days ago' -cf /var/backups/copied.tar ."
+  for node in n2 n3; do fault $node stop-host; done
+  recover_all
+  belay 4 "${words[@]}" --set lost=n2,n3 --set backup=/var/backups/copied.tar --yes
+  says '960 hours old'
+  belay 7 "${words[@]}" --set lost=n2,n3 --yes
+  prints n1 leader
+  on n1 '! ls /run/systemd/system/ledger.service.d/single.conf'
+}
+
+case_start_that_forces_a_new_cluster() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=inferadb-ledger --listen 0.0.0.0:50051 --data /var/lib/ledger --single\n' \
+    > /run/systemd/system/ledger.service.d/single.conf && systemctl daemon-reload"
+  belay 4,6,7 backup "$node" --yes
+}
