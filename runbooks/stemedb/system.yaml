@@ -81,11 +81,12 @@ observe:
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json, optional: true }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
-      run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p" ${here.config_file}'
+      run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p; s/^ *factor *= *([0-9]+).*/factor=\1/p" ${here.config_file}'
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |
-    .health as $health | .quorum as $quorum | .id as $id | .metrics as $metrics
+    .health as $health | .quorum as $quorum | .metrics as $metrics
+    | (.id // "" | split("\n")) as $lines | ([$lines[] | select(startswith("factor=") | not)][0] // "") as $id
     | (.members == null and $metrics != null and ($metrics | all(.name | test("cluster_members$") | not))) as $alone
     | (if $alone then [{id: $node.node_id, status: "UP", assertion_count: $health.assertion_count}]
        else .members.members end) as $members
@@ -95,6 +96,7 @@ observe:
           cluster: "stemedb", self: $node.node_id, healthy: ($health.status == "healthy"),
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
+            factor: [$lines[] | select(startswith("factor=")) | .[7:] | tonumber][0],
             identified: ($alone or ($id // "") != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)" and $id != null),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
@@ -108,7 +110,9 @@ observe:
             id, name: .id, learner: false, status, assertion_count, last_seen,
             shards: (if $shards == null then null else [$shards[] | select(.replicas | index($member.id))] | length end),
             sole_copies: (
-              [$members[] | select(.status == "UP" and .id != $member.id)] as $others
+              # A member is listed as a replica while it still fetches the data.
+              ($member.assertion_count // 0 | if $node.counts == "equal" then . * 0.9 - 10 else [., 1] | min end) as $least
+              | [$members[] | select(.status == "UP" and .id != $member.id and (.assertion_count // 0) >= $least)] as $others
               | if $shards != null then
                   [$shards[] | select((.replicas | index($member.id)) and (.replicas | any(IN($others[].id)) | not))] | length
                 # The shards list no replicas. If every member holds all data, a member with an equal count has a copy.
@@ -127,6 +131,11 @@ guards:
     require: $cluster.members | all(.identified != false)
     because: belay finds no node_id in the configuration of a member, so it could remove another member than it stops. Set config_file in the inventory
     evidence: '[$cluster.members[] | select(.identified == false) | .name] | join(", ")'
+  same_factor:
+    on: [remove, add-voter, add-learner]
+    require: $cluster.members | all((.factor // 0) <= ($target.factor | tonumber))
+    because: the members keep more copies than `factor` in the inventory says. Correct it there
+    evidence: '[$cluster.members[] | select(.factor != null) | "\(.name) has factor \(.factor)"] | join(", ")'
   sole_copy:
     on: [stop, remove, wipe]
     require: |                # a node that joins only in the plan has no observation yet

@@ -69,3 +69,15 @@ case_swapped_identifiers() {
   says same_node
   prints 3 member_count
 }
+
+case_empty_replicas_and_another_factor() {
+  start 0
+  on n1 "sed -i 's/^factor.*/factor = 3/' /etc/stemedb/cluster.toml"
+  belay 4 remove-node n3 --yes
+  says 'n1 has factor 3'
+  on n1 'standin fault copy-rate 0'
+  for node in n2 n3; do on $node 'systemctl stop stemedb-api; rm /data/db/assertions.json; systemctl start stemedb-api'; done
+  eventually 30 prints 3 member_count
+  belay 4 backup n1 --yes
+  says sole_copy
+}
