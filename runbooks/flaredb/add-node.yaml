@@ -10,6 +10,19 @@ inputs:
   patience: { type: duration, default: 5m, help: how long PD may take to register it }
 
 steps:
+  modes:
+    diagnose: Read the default consistency of the stores
+    when: $inputs.consistency != "strong"
+    at: healthy
+    empty: ok
+    run: awk '/^ *\[/ { table = $1 } table == "[namespace_modes]" && /^ *default *=.*strong/ { print "strong" }' ${here.settings}
+    out: { strong: '. != ""' }
+
+  same_mode:
+    diagnose: The new store is as consistent as they are
+    expect: '[$steps.modes.nodes[]?.strong] | . == [] or (all | not)'
+    otherwise: '"The stores have the consistency strong. Add --set consistency=strong"'
+
   reach_pd:
     diagnose: The new node reaches PD
     needs: []

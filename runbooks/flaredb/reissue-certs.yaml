@@ -34,6 +34,23 @@ steps:
         printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile /dev/stdin ${here.cert_file} ||
         { echo "name" ${here.name} "in stores too, or make the certificates with the CA in use" >&2; exit 1; }
 
+  spares:
+    diagnose: Check whether a spare node runs a store
+    when: $before.agreed | not
+    at: spares
+    empty: ok
+    max_failures: 100%
+    run: systemctl is-active flaredb || true
+    out: { runs: '. == "active"' }
+
+  all_named:                                # without PD, belay does not know the other stores
+    diagnose: You named every store
+    when: $before.agreed | not
+    expect: '[($before.nodes[] | select(.spare | not).name), ($steps.spares.nodes[]? | select(.runs).node)] - [$inputs.stores[].name] == []'
+    otherwise: |
+      [($before.nodes[] | select(.spare | not).name), ($steps.spares.nodes[]? | select(.runs).node)] - [$inputs.stores[].name]
+      | "PD does not answer, so belay cannot check the other stores. Name \(join(", ")) in stores too"
+
   outage:
     approve: 'These stores and PD restart at once, and do not serve meanwhile. Start now?'
 

@@ -81,7 +81,7 @@ observe:
         cluster: "flaredb",
         self: ($self.id // "none at \($process.address)"),
         healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
-        own: {pending: $pending},
+        own: {pending: $pending, listens: ($process.serves == "true")},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses
@@ -107,7 +107,7 @@ guards:
   others_up:
     on: [stop, wipe]
     require: |
-      $target.member == null or $effect != "wipe" and $target.member.health == "unhealthy" and ($target.member.answered | not)
+      $target.member == null or $effect != "wipe" and $target.member.health == "unhealthy" and $target.member.listens != true
       or ($cluster.members | all(.name == $target.member.name or .healthy or .regions == 0))
     because: another store is not up, and a region with replicas on both would lose its majority
     evidence: '[$cluster.members[] | "\(.name) \(.health)"]'
@@ -179,6 +179,6 @@ dialects:
             cluster: $cluster[0].id,
             self: ($self.id // "none at \($process.address)"),
             healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
-            own: {pending: $pending},
+            own: {pending: $pending, listens: ($process.serves == "true")},
             members: $stores
           }

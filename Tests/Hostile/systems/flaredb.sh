@@ -47,3 +47,12 @@ case_member_that_is_no_duplicate() {
   belay 4 run flaredb/mend-registration --set node=n3 --set cause=duplicate-id --yes
   says 'its ID is its own'
 }
+
+case_strong_stores_and_two_that_are_stopped() {
+  start 1
+  for node in n1 n2 n3; do on $node 'sed -i s/eventual/strong/ /etc/centra-cloud/flaredb.toml'; done
+  belay 4 add-node n4 --yes
+  says consistency=strong
+  for node in n2 n3; do on $node 'systemctl stop flaredb'; done
+  belay 0 plan restart-node n3
+}
