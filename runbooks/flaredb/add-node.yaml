@@ -16,11 +16,11 @@ steps:
     at: healthy
     empty: ok
     run: awk '/^ *\[/ { table = $1 } table == "[namespace_modes]" && /^ *default *=.*strong/ { print "strong" }' ${here.settings}
-    out: { strong: '. != ""' }
+    out: { mode: . }
 
   same_mode:
     diagnose: The new store is as consistent as they are
-    expect: '[$steps.modes.nodes[]?.strong] | . == [] or (all | not)'
+    expect: '[$steps.modes.nodes[]?.mode] | unique != ["strong"]'
     otherwise: '"The stores have the consistency strong. Add --set consistency=strong"'
 
   reach_pd:
