@@ -129,7 +129,7 @@ steps:
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
-  # A node that ended in a Primary component without the first one has changes that the first one may lack: somebody has forced a start.
+  # After an operator has forced a start, two Primary components may have taken writes. The first node has only those of its own.
   no_fork:
     diagnose: It has all that the others have
     expect: |

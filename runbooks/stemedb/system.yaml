@@ -97,8 +97,8 @@ observe:
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
             factor: [$lines[] | select(startswith("factor=")) | .[7:] | tonumber][0],
-            identified: ($alone or ($id // "") != ""),
-            node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)" and $id != null),
+            identified: ($alone or $id != ""),
+            node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
             trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
             quorum: ($alone or $quorum.quorum == true),
