@@ -15,6 +15,8 @@ package protocol PlannedAct: Sendable {
   func prepareUndo(in site: ActSite) throws -> PreparedCommand
   /// The unit that the undo stops, because the act has started it.
   var unitStoppedByUndo: String? { get }
+  /// Whether the undo starts a unit, because the act has stopped it.
+  var undoStartsAUnit: Bool { get }
   /// The command that deletes the act's backup after a successful run or a complete rollback; nil if the node keeps it.
   func cleanUpCommand(in site: ActSite) -> String?
   /// Why the act cannot be undone without that backup; nil if it can.
@@ -40,6 +42,7 @@ extension PlannedAct {
   package var isRefusedOnMembers: Bool { false }
   package func cleanUpCommand(in site: ActSite) -> String? { nil }
   package var unitStoppedByUndo: String? { nil }
+  package var undoStartsAUnit: Bool { false }
   package var reasonToNeedBackup: String? { nil }
   package var probeBeforeUndo: Probe? { nil }
   package func changeSinceTheRun(_ now: ProbeResult) -> String? { nil }

@@ -15,16 +15,18 @@ extension Workspace {
       throw UsageError("--override needs --because \"…\": the journal keeps your reason")
     }
     let known = system?.guards ?? []
+    let runbooks = system?.guardRunbooks.map(\.name) ?? []
+    let all = known.map(\.name) + runbooks
     return try names.map { name in
       guard let declared = known.first(where: { $0.name == name }) else {
-        if name == MemberGroups.guardName || name == Membership.answersGuardName {
+        if (runbooks + [MemberGroups.guardName, Membership.answersGuardName]).contains(name) {
           return GuardOverride(guardName: name, because: because)
         }
-        let near = didYouMean(name, among: known.map(\.name))
+        let near = didYouMean(name, among: all)
         throw Stop(
           .usage,
           "no guard \"\(name)\" can be overridden: \(system?.name.rawValue ?? "nothing") declares "
-            + (known.isEmpty ? "none" : known.map(\.name).commaList),
+            + (all.isEmpty ? "none" : all.commaList),
           help: near ?? "only guards of `system.yaml` can be overridden, never the quorum guard")
       }
       guard declared.isOverridable else {

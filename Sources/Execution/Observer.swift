@@ -6,8 +6,8 @@ package import Transport
 
 /// Asks the nodes for their views of the cluster. Nothing is cached: each observation asks again.
 package struct Observer: Sendable {
-  private let system: ClusterSystem
-  private let cluster: Cluster
+  let system: ClusterSystem
+  let cluster: Cluster
   private let nodes: [NodeName: Value.Object]
   private let transport: any CommandTransport
   private let questions: [(rule: ObserveRules.Question, template: ShellTemplate)]

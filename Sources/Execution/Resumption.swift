@@ -63,8 +63,6 @@ extension Runner {
     }
     // The nodes may have served and stopped again during the pause. Then another one may have the newest data.
     guard hasCrossed, now.reports.allSatisfy({ $0.state != .serves }) else { return nil }
-    let survey = Survey(
-      transport: world.transport, observer: observer, secrets: world.secrets, clock: world.clock)
     return await survey.changedCheck(of: machine, run: world.run, nodes: world.nodes, now: now).map {
       "the check \($0.id) (\($0.title)) has another result now"
     }

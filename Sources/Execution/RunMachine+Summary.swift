@@ -25,7 +25,8 @@ extension RunMachine {
         happened: "\(actCount) done, and \(waiting.count) waiting "
           + (isOutOfReach ? "until belay can reach \(nodes)" : "on \(nodes)")
           + (stopReason.map { ": \($0)" } ?? ""),
-        todo: deferredWork.map(\.text) + inventoryTodo,
+        todo: plan.fencingAdvice(for: Set(deferredWork.compactMap(\.node))) + deferredWork.map(\.text)
+          + inventoryTodo,
         next: "belay resume \(run)" + (isOutOfReach ? ", when \(nodes) can be reached" : ""))
     case .interrupted where stopReason != nil:
       return RunSummary(

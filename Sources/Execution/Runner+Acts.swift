@@ -29,9 +29,13 @@ extension Runner {
       return finish(key, .unnecessary(why: "the cluster shows the effect of its first attempt"))
     }
     // If the observation gets too old while the members confirm the lock, everything is checked again.
-    for _ in 0..<3 {
+    for round in 0..<3 {
       let context = mustObserve ? await observe(purpose: "before \(step.id)") : unobserved
       if mustObserve, let outcome = outcomeWithoutAct(step, key, in: context) { return finish(key, outcome) }
+      if round == 0, let reason = await refusalByRunbooks(step, key, isUndo: false, in: context) {
+        guard isStillToStart(key) else { return }
+        return refuse(key, reason)
+      }
       guard let node = context.scope.node(at: task.place) else {
         return refuse(key, "the cluster has no leader")
       }
@@ -135,29 +139,6 @@ extension Runner {
   private func rehearsed(_ step: PlannedStep, _ moment: Rehearsal.Moment) -> String? {
     guard world.rehearsal == Rehearsal(step: step.id, moment: moment) else { return nil }
     return "a failure was rehearsed \(moment.rawValue) \(step.id)"
-  }
-
-  /// Why a guard refuses the effect, or nil. Journals each verdict. `landed`: the result of the step's `landed:`.
-  func guardReason(
-    _ effect: PlannedEffect, on membership: Membership, key: TaskKey, isUndo: Bool, landed: Bool? = nil
-  ) -> String? {
-    // If the members are already as the undo would leave them, it changes no vote. The same holds for the rest of a
-    // half-done removal.
-    let changesNothing = isUndo || landed == false && effect.kind == .remove
-    if let verdict = (changesNothing ? membership.verdictOnNoChange(effect) : nil) ?? membership.judge(effect)
-    {
-      record(.guarded(task: key, isUndo: isUndo, verdict: verdict))
-      guard verdict.decision == .allow else {
-        return "\(effect.kind.rawValue) \(effect.node) is unsafe: \(verdict.reason)"
-      }
-    }
-    for verdict in plan.declaredVerdicts(of: effect, on: membership, world.nodes) {
-      record(.judged(task: key, isUndo: isUndo, verdict: verdict))
-      if verdict.decision == .refuse {
-        return "\(effect.kind.rawValue) \(effect.node) is unsafe: \(verdict.text)"
-      }
-    }
-    return nil
   }
 
   private func prepare(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> PreparedCommand {

@@ -34,6 +34,10 @@ extension Runner {
     if let outcome = await outcomeWithoutUndo(key, step, &context) {
       return await finishUndo(key, step, outcome)
     }
+    if let reason = await refusalByRunbooks(step, key, isUndo: true, in: context) {
+      guard machine.actions.contains(.undo(key)) else { return }
+      return leavePending(key, reason)
+    }
     guard let node = preparation(in: context).node(of: key, step) else {
       return leavePending(key, "belay does not know on which node to undo it")
     }

@@ -22,22 +22,47 @@ package struct Survey: Sendable {
 
   var transport: any CommandTransport { checker.transport }
 
-  /// Makes a plan, looks at what the plan names, and plans again until the plan names nothing new.
   package func plan(with planner: Planner, hostKeys: [NodeName: [String]]) async throws -> Plan {
     transport.connect(toInputsOf: planner)
     var facts = PlanningFacts(hostKeys: hostKeys)
     facts.observation = await checker.observer?.observeSettled(within: .seconds(3))
-    // Ends, because each round finishes at least one step or file.
+    var plan = try await plan(with: planner, facts)
+    await checkUsers(of: &plan)
+    guard plan.before?.membership != nil else { return plan }
+    let calls = plan.earlyCalls(of: planner.system?.guardRunbooks ?? [])
+    let problems = await inParallel(calls) { await problem(in: $0.call) }
+    for (due, problem) in zip(calls, problems) { plan.note(due.call, of: due.step, problem: problem) }
+    return plan
+  }
+
+  /// Runs the runbook of a guard. Returns why it refuses, and nil only if all its steps have passed.
+  func problem(in call: GuardCall) async -> String? {
+    let name = call.declared.use.value
+    guard let runbook = call.declared.runbook, let observer = checker.observer else {
+      return "belay has not loaded \(name)"
+    }
+    let planner = Planner(
+      runbook: runbook, cluster: observer.cluster, system: observer.system, inputs: call.inputs,
+      origin: Plan.Origin(runbook: name, inventories: []), sources: [:])
+    do {
+      return try await plan(with: planner, PlanningFacts(observation: call.observation)).refusals.first?
+        .reason
+    } catch {
+      return
+        "belay could not run \(name): \((error as? DiagnosticList)?.diagnostics.first?.message ?? "\(error)")"
+    }
+  }
+
+  /// Makes a plan, looks at what the plan names, and plans again until the plan names nothing new.
+  private func plan(with planner: Planner, _ known: PlanningFacts) async throws -> Plan {
+    var facts = known
+    // This loop ends: each round finishes at least one step or file.
     while true {
       let draft = try planner.plan(facts)
       facts.observation = draft.before
       let steps = dueSteps(in: draft, facts: facts)
       let probes = dueProbes(in: draft, facts: facts)
-      if steps.isEmpty && probes.isEmpty {
-        var plan = draft
-        await checkUsers(of: &plan)
-        return plan
-      }
+      if steps.isEmpty && probes.isEmpty { return draft }
       async let seen = inParallel(Array(probes), atMost: atOnce) {
         ($0.key, await transport.look(at: $0.key, for: $0.value))
       }

@@ -10,6 +10,7 @@ package struct ClusterSystem: Sendable {
   package var wipeable: [String]
   package var voting: Voting
   package var guards: [SystemGuard]
+  package var guardRunbooks: [GuardRunbook] = []
   package var unsupported: [UnsupportedFeature] = []
   /// More programs that never run their arguments as code, in addition to belay's own list.
   package var dataPrograms: [String] = []

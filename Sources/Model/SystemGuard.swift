@@ -34,10 +34,13 @@ package struct SystemGuard: Sendable {
     self.location = location
   }
 
+  package func isAsked(before kind: Effect.Kind) -> Bool { effects.cover(kind) }
+}
+
+extension [Effect.Kind] {
   /// Guards of `stop` also judge a restart, because the member is down meanwhile. Guards of `add-voter` also judge a join.
-  package func isAsked(before kind: Effect.Kind) -> Bool {
-    effects.contains(kind) || kind == .restart && effects.contains(.stop)
-      || kind == .join && effects.contains(.addVoter)
+  package func cover(_ kind: Effect.Kind) -> Bool {
+    contains(kind) || kind == .restart && contains(.stop) || kind == .join && contains(.addVoter)
   }
 }
 

@@ -42,6 +42,15 @@ extension Plan {
   /// Whether the plan gives something up for a cluster that does not work.
   package var isRecovery: Bool { line != nil && before?.works == false }
 
+  /// belay cannot stop a lost node that it does not reach, and no survivor can keep it from starting.
+  package func fencingAdvice(for unstopped: Set<NodeName>) -> [String] {
+    guard isRecovery, danger != nil, !unstopped.isEmpty else { return [] }
+    return [
+      "keep \(unstopped.sorted().map(\.rawValue).joined(separator: ", ")) switched off or away from all clients until "
+        + "`belay resume` has stopped the database there. Lost nodes that start can form a second cluster"
+    ]
+  }
+
   /// The join between this final act and the next one. It is the whole runbook that adds the node, if one is called.
   package func join(after line: StepID) -> PlannedJoin? {
     let later = steps.drop { $0.id != line }.dropFirst().prefix { $0.isFinal != true }

@@ -250,6 +250,8 @@ package struct PlannedEffect: Codable, Hashable, Sendable {
   package var node: NodeName
   /// The new leader, or the member whose groups a joining one gets; nil if the plan does not know it.
   package var other: NodeName?
+  /// The reference that gives `other` during the run.
+  package var lateOther: [String]?
 
   package init(kind: Effect.Kind, node: NodeName, other: NodeName? = nil) {
     self.kind = kind

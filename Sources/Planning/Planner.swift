@@ -106,14 +106,17 @@ extension Plan {
   /// A warning for each deferred act whose node is unreachable now.
   fileprivate var delays: [String] {
     let unreachable = before?.unreachableNodes ?? []
-    return steps.filter { $0.unreachable == .later && !$0.isSkipped }.flatMap { step in
-      step.tasks.compactMap { task -> String? in
-        guard case .node(let node) = task.place, unreachable.contains(node) else { return nil }
-        return
-          "\(step.id) is done later: \(node) cannot be reached. The run goes on without it and ends with 7; "
-          + "`belay resume` does it once \(node) answers"
+    let deferred = steps.filter { $0.unreachable == .later && !$0.isSkipped }
+    let nodes = unreachable.intersection(deferred.flatMap(\.tasks).compactMap(\.place.name))
+    return fencingAdvice(for: nodes)
+      + deferred.flatMap { step in
+        step.tasks.compactMap { task -> String? in
+          guard case .node(let node) = task.place, unreachable.contains(node) else { return nil }
+          return
+            "\(step.id) is done later: \(node) cannot be reached. The run goes on without it and ends with 7; "
+            + "`belay resume` does it once \(node) answers"
+        }
       }
-    }
   }
 
   /// Only the operator's own inputs must lead: a runbook that is called learns during the run whether its node leads.

@@ -92,9 +92,12 @@ struct Bench {
     try #require(system.value != nil, "\(system.diagnostics)")
     let context = RunbookContext(system: system.value, clusters: [cluster])
     let runbook = load("mini/test", "summary: A test.\nsteps:\n" + indented(steps), library, context)
+    try #require(runbook.value != nil, "\(runbook.diagnostics)")
+    let guarded = runbook.map { LoadedRunbook(runbook: $0, system: system.value) }
+      .withGuardRunbooks(from: source(library, context))
+    guard let loaded = guarded.value else { throw DiagnosticList(guarded.diagnostics) }
     return Planner(
-      runbook: try #require(runbook.value, "\(runbook.diagnostics)"), cluster: cluster,
-      system: system.value, inputs: [:],
+      runbook: loaded.runbook, cluster: cluster, system: loaded.system, inputs: [:],
       origin: Plan.Origin(runbook: "mini/test.yaml", inventories: []), sources: [:])
   }
 
@@ -108,10 +111,14 @@ struct Bench {
     loadRunbook(
       SourceFile(path: "\(name).yaml", text: "runbook: \(name)\n\(body)"), name: RunbookName(name),
       templates: { name throws(FileProblem) in throw FileProblem("no-such-template", name) },
-      runbooks: { name in
-        guard let body = library[name] else { return noRunbooks(name) }
-        return load(name, body, library, context).map { LoadedRunbook(runbook: $0, system: context.system) }
-      }, context: context)
+      runbooks: source(library, context), context: context)
+  }
+
+  private static func source(_ library: [String: String], _ context: RunbookContext) -> RunbookSource {
+    { name in
+      guard let body = library[name] else { return noRunbooks(name) }
+      return load(name, body, library, context).map { LoadedRunbook(runbook: $0, system: context.system) }
+    }
   }
 
   /// Sets a node's view of the cluster.

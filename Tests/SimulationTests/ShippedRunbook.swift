@@ -57,6 +57,9 @@ struct ShippedRunbook {
       timeout: .seconds(5))
     system.observe.listsDead = listsDead
     system.beforeRun = nil
+    for (index, declared) in system.guardRunbooks.enumerated() {
+      system.guardRunbooks[index].runbook = declared.runbook.map(simulated)
+    }
     var inputs: [String: InputValue] = [:]
     for input in runbook.inputs {
       guard input.type != .secret else {

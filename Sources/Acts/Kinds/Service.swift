@@ -93,6 +93,8 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     (state == .started || state == .restarted) && expected?.active != "active" ? name : nil
   }
 
+  package var undoStartsAUnit: Bool { state != nil && !["inactive", "failed"].contains(expected?.active) }
+
   package func cleanUpCommand(in site: ActSite) -> String? { call("forget", site) }
   package var reasonToNeedBackup: String? {
     expected == nil ? "the earlier state of \(name) is unknown" : nil

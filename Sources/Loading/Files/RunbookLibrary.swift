@@ -47,12 +47,14 @@ package struct RunbookLibrary: Sendable {
   }
 
   private func loadRunbook(
-    _ clusters: [Cluster]?, _ calls: CallTree, at find: () throws(FileProblem) -> Place
+    _ clusters: [Cluster]?, _ calls: CallTree, isCalled: Bool = false,
+    at find: () throws(FileProblem) -> Place
   ) -> LoadResult<LoadedRunbook> {
     do throws(FileProblem) {
       let place = try find()
       let file = try readTextFile(place.path)
-      return try calls.result(for: place.path) { load(file, place, clusters, calls) }
+      let loaded = try calls.result(for: place.path) { load(file, place, clusters, calls) }
+      return isCalled ? loaded : loaded.withGuardRunbooks(from: source(for: place, clusters, calls))
     } catch {
       return LoadResult(error)
     }
@@ -90,12 +92,7 @@ package struct RunbookLibrary: Sendable {
       file, name: place.name,
       templates: { name throws(FileProblem) in try template(name, place) },
       files: { name throws(FileProblem) in try shippedFile(name, place) },
-      runbooks: { name in
-        loadRunbook(clusters, calls) { () throws(FileProblem) in
-          if let beside = neighbour(name, of: place) { return beside }
-          return try locate(name)
-        }
-      },
+      runbooks: source(for: place, clusters, calls),
       context: RunbookContext(system: system?.value, clusters: clusters))
     let known = system?.value
     // A run uses the dialect of its cluster. A check for several clusters uses the first dialect.
@@ -108,6 +105,15 @@ package struct RunbookLibrary: Sendable {
         + (system?.sources ?? []).filter { source in
           !runbook.sources.contains { $0.path == source.path }
         })
+  }
+
+  private func source(for caller: Place, _ clusters: [Cluster]?, _ calls: CallTree) -> RunbookSource {
+    { name in
+      loadRunbook(clusters, calls, isCalled: true) { () throws(FileProblem) in
+        if let beside = neighbour(name, of: caller) { return beside }
+        return try locate(name)
+      }
+    }
   }
 
   // MARK: Finding files

@@ -33,6 +33,7 @@ struct SystemReader {
     let standard = keys.optional("standard_guards", .list(of: Shape<StandardGuard>.choice.located())) ?? []
     let guards =
       standard.map { $0.value.declared(at: $0.location) } + keys.entries(of: "guards").compactMap(readGuard)
+    let guardRunbooks = keys.entries(of: "guard_runbooks").compactMap(readGuardRunbook)
     let unsupported = keys.entries(of: "unsupported").compactMap(readFeature)
     let dialects = keys.node("dialects").flatMap { node in observe.map { readDialects(node, defaults, $0) } }
     keys.finish()
@@ -44,6 +45,7 @@ struct SystemReader {
       voting: Voting(quorum: quorum, leadership: leadership, trustsLeader: observe.agreement == .leader),
       guards: guards, dialects: dialects ?? [], location: keys.location)
     written.dataPrograms = dataPrograms
+    written.guardRunbooks = guardRunbooks
     written.unsupported = unsupported
     written.beforeRun = beforeRun
     let system = written.speaking(dialects?.first?.name) ?? written
@@ -123,6 +125,16 @@ struct SystemReader {
       return UnsupportedFeature(
         name: entry.key.value, found: found, means: means,
         effects: effects ?? Effect.Kind.allCases.filter { $0 != .start })
+    }
+  }
+
+  /// `next_start: { on: start, use: etcd/check-start }`
+  private func readGuardRunbook(_ entry: YAMLEntry) -> GuardRunbook? {
+    readDefinition(entry, "the guard", problems) { keys in
+      let effects = keys.required("on", .oneOrMore(of: Shape<Effect.Kind>.choice))
+      let use = keys.required("use", Shape<String>.runbookName.located())
+      guard let effects, let use else { return nil }
+      return GuardRunbook(name: entry.key.value, effects: effects, use: use)
     }
   }
 

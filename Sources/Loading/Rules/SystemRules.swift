@@ -99,10 +99,13 @@ struct SystemRules {
   }
 
   private func checkGuards() {
-    for declared in system.guards where declared.effects.isEmpty {
+    let all =
+      system.guards.map { ($0.name, $0.effects, $0.location) }
+      + system.guardRunbooks.map { ($0.name, $0.effects, $0.use.location) }
+    for (name, effects, place) in all where effects.isEmpty {
       refuse(
-        "idle-guard", "the guard \"\(declared.name)\" names no effect, so it never runs",
-        at: declared.location, help: "name effects, as in \"on: [stop, remove]\"")
+        "idle-guard", "the guard \"\(name)\" names no effect, so it never runs",
+        at: place, help: "name effects, as in \"on: [stop, remove]\"")
     }
     // A system without votes has no quorum guard, so it needs declared guards.
     guard !system.voting.hasVotes else { return }

@@ -124,7 +124,7 @@ extension Plan {
       reason: "\(effect.node) has the only available copy of \(loss.names)", evidence: [])
   }
 
-  private func overriding(_ verdict: DeclaredVerdict) -> DeclaredVerdict {
+  func overriding(_ verdict: DeclaredVerdict) -> DeclaredVerdict {
     guard verdict.decision == .refuse,
       let override = overrides?.first(where: { $0.guardName == verdict.guardName })
     else { return verdict }
@@ -145,6 +145,11 @@ extension Plan {
     _ effect: PlannedEffect, of step: StepID, on membership: Membership, _ nodes: [NodeName: Value.Object]
   ) -> [DeclaredVerdict] {
     let verdicts = declaredVerdicts(of: effect, on: membership, nodes)
+    note(verdicts, on: effect, of: step)
+    return verdicts
+  }
+
+  mutating func note(_ verdicts: [DeclaredVerdict], on effect: PlannedEffect, of step: StepID) {
     for verdict in verdicts {
       switch verdict.decision {
       case .allow: break
@@ -156,7 +161,6 @@ extension Plan {
             declared: verdict))
       }
     }
-    return verdicts
   }
 }
 

@@ -90,7 +90,9 @@ struct StepPlanner {
     let other = effect.other.map { NodeName(scope.preview($0)) }.flatMap {
       basis.nodes.contains($0) ? $0 : nil
     }
-    return node(of: effect.target).map { PlannedEffect(kind: effect.kind, node: $0, other: other) }
+    var planned = node(of: effect.target).map { PlannedEffect(kind: effect.kind, node: $0, other: other) }
+    if other == nil, effect.kind == .transferLeadership { planned?.lateOther = effect.other?.wholeReference }
+    return planned
   }
 
   /// The node of the step's effect, even if the step is skipped.

@@ -1,0 +1,21 @@
+/// A guard whose rule is a runbook of checks. It can ask the nodes, also one whose database is stopped.
+package struct GuardRunbook: Sendable {
+  /// The inputs that belay gives to such a runbook, if it declares them.
+  package enum Input: String, CaseIterable {
+    /// The node of the effect.
+    case node
+    /// The members that may lead next.
+    case to
+    case effect
+  }
+
+  package var name: String
+  package var effects: [Effect.Kind]
+  package var use: Located<String>
+  /// Nil until a runbook with acts is loaded: only such a one needs it.
+  package var runbook: Runbook?
+
+  package init(name: String, effects: [Effect.Kind], use: Located<String>) {
+    (self.name, self.effects, self.use) = (name, effects, use)
+  }
+}

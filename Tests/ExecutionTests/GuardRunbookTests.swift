@@ -1,0 +1,117 @@
+import Execution
+import Model
+import Planning
+import Platform
+import TestSupport
+import Testing
+
+/// Guards that ask the nodes. Here a node is unfit while it has the file `unfit`.
+@Suite struct GuardRunbookTests {
+  private static let system = """
+    guard_runbooks:
+      next_start: { on: start, use: mini/check-start }
+      next_leader: { on: transfer-leadership, use: mini/check-leader }
+    """
+
+  private static func check(_ input: String, _ type: String) -> String {
+    """
+    summary: A check.
+    inputs: { \(input): { type: \(type), help: any } }
+    steps:
+      fit: { diagnose: It is fit, at: "${\(input)}", run: "[ ! -e ${here.home}/unfit ] || { echo it is unfit >&2; exit 1; }" }
+    """
+  }
+
+  private func bench(_ steps: String..., check: String = check("node", "node")) throws -> Bench {
+    try Bench(
+      steps.joined(separator: "\n"),
+      library: ["mini/check-start": check, "mini/check-leader": Self.check("to", "nodes")],
+      system: Self.system)
+  }
+
+  private func act(_ kind: String, undo: String) -> String {
+    """
+    \(kind):
+      act: Change it
+      at: n2
+      effect: { \(kind): n2 }
+      run: echo \(kind) >> ${here.home}/acts
+      rollback: { run: "echo undo-\(kind) >> ${here.home}/acts", effect: { \(undo): n2 } }
+    """
+  }
+
+  private var stop: String { act("stop", undo: "start") }
+  private var start: String { act("start", undo: "stop") }
+
+  private func spoil(undo: String = "rm -f ${here.home}/unfit") -> String {
+    #"spoil: { act: Spoil it, at: n2, run: "touch ${here.home}/unfit", rollback: { run: "\#(undo)" } }"#
+  }
+
+  private func spoil(_ bench: Bench) throws {
+    let home = try #require(bench.machines[NodeName("n2")]).home
+    try replaceFile("\(home)/unfit", with: [], mode: 0o644)
+  }
+
+  @Test func thePlanIsRefusedWithTheWordsOfTheNode() async throws {
+    let bench = try bench(stop, start)
+    #expect(try await bench.survey(bench.transport()).isApplicable)
+    try spoil(bench)
+    let refusals = try await bench.survey(bench.transport()).refusals
+    #expect(refusals.map(\.reason) == ["stop n2: next_start: n2: exit status 1: it is unfit"])
+  }
+
+  @Test func aMemberThatCouldNotStartAgainIsNotStopped() async throws {
+    let bench = try bench(spoil(), stop, start)
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(bench.acts(on: "n2") == [])
+  }
+
+  @Test func aMemberThatStaysStoppedNeedsNoCheck() async throws {
+    let bench = try bench(spoil(), stop)
+    #expect(try await bench.start(bench.transport()) == .done)
+  }
+
+  @Test func aRefusedStartIsRolledBackWithTheOldFiles() async throws {
+    let bench = try bench(stop, spoil(), start)
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(bench.acts(on: "n2") == ["stop", "undo-stop"])
+  }
+
+  @Test("rule 3: an undo that starts a member meets the same check")
+  func undo() async throws {
+    let bench = try bench(stop, spoil(undo: "true"), start)
+    #expect(try await bench.start(bench.transport()).rawValue == 6)
+    #expect(bench.acts(on: "n2") == ["stop"])
+  }
+
+  @Test func anOverrideHoldsForTheRun() async throws {
+    let bench = try bench(spoil(), stop, start)
+    var plan = try bench.plan()
+    plan.overrides = [GuardOverride(guardName: "next_start", because: "a test")]
+    #expect(try await bench.start(bench.transport(), plan: plan) == .done)
+  }
+
+  @Test(arguments: [("n2", [String]()), ("n3", ["moved"])])
+  func theNextLeaderIsTheOneThatTheRunChooses(_ next: String, _ acts: [String]) async throws {
+    let bench = try bench(
+      spoil(),
+      """
+      next: { diagnose: Choose, at: n1, run: echo \(next), out: { name: . } }
+      move:
+        act: Move leadership
+        at: n1
+        effect: { transfer-leadership: n1, to: "${steps.next.name}" }
+        run: echo moved >> ${here.home}/acts
+      """)
+    _ = try await bench.start(bench.transport())
+    #expect(bench.acts() == acts)
+  }
+
+  @Test(arguments: [
+    check("other", "node"), check("node", "string"),
+    check("node", "node").replacing("diagnose:", with: "verify:"),
+  ])
+  func aRunbookThatBelayCannotRunIsNoGuard(_ check: String) throws {
+    #expect(throws: DiagnosticList.self) { try bench(stop, check: check) }
+  }
+}
