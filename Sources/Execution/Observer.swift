@@ -103,6 +103,10 @@ package struct Observer: Sendable {
     }
   }
 
+  func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
+    observation.flatMap { run?.stray(in: $0, voting: system.voting) }
+  }
+
   private func ask(_ nodes: [NodeName]) async -> [NodeReport] {
     await inParallel(nodes) { await ask($0) }.sorted { $0.node < $1.node }
   }

@@ -38,6 +38,8 @@ package enum RunEvent: Codable, Hashable, Sendable {
   case resumed(by: String)
   /// These checks passed before the run was resumed. belay repeats them, because the next act relies on them.
   case outdated(steps: [StepID])
+  /// This member has started as a cluster of its own. The run stops it, and never starts it again.
+  case strayed(node: NodeName)
   /// belay continues or undoes the run on another machine than before.
   case moved(from: String, to: String)
   /// An operator rolls the run back with `belay rollback`, after it ended or stopped halfway.
@@ -60,7 +62,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
     case decided, observed, guarded, judged, intended, finished, postponed, settled, retried, undoIntended
     case undoFinished, interrupted, signed, confirmed, awaiting, answered, resumed, moved, reopened, paused,
       ruled
-    case skipped, locked, takenOver, compared, ended, outdated
+    case skipped, locked, takenOver, compared, ended, outdated, strayed
     case rollingBack = "unwinding"
   }
 }

@@ -3,6 +3,12 @@ import Planning
 
 /// Outcomes that became known later: from a receipt, or from an operator.
 extension RunMachine {
+  mutating func checkOutcomesAgain() {
+    for (task, state) in tasks {
+      if case .undecidable(let reason) = state { tasks[task] = .unknown(reason: reason) }
+    }
+  }
+
   /// An operator may settle only deferred acts, and outcomes that belay cannot find out.
   mutating func settle(_ task: TaskKey, _ ruling: Ruling, _ reason: String) throws(IllegalEvent) {
     try require(mayBeRuled(task), "an operator cannot settle the outcome of \(task) now")

@@ -38,6 +38,8 @@ extension RunMachine {
     if case .stillToUndo(let reason) = outcome {
       undos[task] = .stillToUndo(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
+      // The receipt of a stop must not count as that of the undo.
+      if undoSentTo[task].map(strays.contains) == true { earlierUndos[task] = undoAttempts[task] }
       return
     }
     undos[task] = .undone

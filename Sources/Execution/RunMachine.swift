@@ -79,6 +79,8 @@ package struct RunMachine: Sendable {
   package internal(set) var linePause: LinePause?
   /// Irreversible acts that failed, and whose effect the cluster does not show.
   var ineffective: Set<TaskKey> = []
+  /// Members that have started as a cluster of their own, until they are healthy members again.
+  private(set) var strays: Set<NodeName> = []
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
   /// The number of undo attempts from before the task's turn began again.
@@ -119,7 +121,10 @@ package struct RunMachine: Sendable {
     try require(!hasEnded || event.isReopening, "the event \(event.kind) comes after the end of the run")
     switch event {
     case .guarded, .judged: break
-    case .observed(_, let observation): lastMembership = observation.membership ?? lastMembership
+    case .observed(_, let observation):
+      lastMembership = observation.membership ?? lastMembership
+      strays = strays.filter { observation.membership?.member(of: $0)?.health != .healthy }
+    case .strayed(let node): strays.insert(node)
     case .reopened(_, let why): try reopen(why)
     case .paused(let reason): stopReason = stopReason ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
@@ -255,12 +260,6 @@ package struct RunMachine: Sendable {
     restoration = nil
     undos = undos.filter { $0.value == .undone }
     checkOutcomesAgain()
-  }
-
-  mutating func checkOutcomesAgain() {
-    for (task, state) in tasks {
-      if case .undecidable(let reason) = state { tasks[task] = .unknown(reason: reason) }
-    }
   }
 
   private mutating func move(_ task: TaskKey, from old: TaskState, to new: TaskState) throws(IllegalEvent) {

@@ -124,6 +124,10 @@ extension Runner {
       effect.kind.addsAMember && machine.restarts[key] != nil
       && membership.member(of: effect.node)?.health == .healthy
     if landed ?? hasJoined, let why = membership.hasAlready(effect) { return .unnecessary(why: why) }
+    if effect.kind == .remove, let trouble = machine.expectation.troubleOfANewMember(in: membership) {
+      return .refused(
+        reason: "belay keeps \(effect.node), because clients cannot use the new member \(trouble)")
+    }
     guard let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) else {
       return nil
     }

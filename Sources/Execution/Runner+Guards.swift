@@ -1,3 +1,4 @@
+import Acts
 import Model
 import Planning
 
@@ -38,6 +39,61 @@ extension Runner {
       verdicts.append(plan.verdict(on: call, problem: problem))
     }
     return refusal(of: effect, among: verdicts, key, isUndo)
+  }
+
+  /// Stops a member that has started as a cluster of its own, in place of the undo. It may have taken writes, so only the
+  /// operator may start it again. Returns false if the undo concerns no such member.
+  func holdsBackAStray(_ key: TaskKey, _ step: PlannedStep) async -> Bool {
+    guard let effect = step.effect, [.start, .restart, .stop, .transferLeadership].contains(effect.kind),
+      let observer
+    else {
+      return false
+    }
+    let node = effect.node
+    let run = Expectation(before: plan.before?.membership, effects: [PlannedEffect(kind: .start, node: node)])
+    guard machine.strays.contains(node) || observer.stray(in: scope.now, after: run) != nil else {
+      return false
+    }
+    let now = await observer.observe()
+    record(.observed(purpose: "before undoing \(step.id)", observation: now))
+    if observer.stray(in: now, after: run) != nil, let unit = observer.units[node] {
+      record(.strayed(node: node))
+      let stop = PreparedCommand(stopping: unit).run(as: step.become)
+      guard let (outcome, _) = await journalAndSendUndo(stop, to: node, step, key, unobserved) else {
+        return true
+      }
+      guard outcome == .undone else {
+        leavePending(key, "\(node) serves as a cluster of its own, and belay could not stop it. Stop it now")
+        return true
+      }
+    }
+    guard machine.strays.contains(node) else { return false }
+    if machine.undos[key] == .running || machine.actions.contains(.undo(key)) {
+      leavePending(
+        key,
+        "\(node) has served as a cluster of its own, so belay does not start it. Save what clients wrote there, correct its "
+          + "settings, and start it yourself")
+    }
+    return true
+  }
+
+  /// Why an undo without an effect must not stop a member that the run found down, and that serves now.
+  func refusalOfAHiddenStop(_ step: PlannedStep, _ key: TaskKey) async -> String? {
+    guard step.undo.effect == nil, let node = machine.sentTo[key], let before = plan.before,
+      let report = before.report(of: node), report.state != .serves, report.isSpare != true,
+      !plan.steps.contains(where: { $0.effect?.kind.changesMembers == true })
+    else { return nil }
+    let act = step.tasks[key.index].act
+    // If the run has stopped the unit itself, an earlier undo starts it again.
+    let stopsTheUnit = act?.unitStoppedByUndo.map {
+      $0 == observer?.units[node] && act?.before?.isForecast != true
+    }
+    guard stopsTheUnit ?? (step.effect == PlannedEffect(kind: .start, node: node)),
+      let now = await observe(purpose: "before undoing \(step.id)").observation, now.works,
+      let membership = now.membership, membership.member(of: node)?.health == .healthy
+    else { return nil }
+    guard before.works else { return "the cluster works again with \(node), so belay leaves it running" }
+    return guardReason(PlannedEffect(kind: .stop, node: node), on: membership, key: key, isUndo: true)
   }
 
   var survey: Survey {

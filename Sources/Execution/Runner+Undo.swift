@@ -26,6 +26,7 @@ extension Runner {
   func undo(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
+    if await holdsBackAStray(key, step) { return }
     if await wasUndone(step, key) { return await finishUndo(key, step, .undone) }
     if let first = machine.undoBefore(key) {
       return leavePending(key, "the undo of \(first.step) must succeed first")
@@ -34,7 +35,9 @@ extension Runner {
     if let outcome = await outcomeWithoutUndo(key, step, &context) {
       return await finishUndo(key, step, outcome)
     }
-    if let reason = await refusalByRunbooks(step, key, isUndo: true, in: context) {
+    var refusal = await refusalOfAHiddenStop(step, key)
+    if refusal == nil { refusal = await refusalByRunbooks(step, key, isUndo: true, in: context) }
+    if let reason = refusal {
       guard machine.actions.contains(.undo(key)) else { return }
       return leavePending(key, reason)
     }
@@ -47,17 +50,29 @@ extension Runner {
     } catch {
       return leavePending(key, "\(error)")
     }
-    guard await holdsLock(or: { leavePending(key, $0) }), await !hasLostTheStore() else { return }
+    guard let (outcome, output) = await journalAndSendUndo(prepared, to: node, step, key, context) else {
+      return
+    }
+    await finishUndo(key, step, outcome, output)
+  }
+
+  /// Nil if the undo was not sent, or if the run may record nothing more.
+  func journalAndSendUndo(
+    _ prepared: PreparedCommand, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
+  ) async -> (UndoOutcome, TaskOutput)? {
+    guard await holdsLock(or: { leavePending(key, $0) }), await !hasLostTheStore() else { return nil }
     // Meanwhile, the operator may have stopped the run.
-    guard machine.actions.contains(.undo(key)) else { return }
-    if let reason = diskSpaceProblem(forUndo: true) { return leavePending(key, reason) }
+    guard machine.actions.contains(.undo(key)) else { return nil }
+    if let reason = diskSpaceProblem(forUndo: true) {
+      leavePending(key, reason)
+      return nil
+    }
     record(
       .undoIntended(
         task: key, node: node, command: prepared.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
-    guard canAct else { return }
-    let (outcome, output) = await carryOutUndo(prepared, on: node, step: step, key: key, context)
-    guard canAct, machine.takenOver == nil else { return }
-    await finishUndo(key, step, outcome, output)
+    guard canAct else { return nil }
+    let result = await carryOutUndo(prepared, on: node, step: step, key: key, context)
+    return canAct && machine.takenOver == nil ? result : nil
   }
 
   /// Journals the outcome. An undo with `verify:` is done only when the cluster shows its effect.
@@ -153,7 +168,7 @@ extension Runner {
     return false
   }
 
-  private func leavePending(_ key: TaskKey, _ reason: String) {
+  func leavePending(_ key: TaskKey, _ reason: String) {
     record(.undoFinished(task: key, outcome: .stillToUndo(reason: reason), output: TaskOutput()))
   }
 

@@ -50,6 +50,7 @@ package struct StepChecker: Sendable {
     var inARow = 0
     var detector = step.poll?.progress.map { StallDetector(limit: .seconds($0.stalledSeconds)) }
     var outage: AwakeDeadline?
+    var split: AwakeDeadline?
     while true {
       let start = deadline.now
       var attempt = await attempt(step, task, in: scope)
@@ -78,6 +79,16 @@ package struct StepChecker: Sendable {
         }
       } else {
         outage = nil
+      }
+      if let stray = observer?.stray(in: attempt.observation, after: outageLimit?.run) {
+        // Where members find each other by gossip, each one is alone for a moment.
+        split = split ?? AwakeDeadline(.seconds(5), clock: clock)
+        if split?.isOver == true {
+          attempt.outcome = .failed(reason: "\(stray) has started as a cluster of its own")
+          return attempt
+        }
+      } else {
+        split = nil
       }
       // A check that holds and is only repeated for `steady:` has nothing left to do.
       if let why = detector?.stall(left: attempt.left, at: deadline.now), attempt.outcome != .done {
@@ -132,12 +143,15 @@ package struct StepChecker: Sendable {
   private func mustObserve(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) -> Bool {
     if case .leader = task.place { return true }
     if case .command(let command) = task.kind, command.dependsOnTheCluster { return true }
-    let settled: Set<String> = ["before", "inputs", "steps", "run"]
+    let placed = scope.at(scope.node(at: task.place), loop: task.loop)
     return ([step.expect, step.otherwise, step.poll?.progress?.left].compactMap(\.self) + step.out.values)
       .contains { text in
         guard let query = try? Query.compile(text) else { return false }
+        // Of a node, only `.member` changes. A needless observation takes long while machines are down.
+        lazy var readsMember = text.contains(/[.{,"]\s*member(?!\w)/)
         return query.variables.contains {
-          !settled.contains($0.name) || scope.needsObservation([$0.name] + $0.path)
+          ["cluster", "leader"].contains($0.name)
+            || placed.needsObservation([$0.name] + $0.path) && readsMember
         }
       }
   }

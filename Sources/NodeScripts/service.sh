@@ -1,6 +1,6 @@
 #!/bin/sh
 # Changes a systemd unit, and puts it back into its earlier state.
-# usage: service.sh act|undo|forget UNIT STATE ENABLED RUN TASK [KNOWN]
+# usage: service.sh act|undo|stop|forget UNIT STATE ENABLED RUN TASK [KNOWN]
 # STATE and ENABLED are empty where they stay as they are. KNOWN is what the plan knows of the unit's earlier state, for a
 # node that has deleted its own record.
 set -eu
@@ -38,5 +38,6 @@ undo)                                       # without a record the act changed n
     *) systemctl stop -- "$u" ;;
   esac
   rm -f -- "$f" ;;
+stop) systemctl stop -- "$u" ;;
 forget) rm -rf -- "$d" ;;
 esac

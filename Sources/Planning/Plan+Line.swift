@@ -44,7 +44,8 @@ extension Plan {
 
   /// belay cannot stop a lost node that it does not reach, and no survivor can keep it from starting.
   package func fencingAdvice(for unstopped: Set<NodeName>) -> [String] {
-    guard isRecovery, danger != nil, !unstopped.isEmpty else { return [] }
+    let hasRemovedThem = steps.contains { $0.effect?.kind == .remove }
+    guard danger != nil, !hasRemovedThem, !unstopped.isEmpty else { return [] }
     return [
       "keep \(unstopped.sorted().map(\.rawValue).joined(separator: ", ")) switched off or away from all clients until "
         + "`belay resume` has stopped the database there. Lost nodes that start can form a second cluster"

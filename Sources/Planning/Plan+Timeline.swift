@@ -1,3 +1,4 @@
+import Acts
 package import Model
 
 extension Plan {
@@ -15,6 +16,14 @@ extension Plan {
     let observed = membership
     for (index, step) in steps.enumerated() {
       guard let effect = step.effect, !step.isSkipped else { continue }
+      for task in step.tasks where effect.kind == .stop || effect.kind == .restart {
+        guard case .service = task.kind, let place = task.place.name, place != effect.node,
+          membership.member(of: place) != nil
+        else { continue }
+        let reason =
+          "it changes a service on \(place), but the guards would judge \(effect.node). Correct `at` or `effect`"
+        refusals.append(Refusal(step: step.id, reason: reason, verdict: nil))
+      }
       // A planned stop does not settle whether a member serves now.
       var seen = membership
       if observed.member(of: effect.node)?.health == .unknown,

@@ -70,6 +70,7 @@ package struct ProgressText: Sendable {
         : "  " + paint("NO     ", .error) + "\(step)  \(visible(person)) \(lines(why))"
     case .moved(let old, let new): return "belay ran on \(visible(old)), and now runs on \(visible(new))"
     case .resumed(let by): return "resumed by \(visible(by))"
+    case .strayed(let node): return "\(node) serves as a cluster of its own, so belay stops it"
     case .outdated: return "belay repeats the checks that the next act relies on"
     case .reopened(let by, let why): return "rollback started by \(visible(by)): \(lines(why))"
     case .paused(let reason):

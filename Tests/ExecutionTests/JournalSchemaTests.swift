@@ -65,6 +65,7 @@ import Transport
       .locked(fence: Fence(cluster: ClusterName("c"), token: 7), after: "x"), .takenOver(by: "x"),
       .ended(exit: 6, summary: RunSummary(happened: "x", undone: ["y"], stillToUndo: ["z"], next: nil)),
     ]
+    events.append(.strayed(node: NodeName("n1")))
     events.append(.outdated(steps: [task.step]))
     events.append(.postponed(task: task, node: NodeName("n1"), why: "x"))
     events.append(.moved(from: "x", to: "y"))

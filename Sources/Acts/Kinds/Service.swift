@@ -43,6 +43,13 @@ package struct ServiceAct: WrittenAct {
   }
 }
 
+extension PreparedCommand {
+  /// Stops a unit, and keeps no record for an undo.
+  package init(stopping unit: String) {
+    self.init(display: "stop \(unit)", command: NodeScript.service.command(["stop", unit, "", "", "", ""]))
+  }
+}
+
 package enum ServiceState: String, CaseIterable, Codable, Sendable {
   case started, stopped, restarted, reloaded
 }

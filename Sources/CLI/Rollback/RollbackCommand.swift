@@ -200,7 +200,7 @@ extension RollbackPlan {
       help: "reverse the change with a new run")
   }
 
-  /// The runner asks the guards only about undos with an effect, so this is the last place to stop the others.
+  /// Refuses the whole rollback, because the other undos would change the files of a member that keeps running.
   fileprivate func refuseHiddenStops() throws {
     guard !hasRecovered, let undo = undos.first(where: { $0.hasHiddenEffect && $0.obstacle != nil }) else {
       return

@@ -1,4 +1,4 @@
-import Model
+package import Model
 
 /// Compares the members at the end of a run with the effects of its acts.
 package struct Expectation: Sendable {
@@ -35,6 +35,30 @@ package struct Expectation: Sendable {
     var members = now
     members.groups = nil
     return members.outages(since: before).first
+  }
+
+  /// Why a member that the run has added cannot take the place of an old one.
+  package func troubleOfANewMember(in now: Membership) -> String? {
+    guard before?.members.allSatisfy({ $0.record["trouble"]?.stringValue == nil }) == true else { return nil }
+    return effects.filter(\.kind.addsAMember).compactMap { effect in
+      now.member(of: effect.node)?.record["trouble"]?.stringValue.map { "\(effect.node): \($0)" }
+    }.first
+  }
+
+  /// A member that the run has started again, and that serves as a cluster of its own while the others go on without it.
+  /// No check can foresee every setting that causes this. Some systems restart a leader to move leadership.
+  package func stray(in now: Observation, voting: Voting) -> NodeName? {
+    guard let before else { return nil }
+    return effects.filter { [.start, .restart, .transferLeadership].contains($0.kind) }.map(\.node).first {
+      node in
+      guard before.member(of: node) != nil, let own = now.report(of: node)?.view, own.isHealthy,
+        own.members?.allSatisfy({ $0.id == own.selfID || $0.isLearner }) == true
+      else { return false }
+      let rest = agree(now.reports.filter { $0.node != node }, voting: voting)
+      return rest.works && rest.membership?.cluster == before.cluster
+        && rest.membership?.healthyVoters.contains { $0.node.flatMap(before.member) != nil } == true
+        && (own.leader == own.selfID || !voting.hasLeader)
+    }
   }
 
   /// The effects that the members contradict. With one of them, the run has not done its work.

@@ -84,7 +84,7 @@ extension Plan {
 }
 
 extension PlannedStep {
-  /// The effect that the undo of a task really has. A `service:` act goes back to the earlier state, which may be either.
+  /// The real effect of an undo. The undo of a `service:` act starts the unit only if it ran before.
   package func effectOfUndo(_ task: PlannedTask) -> PlannedEffect? {
     guard case .restore(let implied) = undo, let effect, implied?.kind != .stop else { return undo.effect }
     return task.act?.undoStartsAUnit == true ? PlannedEffect(kind: .start, node: effect.node) : nil
