@@ -18,6 +18,9 @@ steps:
     at: ${keep}
     run: |
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      all=$(settings) || exit
+      data=$(path_of data.dir "$all" | tail -n 1)
+      [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}
       case $(etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null) in
         *'"IsLearner" : true'*) fail "it is a learner, and etcd cannot start a cluster from one. Keep a voter, or restore a snapshot" ;;
       esac

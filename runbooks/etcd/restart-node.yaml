@@ -6,14 +6,6 @@ inputs:
   patience: { type: duration, default: 1m, help: how long it may take to serve again }
 
 steps:
-  check:
-    diagnose: ${node} has its data, and does not have ETCD_FORCE_NEW_CLUSTER
-    at: ${node}
-    run: |
-      check_start
-      data=$(is_member) || exit
-      [ "$data" = yes ] || fail "belay finds no data in" ${node.data_dir}", and without it etcd could start a cluster of its own. Mount its disk, correct data_dir in the inventory, or replace the node"
-
   lead:
     use: etcd/move-leader
     with: { node: "${node}" }
@@ -27,8 +19,11 @@ steps:
 
   serves:
     verify: It serves again, and so do all others
-    expect: $cluster.healthy and [$before.members[].id] - [$cluster.members[].id] == []
+    expect: |                               # an alarm stays until the operator disarms it
+      ($cluster.healthy or $cluster.leader != null and ($cluster.members | all(.healthy and .why == null)) and $cluster.problems == $before.problems)
+      and [$before.members[].id] - [$cluster.members[].id] == []
     otherwise: '[([$before.members[].name] - [$cluster.members[].name])[] | "\(.) is no longer a member"] + [$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}
     every: 1s
     steady: 2
+    out: { todo: 'if $cluster.members | any((.alarms // "") != "") then "An alarm still blocks the writes. Run etcdctl alarm disarm" else "" end' }

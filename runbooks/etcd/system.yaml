@@ -33,7 +33,7 @@ before_run: |
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
     first=$(printf '%s\n' "$unit"
-      contents ${here.env_file} "$${1:-/etc/kubernetes/manifests/etcd.yaml}" $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+      contents ${here.env_file} "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
     printf '%s\n' "$first"
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
   }
@@ -41,10 +41,16 @@ before_run: |
     all=$(settings "$@") || return
     if printf '%s\n' "$all" | grep -qiE '^[^#]*force.new.cluster([^=:]|$|[=:] *.?[1t])'; then echo true; else echo false; fi
   }
+  path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
+  quota_of() {                # SETTINGS
+    bytes=$(printf '%s\n' "$1" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
+    [ "$${bytes:-0}" != 0 ] || bytes=2147483648
+    echo "$bytes"
+  }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
     all=$(settings) || exit
-    for other in $(printf '%s\n' "$all" | sed -nE 's|^[^#]*data.dir[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip'); do
+    for other in $(path_of data.dir "$all"); do
       [ ! -d "$other/member" ] || { echo yes; return; }
     done
     echo no
@@ -58,10 +64,9 @@ before_run: |
   }
   check_quota() {             # URL of a member. One member that exceeds its quota blocks the writes on all of them
     all=$(settings) && theirs=$(metrics "$1") || exit
-    own=$(printf '%s\n' "$all" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
+    own=$(quota_of "$all")
     wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
     [ -n "$wanted" ] || fail "$1 does not tell its quota"
-    [ "$${own:-0}" != 0 ] || own=2147483648
     [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
       fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
   }
@@ -136,11 +141,10 @@ observe:
   compare: '{status, version, alarms}'
   identify: $member.peer_url | split(",") | any(. == $node.peer_url)
 
+guard_runbooks:
+  next_start: { on: start, use: etcd/check-start }
+
 guards:
-  force_new_cluster:        # often left over from a recovery by hand
-    on: [stop, restart]     # a member that is down does not tell: each runbook that starts one calls check_start
-    require: $target.member.force_new != true
-    because: its next start would remove all other members, or belay cannot read its settings. Delete ETCD_FORCE_NEW_CLUSTER from them
   alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota
     on: [add-learner, add-voter, promote, remove]
     require: $effect == "remove" and $target.member.learner == true or ($cluster.members | all((.alarms // "") == ""))

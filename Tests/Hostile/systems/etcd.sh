@@ -378,3 +378,40 @@ case_restart_without_data() {
   says 'finds no data'
   on "$node" '! systemctl is-active etcd'
 }
+
+case_next_start_with_another_directory_or_quota() {
+  start 1
+  write_data
+  local node
+  node=$(follower)
+  on "$node" 'cp /etc/default/etcd /tmp/kept && echo ETCD_QUOTA_BACKEND_BYTES=1000 >> /etc/default/etcd'
+  belay 4 restart-node "$node" --yes
+  says 'Raise ETCD_QUOTA_BACKEND_BYTES'
+  on n4 'echo ETCD_WAL_DIR=/var/lib/etcd/wal >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says wal-dir
+  on "$node" "{ cat /tmp/kept; echo ETCD_DATA_DIR=/var/lib/etcd/new; echo ETCD_INITIAL_CLUSTER=$node=https://$(address "$node"):2380; } > /etc/default/etcd"
+  belay 4 restart-node "$node" --yes
+  says 'no data in /var/lib/etcd/new'
+  # As with a setting that no guard knows, in a runbook that stops and starts.
+  printf 'runbook: etcd/own\nsummary: Restart one member.\nrolling: { nodes: %s, service: etcd }\n' "$node" >runbooks/etcd/own.yaml
+  belay 6 run etcd/own --yes --override next_start --because 'a test'
+  says "$node serves as a cluster of its own, so belay stops it"
+  prints inactive on "$node" 'systemctl is-active etcd || true'
+  belay 6 rollback last --yes
+  prints inactive on "$node" 'systemctl is-active etcd || true'
+  on "$node" 'cp /tmp/kept /etc/default/etcd && systemctl start etcd'
+  belay 0 rollback last --yes
+  is_whole 3
+}
+
+case_recover_would_start_from_another_directory() {
+  start 0
+  on n1 'echo ETCD_DATA_DIR=/var/lib/etcd/new >> /etc/default/etcd'
+  fault n2 stop-host && fault n3 stop-host
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would start from /var/lib/etcd/new'
+  says 'keep n2, n3 switched off'
+}

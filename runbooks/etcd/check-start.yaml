@@ -1,0 +1,20 @@
+runbook: etcd/check-start
+summary: Check that a member would join its cluster again. belay runs it before each start, also in a rollback.
+inputs:
+  node: { type: node, help: the member that starts }
+
+steps:
+  check:
+    diagnose: ${node} will find its data, has the quota for it, and does not have ETCD_FORCE_NEW_CLUSTER
+    at: ${node}
+    run: |
+      check_start
+      all=$(settings) || exit
+      data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1)
+      [ -n "$data" ] || data=${node.data_dir}
+      ls "$${log:-$data/member/wal}"/*.wal >/dev/null 2>&1 ||
+        fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
+      size=$(stat -c %s "$data/member/snap/db") && printf 'size=%s\nquota=%s\n' "$size" "$(quota_of "$all")"
+    parse: keys
+    expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
+    otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
