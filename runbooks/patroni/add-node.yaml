@@ -33,6 +33,8 @@ steps:
       [ -z "$files" ] || fail "there is data in" ${node.data_dir}: move it away first
       [ -z "$sockets" ] || fail "port ${node.port} is taken"
 
+  finds: { use: patroni/check-start, with: { node: "${node}", effect: add-voter } }
+
   size:
     diagnose: Read the size of the data and the version of PostgreSQL
     needs: []
@@ -64,7 +66,7 @@ steps:
 
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
-    needs: [whole, reach, room]
+    needs: [whole, reach, finds, room]
     at: ${node}
     effect: { join: "${node}" }
     run: systemctl enable --now ${node.service}
@@ -89,15 +91,20 @@ steps:
     every: 2s
 
   reached:                                  # a replica only connects to the leader, so a firewall would show only after a failover
-    verify: The members could follow it
+    verify: The members reach its API
     at: healthy
-    run: rest --max-time 4 ${node.api}/patroni >/dev/null && can_follow ${node.address} ${node.port} ${node.member_name}
+    run: rest --max-time 4 ${node.api}/patroni >/dev/null
     within: 15s
 
   healthy:
     verify: It is a healthy member, and stays one
-    expect: $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
-    otherwise: '"The new member is not healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
+    expect: $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy and .trouble == null))
+    otherwise: '"The new member is not healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] + $cluster.problems | join("; "))"'
     within: 2m
     every: 2s
     steady: 5
+
+  follow:
+    for: { member: healthy }
+    steps:
+      one: { use: patroni/check-login, with: { from: "${member}", to: "${node}" } }

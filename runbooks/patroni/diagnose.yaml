@@ -70,7 +70,23 @@ steps:
     out: { down: 'map(.url)' }
     timeout: 15s
 
+  writable:
+    diagnose: Patroni's etcd takes writes
+    needs: []
+    at: members
+    run: (check_store) 2>&1 || true
+    out: { refusal: 'if test("\"health\":\"false\"") then . else "" end' }
+    timeout: 20s
+
 findings:
+  store_refuses_writes:
+    severity: critical
+    when: '[$steps.writable.nodes[] | select(.ok and .refusal != "").refusal][:1]'
+    means: ${it}
+  no_successor:
+    when: '[$cluster.members[] | select(.leads | not)] | length > 0 and all(.barred != null)'
+    means: no replica can take over if the leader fails
+    evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"]'
   store_lost:
     severity: critical
     when: |

@@ -16,7 +16,7 @@ steps:
           [$cluster.members[] | select(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
             and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)]
           | min_by([.tags.replicatefrom != null, -.priority, ([$old.position - .position, 0] | max / 1048576 | floor), .name]) end
-        | {name, id, api_url, host, port}
+        | {name, id, api_url}
     expect: |
       [$cluster.members[] | select(.leads)][0] as $old | $old != null and ($old.name != $inputs.node.name
         or ($cluster.members | any(.healthy and (.leads | not) and .barred == null and .name == ($inputs.to.name // .name)
@@ -32,37 +32,6 @@ steps:
           else "is \($old.position - .position) bytes behind, more than maximum_lag_on_failover" end)] | join("; ")) end
     within: 15s                             # a replica that has just started becomes synchronous a moment later
     every: 1s
-
-  paths:
-    diagnose: The other members could follow it
-    at: healthy
-    # belay: allow text-may-run because the values are a name and an address from the observation
-    run: '[ ${leader.name} != ${node.name} ] || can_follow ${steps.heir.next.host} ${steps.heir.next.port} ${steps.heir.next.id}'
-
-  settings:                                 # without places, tuning, and what Patroni sets for each role. A command may contain a password
-    diagnose: Read the settings of the members
-    when: $cluster.leader == $inputs.node.name
-    at: healthy
-    run: |
-      sql -c "select name || '=' || left(md5(setting), 8) from pg_settings where not pending_restart
-        and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_.*|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
-        and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'"
-    parse: keys
-    out: { values: . }
-
-  same_settings:                            # many matter only on a leader, such as archive_command
-    diagnose: The next leader has the same settings
-    when: $cluster.leader == $inputs.node.name
-    expect: |
-      ([$steps.settings.nodes[] | {(.node): .values}] | add) as $all | $all[$inputs.node.name] as $old | $all[$steps.heir.next.name] as $new
-      | [$old, $new | length > 0] == [true, true]
-      and [$old | keys[] | select($new[.] != null and $new[.] != $old[.])] - ($inputs.node.may_differ | [splits("[, ]")]) == []
-    otherwise: |
-      ([$steps.settings.nodes[] | {(.node): .values}] | add) as $all | ($all[$inputs.node.name] // {}) as $old | ($all[$steps.heir.next.name] // {}) as $new
-      | ([$old | keys[] | select($new[.] != null and $new[.] != $old[.])] - ($inputs.node.may_differ | [splits("[, ]")])) as $names
-      | if $names == [] then "belay could not compare the settings of \($inputs.node.name) and \($steps.heir.next.name)"
-        else "As the leader, \($steps.heir.next.name) would have other settings: \($names | join(", ")). "
-          + "Make them equal, or name them in the variable may_differ of the inventory" end
 
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
     act: Move leadership away from ${node}

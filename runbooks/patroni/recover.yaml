@@ -18,6 +18,20 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
+  ports:                                    # a replica without its store does not serve, but may have the newest data
+    diagnose: Check whether PostgreSQL runs on a lost node
+    at: ${lost}
+    max_failures: 100%
+    run: ss -Hltn "sport = :${here.port}"
+    out: { stopped: '. == ""' }
+
+  stopped:
+    diagnose: It is stopped on each one that belay reaches
+    expect: |
+      [$steps.ports.nodes[]?] | all(.stopped)
+      and [$before.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[].name))] - map(.node) == []
+    otherwise: '"PostgreSQL may still run on a lost node, and have the newest data. Repair that node and name it as left, or stop PostgreSQL there"'
+
   spares:
     use: common/check-spares
     with: { left: "${left}", lost: "${lost}" }
@@ -48,13 +62,13 @@ steps:
       else "\($here.name) is not a running replica with a known position: Patroni says \(.role), \(.state)" end
     out:
       position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]'
-      allowed: .tags | if .nofailover == null then (.failover_priority // 1 | tonumber) > 0 else .nofailover == false end
+      allowed: .watchdog_failed != true and (.tags | if .nofailover == null then (.failover_priority // 1 | tonumber) > 0 else .nofailover == false end)
 
   first:
     diagnose: Choose the node with the newest data
     out: { name: '$steps.position.nodes | max_by([.position, .allowed]) | .node' }
     expect: $steps.position.nodes | max_by([.position, .allowed]) | .allowed
-    otherwise: '"\($steps.position.nodes | max_by(.position) | .node) has the newest data, but its tags do not let it lead. Change them, and reload Patroni"'
+    otherwise: '"\($steps.position.nodes | max_by(.position) | .node) has the newest data, but its tags or its watchdog do not let it lead. Change them, and reload Patroni"'
 
   promote:                                  # Patroni itself refuses a replica that is far behind or was not synchronous
     act: Tell Patroni to make it the leader

@@ -6,16 +6,6 @@ inputs:
   patience: { type: duration, default: 5m, help: how long it may take to stream again }
 
 steps:
-  members:
-    diagnose: Choose a member that it must find
-    out: { id: '[$before.members[] | select(.healthy)] | max_by(.name != $inputs.node.name).id // ""' }
-
-  finds:
-    diagnose: ${node} will join this cluster
-    at: ${node}
-    # belay: allow text-may-run because the function only compares the value
-    run: finds ${steps.members.id}
-
   lead:
     use: patroni/move-leader
     with: { node: "${node}" }

@@ -61,19 +61,18 @@ before_run: |
     done
     fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
   }
-  can_follow() {              # HOST PORT MEMBER. All members have the same passwords, but each has its own pg_hba.conf
-    [ "$3" != ${here.member_name} ] && ! grep -q '^[^#]*replicatefrom' ${here.config_file} || return 0
-    user=$(echo "select coalesce((select substring(conninfo from 'user=(\S+)') from pg_stat_wal_receiver),
-      (select min(usename) from pg_stat_replication where application_name = :'name'), 'postgres')" | sql -v ON_ERROR_STOP=1 -v name="$3") || exit
-    said=$(LC_ALL=C PGCONNECT_TIMEOUT=4 psql -XAtw -h "$1" -p "$2" -U "$user" -d replication=true -c IDENTIFY_SYSTEM 2>&1) ||
-      # The server asks for these only after a line of its pg_hba.conf has matched.
-      case $said in *'no password supplied'* | *'password authentication failed'* | *'requires a valid client certificate'* | *GSSAPI\ continuation*) ;; *) fail "it could not follow $3: $said" ;; esac
+  like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
+    command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit
+    for file in $(printf '%s\n' "$command" | grep -oE '/[^ ]+[.]ya?ml'); do
+      [ "$file" -ef ${here.config_file} ] || fail "its unit starts Patroni with $file, but config_file in the inventory is" ${here.config_file}
+    done
+    lines=$(systemctl show -P Environment ${here.service} | grep -oE '"[^"]*"|[^ ]+' | sed -E 's/^"(.*)"$/\1/'
+      for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { cat -- "$file" && echo; } || exit; done) || exit
+    for name in $(printf '%s\n' "$lines" | sed -nE 's/^ *((PATRONI_|PG)[A-Z0-9_]+)=.*/\1/p'); do
+      export "$name=$(printf '%s\n' "$lines" | sed -n "s/^ *$name=//p" | sed -E "\$!d; s/^([\"'])(.*)\\1\$/\\2/")"
+    done
   }
   setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
-  finds() {                   # MEMBER. With another scope, namespace or store, it would lead a cluster of its own
-    list=$(timeout 30 patronictl -c ${here.config_file} list -f json) || exit
-    case $list in *"\"Member\": \"$1\""*) ;; *) fail "with" ${here.config_file} "it does not find $1, so it would start as a second primary. Check scope, namespace and the store there" ;; esac
-  }
   check_data_dir() {          # for a node on which PostgreSQL does not run
     configured=$(setting ' +data_dir') || exit
     [ -n "$configured" ] || fail ${here.config_file} "has no line with data_dir"
@@ -84,6 +83,15 @@ before_run: |
     [ ! -e ${here.config_file} ] || check_data_dir
     if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi
   }
+  ask_etcd() { curl -s --noproxy '*' $${cacert:+--cacert $cacert} $${cert:+--cert $cert} $${key:+--key $key} "$@"; }
+  check_store() {             # Patroni reports only that it can read. After a start it must write too
+    etcd_members >/dev/null || exit
+    for url in $urls; do
+      said=$(ask_etcd -S --max-time 4 "$url/health" 2>&1)
+      case $said in *'"health":"true"'*) return ;; esac
+    done
+    [ -z "$urls" ] || fail "no member of Patroni's etcd says that it takes writes. See etcdctl alarm list. $url answers: $said"
+  }
   etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does
     section=$(sed -nE 's/#.*//; /^etcd3?:/,/^[a-z]/p' ${here.config_file}) || return
     value() { printf '%s\n' "$section" | sed -nE "s/^ +$1: *[\"']?([^\"' ]+).*/\\1/p"; }
@@ -91,8 +99,7 @@ before_run: |
     urls=$(printf '%s\n' "$section" | grep -E '^ +(hosts?:|url:|- )' | grep -oE '(https?://)?[A-Za-z0-9.-]+:[0-9]+' |
       sed "/:\/\//!s|^|$${protocol:-http}://|")
     for url in $urls; do
-      # belay: allow write-in-check because etcd lists its members only in answer to a POST
-      list=$(curl -fs --noproxy '*' --max-time 1 $${cacert:+--cacert $cacert} $${cert:+--cert $cert} $${key:+--key $key} --data '{}' "$url/v3/cluster/member/list") || continue
+      list=$(ask_etcd -f --max-time 1 --data '{}' "$url/v3/cluster/member/list") || continue
       urls=$(printf '%s\n' "$list" | grep -oE '"clientURLs":[^]]*' | sed -E 's/"http[^"]*(127\.0\.0\.1|localhost)[^"]*",//' | cut -d '"' -f 4)
       break
     done
@@ -114,7 +121,7 @@ observe:
     file:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
-          printf 'name=%s\nscope=%s\nsections=%s\ndata_dir=%s\n' "$name" "$(setting scope)" "$sections" "$(realpath -m -- ${here.data_dir})"
+          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
@@ -125,7 +132,8 @@ observe:
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
-          union all select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method), ',' order by line_number), ''))
+          union all select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method, options), ',' order by line_number), '')
+              || trim(regexp_replace(coalesce(pg_read_file(current_setting('ident_file'), 0, 1000000, true), ''), '(#[^\n]*|\s)+', ' ', 'g')))
             from pg_hba_file_rules where database <> '{replication}'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
@@ -186,6 +194,7 @@ observe:
           priority: ($tags.failover_priority // 1 | tonumber),
           barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
+            elif $self.watchdog_failed == true then "has a watchdog that does not work"
             elif $postgres.read_only == "on" then "has default_transaction_read_only" else null end),
           synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
@@ -193,8 +202,10 @@ observe:
           can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          access: $postgres.access, scope: $self.patroni.scope, next_scope: $file.scope,
-          trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections" else null end),
+          access: $postgres.access,
+          trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
+            elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
+            then "another member has the same connect_address, so clients and replicas reach the wrong server" else null end),
           local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
@@ -221,6 +232,11 @@ unsupported:
     found: .scheduled
     means: A switchover is scheduled, and could happen during the run. Cancel it with `patronictl flush SCOPE switchover`
 
+guard_runbooks:
+  next_start: { on: start, use: patroni/check-start }
+  writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
+  next_leader: { on: transfer-leadership, use: patroni/check-leader }
+
 guards:                       # `stop` includes `restart`
   store:
     on: [stop, remove, wipe, transfer-leadership, join]
@@ -233,11 +249,6 @@ guards:                       # `stop` includes `restart`
     because: '`data_dir` in the inventory is not the data directory of PostgreSQL'
     evidence: '[$cluster.members[].wrong_data_dir | values] | join(", ")'
     overridable: false
-  scope:
-    on: stop
-    require: $target.member | (.next_scope // "") == "" or .next_scope == .scope
-    because: the configuration of ${target} has another scope than the cluster, so it would start as a second primary
-    evidence: $target.member.next_scope // ""
   paused:
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | any(.paused == true) | not
@@ -284,7 +295,7 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.access == null or .barred != null or .access == ($old.access // .access)))
-    because: a replica has other rules for clients in pg_hba.conf than ${target}. As the leader, it may refuse them
+    because: a replica has other rules for clients in pg_hba.conf or pg_ident.conf than ${target}. As the leader, it may refuse them
     evidence: '[$cluster.members[] | select(.access != null and .access != $target.member.access) | .name] | join(", ")'
   local_commits:
     on: transfer-leadership

@@ -369,6 +369,7 @@ case_commits_that_do_not_wait() {
   belay 4 move-leader --yes
   says batch
   sql "$old" 'drop role batch'
+  set_variable "$old" 'may_differ: synchronous_commit'
   sql "$old" 'alter system set synchronous_commit = local' && sql "$old" 'select pg_reload_conf()'
   on "$old" "runuser -u postgres -- sh -c 'for _ in \$(seq 200); do psql -XAtc \"select setting from pg_settings where name = (\$0)\"; sleep 0.1; done' \
     \"'synchronous_commit'\" > /tmp/seen 2>&1 &"
@@ -438,4 +439,88 @@ case_restart_with_another_scope() {
   says 'second primary'
   on "$node" "cat /tmp/kept > $config"
   belay 0 restart-node "$node" --yes
+}
+
+case_replication_password_has_expired() {
+  start 0
+  local old
+  old=$(leader)
+  sql "$old" "alter role replicator valid until '2020-01-01'"
+  belay 4 move-leader --yes
+  says 'password authentication failed'
+  belay 4 restart-node "$(follower)" --yes
+  says 'password authentication failed'
+  prints "$old" leader
+  prints 3 member_count
+}
+
+case_restart_with_a_namespace_in_the_unit() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'echo PATRONI_NAMESPACE=\"/other/\" > /etc/patroni_env.conf'
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  # As with a setting that no guard knows.
+  belay 6 restart-node "$node" --yes --override next_start --because 'a test'
+  says "$node serves as a cluster of its own, so belay stops it"
+  on "$node" '! pg_isready'
+  takes_writes
+}
+
+case_next_leader_with_other_logins_and_custom_settings() {
+  start 0
+  local old new
+  old=$(leader) new=$(follower)
+  on "$old" "echo \"app.tenant = 'a'\" >> $(sql "$old" 'show data_directory')/postgresql.base.conf" && sql "$old" 'select pg_reload_conf()'
+  sql "$new" 'alter system set synchronous_commit = off' && sql "$new" 'select pg_reload_conf()'
+  on "$old" "echo apps root app >> $(sql "$old" 'show ident_file')"
+  belay 4 move-leader --to "$new" --yes
+  says pg_ident.conf
+  says custom_settings
+  says synchronous_commit
+  prints "$old" leader
+}
+
+case_spare_with_a_copied_address() {
+  start 1
+  on n4 "sed -i 's/connect_address: $(address n4):5432/connect_address: $(address n1):5432/' $config"
+  belay 5 add-node n4 --yes
+  says 'the same connect_address'
+  prints 3 member_count
+}
+
+case_store_that_is_full() {
+  start 0
+  local url
+  url=http://$(address n1):2379
+  on n1 "curl -fsS $url/v3/maintenance/alarm -d '{\"action\": \"ACTIVATE\", \"memberID\": \"1\", \"alarm\": \"NOSPACE\"}'"
+  belay 4 restart-node "$(follower)" --yes
+  says 'alarm list'
+  belay 4 diagnose lab
+  says 'alarm list'
+  prints 3 member_count
+}
+
+case_replica_with_a_broken_watchdog() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "echo 'watchdog: {mode: required, device: /dev/watchdog9}' >> $config && systemctl reload patroni"
+  eventually 30 on "$node" "curl -s $(address "$node"):8008/patroni | grep watchdog_failed"
+  belay 4 remove-node "$(followers | tail -n 1)" --yes
+  says watchdog
+  prints 3 member_count
+}
+
+case_recover_while_a_lost_member_runs() {
+  start 0
+  local old left lost
+  old=$(leader) left=$(follower) lost=$(followers | tail -n 1)
+  tag "$left" nofailover true
+  on "$lost" 'iptables -I OUTPUT -p tcp --dport 2379 -j REJECT --reject-with tcp-reset'
+  on "$old" 'systemctl stop patroni'
+  sleep 35
+  belay 4 recover "$left" "$old,$lost" --yes --confirm "go on without $old,$lost and lose what only they have"
+  says 'may still run on a lost node'
 }

@@ -78,14 +78,19 @@ extension EndToEndTests.Databases {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       _ = try await lab.output("n4", "sed -i 's/password: lab/password: old/' /etc/patroni/config.yml")
+      let refused = try await belay.run("add-node n4 --yes", exits: 4)
+      #expect(refused.says("password authentication failed"), "\(refused)")
+      // This fails when the copy begins, after all checks.
+      let copier = "/usr/lib/postgresql/*/bin/pg_basebackup"
+      _ = try await lab.output(
+        "n4", "sed -i 's/password: old/password: lab/' /etc/patroni/config.yml; chmod a-x \(copier)")
       let result = try await belay.run("add-node n4 --yes --set patience=15s", exits: 5)
       #expect(result.says("FAILED copied"), "\(result)")
       let left = try await lab.output(
         "n4", "systemctl is-active patroni; systemctl is-enabled patroni; pgrep -c postgres || true")
       #expect(left == "inactive\ndisabled\n0\n")
       _ = try await lab.output(
-        "n4",
-        "sed -i 's/password: old/password: lab/' /etc/patroni/config.yml; rm -rf /var/lib/postgresql/*/*")
+        "n4", "chmod a+x \(copier); systemctl reset-failed patroni; rm -rf /var/lib/postgresql/*/*")
     }
 
     @Test("a node that cannot start leaves nothing behind", .timeLimit(.minutes(10)))

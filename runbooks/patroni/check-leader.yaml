@@ -1,0 +1,44 @@
+runbook: patroni/check-leader
+summary: Check that the next leader would serve like the old one. belay runs it before it moves leadership, also in a rollback.
+inputs:
+  node: { type: node, help: the member that leads now }
+  to: { type: nodes, help: the members that may lead next }
+
+steps:
+  address:
+    diagnose: Clients could work with it
+    expect: $before.members | all(.trouble == null or (.name | IN($inputs.to[].name) | not))
+    otherwise: '[$before.members[] | select(.trouble != null) | "\(.name): \(.trouble)"] | join("; ")'
+
+  follow:
+    for: { member: healthy }
+    steps:
+      one: { use: patroni/check-login, with: { from: "${member}", to: "${to}" } }
+
+  settings:                                 # without places, tuning, and what Patroni sets for each role. A command may contain a password
+    diagnose: Read the settings of the members
+    needs: []
+    at: ["${node}", "${to}"]
+    run: |
+      sql -c "select name || '=' || left(md5(setting), 8) from pg_settings where not pending_restart
+        and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
+        and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
+        union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)
+        from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)"
+    parse: keys
+    expect: length > 0
+    otherwise: '"belay could not read its settings"'
+    out: { values: . }
+
+  compare:
+    diagnose: Compare them
+    out:
+      differences: |
+        $steps.settings.nodes | map(select(.node == $inputs.node.name))[0].values as $old
+        | map(.node as $next | [.values | to_entries[] | select(.value != ($old[.key] // .value)).key] - ($inputs.node.may_differ | [splits("[, ]")])
+          | select(. != []) | "As the leader, \($next) would have other settings: \(join(", "))")
+
+  same_settings:                            # many matter only on a leader, such as archive_command
+    diagnose: The next leader has the same settings
+    expect: $steps.compare.differences == []
+    otherwise: '"\($steps.compare.differences[0]). Make them equal, or name them in the variable may_differ of the inventory"'
