@@ -41,6 +41,15 @@ steps:
     expect: $before.members | any(.id == $steps.shard.id and (.healthy or .lacks_replicas))
     otherwise: '"\($before.members[] | select(.id == $steps.shard.id) | .name) is the master of the shard, and is not healthy. Start it, wait for a failover, or use belay recover"'
 
+  stays:                                    # Redis moves a second replica to a master whose replicas have failed
+    diagnose: It would stay in that shard
+    when: $inputs.role == "replica"
+    expect: |
+      $before.members | group_by(.shard) | map({own: (.[0].shard == $steps.shard.id), alone: all(.leads or .failed), had: (length > 1 and any(.leads and .healthy))})
+      | any(.own and .alone) or all(.alone and .had | not)
+    otherwise: |
+      "Redis would move it to a master whose replica has failed. Repair or replace \([$before.members[] | select(.failed).name] | join(", ")) first"
+
   room:                                     # as a master, it would drop keys or refuse writes
     diagnose: Its maxmemory is enough for the data
     when: $inputs.role == "replica"

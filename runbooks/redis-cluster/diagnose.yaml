@@ -32,6 +32,9 @@ findings:
     means: ${it.name} cannot tolerate a failure
     evidence: '"nodes: \($it.members | join(", ")); down: \($it.down | join(", "))"'
     mend: belay add-node SPARE
+  no_failover:
+    when: '[$cluster.members | group_by(.shard)[] | select(length > 1 and all(.leads or .reluctant))[] | select(.leads)]'
+    means: no replica would take over from ${it.name}, because they have cluster-replica-no-failover
   slot_half_moved:
     when: '[$cluster.members[] | select(.moving == true)]'
     means: a slot of ${it.name} is half moved

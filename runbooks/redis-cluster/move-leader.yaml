@@ -24,13 +24,6 @@ steps:
     diagnose: Find its address
     out: { heir: '$cluster.members[] | select(.name == $steps.heir.name) | .place' }
 
-  settings:
-    diagnose: The new master has the same settings
-    when: $cluster.members | any(.name == $inputs.node.name and .leads)
-    at: ${node}
-    # belay: allow text-may-run because the value is an address from the observation
-    run: same_settings ${steps.place.heir} ${here.may_differ}
-
   transfer:
     act: Let a replica take over from ${node}
     at: ${node}

@@ -54,8 +54,34 @@ steps:
       slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
+      histories: '[.master_replid, .master_replid2 | select(test("[^0]"))]'
       restarted: .master_link_down_since_seconds == "-1" and .db0 != null
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+
+  own_keys:                                 # a replica that has changed its master keeps the old data and offset until it has a full copy
+    diagnose: Each replica has the keys of its own shard
+    at: ${left}
+    run: |
+      is_replica && [ "$(field master_link_status "$info")" != up ] || { echo '{"own": 0, "other": 0}'; exit; }
+      nodes=$(redis cluster nodes) && secret=$(password) || exit
+      counts=$(seq -f 'cluster countkeysinslot %g' 0 16383 | client 50 ${here.user} "$secret" ${here.address}:${here.port}) || exit
+      printf '%s\n' "$nodes" "$counts" | awk -v master="$(echo "$nodes" | awk '$3 ~ /myself/ { print $4 }')" '
+        $1 == master { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) owned[s] = 1 } }
+        /^[0-9]+$/ { used[(slot++) in owned] += $1 > 0 }
+        END { printf "{\"own\": %d, \"other\": %d}\n", used[1], used[0]; exit slot != 16384 }' || fail "it did not count the keys of each slot"
+    parse: json
+    expect: |                               # one other slot may be half moved
+      $steps.copies.nodes as $all | ($all[] | select(.node == $here.name)) as $self
+      | .own > 0 or .other == 0 or .other == 1 and ($all | all(.shard == $self.shard or .histories[0] != $self.histories[0]))
+    otherwise: '"All its keys belong to another shard, so it is no copy of its master. Stop Redis there, and name it as lost"'
+
+  one_history:                              # only then can belay compare offsets
+    diagnose: The replicas of each lost master have the same history
+    expect: '[$steps.copies.nodes[] | select(.slots > 0 and (.master or .offset > 1))] | group_by(.shard) | all(any(.master) or (.[0].histories as $first | all(.histories | any(IN($first[])))))'
+    otherwise: |
+      "The replicas of a lost master have different replication histories, so belay cannot tell which has the newest data: "
+      + "\([$steps.copies.nodes[] | select(.master | not) | "\(.node) has \(.histories[0][:8]) for \(.shard[:8])"] | join(", ")). "
+      + "Stop Redis on the replicas whose data you give up, and name them as lost"
 
   newest:                                   # a replica that has restarted since may have keys, and no offset
     diagnose: For each shard, choose its master or else its newest replica

@@ -16,3 +16,11 @@ steps:
   leave:
     use: redis-cluster/remove-node
     with: { node: "${old}" }
+  same_shard:
+    verify: The shard has as many healthy nodes as before
+    when: $before.members | any(.name == $inputs.old.name and .healthy)
+    expect: |
+      [$before.members[] | select(.name == $inputs.old.name).shard_slots][0] as $slots
+      | [$before, $cluster | [.members[] | select(.healthy and .shard_slots == $slots)] | length] | .[0] <= .[1]
+    otherwise: '"The shard of \($inputs.old.name) has a replica less now. Redis may have moved one to a master that had none. Add another with belay add-node"'
+    within: 20s

@@ -30,6 +30,10 @@ steps:
     diagnose: The first shard has that many slots
     expect: $steps.shards.owned >= $inputs.slots
     otherwise: '"The shard of \($inputs.from.name) has only \($steps.shards.owned) slots"'
+    out:
+      todo: |
+        if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $inputs.to.member.shard)] | length) > 3 then ""
+        else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
 
   # One slot may have nearly all data. A server that drops keys needs room for that. The others stop with an error, so an estimate is enough.
   space:
@@ -54,15 +58,35 @@ steps:
     expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
+  masters:
+    diagnose: Find the masters of both shards
+    out:
+      from: $before.members[] | select(.id == $inputs.from.member.shard).place
+      to: $before.members[] | select(.id == $inputs.to.member.shard).place
+
   alike:
     diagnose: The second shard has the functions and the ACL users of the first
     at: ${to}
+    # belay: allow text-may-run because the values are addresses from the observation
     run: |
-      same_users ${from.address}:${from.port}
-      theirs=$(at ${from.address}:${from.port} function list withcode) && own=$(redis function list withcode) || exit
+      same_users ${steps.masters.from} ${steps.masters.to}
+      theirs=$(at ${steps.masters.from} function list withcode) && own=$(at ${steps.masters.to} function list withcode) || exit
       if printf '%s\n' "$theirs" | grep -v '^$' | grep -qvxF -e "$own"; then
         fail "its functions differ from those of" ${from.name}". Load them on its master with FUNCTION LOAD"
       fi
+
+  saving:
+    diagnose: Read how each node saves its data
+    at: members
+    run: redis config get appendonly && redis config get save
+    out: { level: 'if contains("yes") then 2 elif test("[0-9]") then 1 else 0 end' }
+
+  durable:
+    diagnose: The second shard saves its data at least as well as the first
+    expect: |
+      def level($shard): [$before.members[] | select(.id == $shard).name][0] as $name | [$steps.saving.nodes[] | select(.node == $name).level][0];
+      level($inputs.to.member.shard) >= level($inputs.from.member.shard)
+    otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
 
   move:
     act: Move ${slots} slots

@@ -57,6 +57,11 @@ before_run: |                 # the password stays on the node
       [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      # Redis rewrites categories of commands, so single commands count only in a line without them.
+      [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
+        *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
+        on,* | off,*' on '* | [~+]*) line= ;;
+      esac; done
       [ -n "$line" ] || echo "user=$user"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
@@ -74,16 +79,9 @@ before_run: |                 # the password stays on the node
     client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
     [ $? = 124 ]
   }
-  settings_of() (             # SERVER: without passwords, places, tuning, and what a guard compares
-    pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-    printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name == "save" || name == "unixsocket" || name == "tls-port" { $0 = $0 != "" && $0 != "0" }
-      name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
-    echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
-  )
-  same_settings() {           # HEIR EXCEPTIONS. Many settings matter only on a master. One that only one version has does not count
-    own=$(settings_of ${here.address}:${here.port}) && theirs=$(settings_of "$1") || exit
-    names=$(printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d | grep -vxF -e "$(echo "$2" | tr ', ' '\n\n')")
-    [ -z "$names" ] || fail "as the master, $1 would have other settings:" $names". Make them equal, or name them in the variable may_differ of the inventory"
+  can_follow() {              # USER PASSWORD SERVER
+    said=$(client 5 "$@" ping 2>&1)
+    case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -125,9 +123,6 @@ before_run: |                 # the password stays on the node
   is_replica() { info=$(redis info replication) || exit; [ "$(field role "$info")" = slave ]; }
   hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     if is_replica; then echo "not needed: it is a replica"; return; fi
-    own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
-    [ "$own" = "$other" ] || fail "masterauth differs between this master and $1, so it could not follow the new one"
-    same_users ${here.address}:${here.port} "$1"
     state=$(at "$1" cluster info) || exit
     case $state in *auth-req_sent*)
       link=$(at "$1" client list type master) || exit
@@ -179,7 +174,7 @@ observe:
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
         lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
-            *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. `hand_over` refuses then
+            *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
       parse: keys
     nodes:
@@ -228,6 +223,10 @@ observe:
   identify: $member.name == "\($node.address):\($node.port)"
   compare: '{shard_slots, moving}'   # any copy of a shard may be its master
 
+guard_runbooks:
+  next_start: { on: start, use: redis-cluster/check-start }
+  next_leader: { on: transfer-leadership, use: common/check-redis-master }
+
 guards:                       # `stop` includes `restart`
   slots_at_rest:              # replicas do not know of a half-moved slot, so a new master would lose its keys
     on: [stop, remove, wipe, transfer-leadership]
@@ -263,7 +262,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member as $old | [$cluster.members[] | select(.healthy and (.joining or .shard == $target.member.shard))] as $all | $old.leads != true or $old.as_master == null
       or ($all | all(.as_master == null or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
-        and (.policy == null or .policy == ($old.as_master.policy // .policy)) and (.events == $old.as_master.events or $old.as_master.events == ""))))
+        and (.policy == null or .policy == ($old.as_master.policy // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
     because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
     evidence: |
       [$cluster.members[] | select(.as_master != null and (.joining or .shard == $target.member.shard)) | .name as $name | .as_master

@@ -26,13 +26,6 @@ steps:
       heir: '$cluster.members[] | select(.name == $steps.heir.name) | .id'
       sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))][0].id // "" | sub(":[0-9]+$"; "")'
 
-  settings:
-    diagnose: The new master has the same settings
-    when: $cluster.members | any(.name == $inputs.node.name and .leads)
-    at: ${node}
-    # belay: allow text-may-run because the value is an address from the observation
-    run: same_settings ${steps.places.heir} ${here.may_differ}
-
   transfer:
     act: Pause writes until the replicas have all data, then let Sentinel fail over
     at: leader

@@ -131,7 +131,7 @@ steps:
       tries=0
       # Enough sentinels may be left to start an election again and again, and too few to win it.
       until problem=$(sentinel failover ${here.master} 2>&1); do
-        case $problem in *INPROG*) [ $((tries += 1)) -lt 60 ] || fail "$problem" ;; *) fail "$problem" ;; esac
+        case $problem in *INPROG*) [ $((tries += 1)) -lt 60 ] || fail "$problem" ;; *NOGOODSLAVE*) break ;; *) fail "$problem" ;; esac
         sleep 0.5
       done
       for turn in $(seq 120); do
@@ -139,6 +139,8 @@ steps:
         [ "$now" != "$self" ] || exit 0
         # A slow sentinel gives up after failover-timeout. While it still tries, it refuses this command.
         if [ -n "$now" ] && [ $((turn % 30)) = 0 ]; then
+          # It never elects a replica that lost its master much earlier than the sentinel did.
+          [ "$turn" -lt 60 ] || { redis replicaof no one && redis config rewrite; } >&2
           if is_promoted; then hello $((epoch + turn)) $((epoch + turn)); else sentinel failover ${here.master} >&2; fi
         fi
         sleep 0.5

@@ -60,12 +60,9 @@ steps:
     run: systemctl disable --now ${node.service}
     timeout: 5m
     idempotent: true
-    # belay: allow text-may-run because the value is true or false
     rollback:
       effect: { join: "${node}" }
       run: |
-        master=$(follows) || exit
-        [ -n "$master" ] || fail "it would start as a second master. Write replicaof into" ${node.config_file}
         [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
         systemctl start ${node.service}
       verify: $cluster.members | any(.name == $inputs.node.name and .healthy)

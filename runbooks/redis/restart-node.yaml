@@ -6,14 +6,6 @@ inputs:
   patience: { type: duration, default: 10m, help: how long it may take to follow the master again }
 
 steps:
-  replica:                                  # the guard `stays_a_replica` sees only a server that runs
-    diagnose: ${node} will start as a replica
-    when: $before.members | any(.name == $inputs.node.name and .answered) | not
-    at: ${node}
-    run: |
-      master=$(follows) || exit
-      [ -n "$master" ] || fail "it would start as a second master. Write replicaof into" ${node.config_file}
-
   lead:
     use: redis/move-leader
     with: { node: "${node}" }

@@ -62,6 +62,11 @@ before_run: |                 # passwords stay on the node
       [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      # Redis rewrites categories of commands, so single commands count only in a line without them.
+      [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
+        *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
+        on,* | off,*' on '* | [~+]*) line= ;;
+      esac; done
       [ -n "$line" ] || echo "user=$user"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
@@ -79,16 +84,9 @@ before_run: |                 # passwords stay on the node
     client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
     [ $? = 124 ]
   }
-  settings_of() (             # SERVER: without passwords, places, tuning, and what a guard compares
-    pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-    printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name == "save" || name == "unixsocket" || name == "tls-port" { $0 = $0 != "" && $0 != "0" }
-      name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
-    echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
-  )
-  same_settings() {           # HEIR EXCEPTIONS. Many settings matter only on a master. One that only one version has does not count
-    own=$(settings_of ${here.address}:${here.port}) && theirs=$(settings_of "$1") || exit
-    names=$(printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d | grep -vxF -e "$(echo "$2" | tr ', ' '\n\n')")
-    [ -z "$names" ] || fail "as the master, $1 would have other settings:" $names". Make them equal, or name them in the variable may_differ of the inventory"
+  can_follow() {              # USER PASSWORD SERVER
+    said=$(client 5 "$@" ping 2>&1)
+    case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -170,13 +168,15 @@ before_run: |                 # passwords stay on the node
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
     self=${here.address}:${here.port}
     sentinel_login
-    own=$(redis config get masterauth) && other=$(at "$1" config get masterauth) || exit
-    [ "$own" = "$other" ] || fail "masterauth differs between $self and $1, so the old master could not follow the new one"
-    same_users "$self" "$1"
     # A refusal after the failover would leave the clients waiting. Redis checks the right before it sees that the words are wrong.
     for words in 'replicaof no port' 'client kill type none' 'client unpause'; do
       said=$(redis $words 2>&1) || case $said in *NOPERM* | *'unknown command'* | *'nknown subcommand'* | *'no answer') fail "$said" ;; *ERR*) ;; *) fail "$said" ;; esac
     done
+    # Sentinel would try until its failover-timeout, and the writes would wait that long.
+    if [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file}; then
+      said=$(login_for ${here.master} "$1" 2>&1 && ask "$user" "$secret" "$1" slaveof no port 2>&1)
+      case $said in *NOPERM* | *'unknown command'*) fail "Sentinel could not promote it: $said" ;; esac
+    fi
     known=$(table 'place flags' replicas ${here.master}) || exit
     ranks=
     for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
@@ -198,8 +198,14 @@ before_run: |                 # passwords stay on the node
     redis client pause 30000 write >/dev/null || exit
     caught_up 1 $electable && sentinel failover ${here.master} >/dev/null || { redis client unpause >/dev/null; exit 1; }
     # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
-    while flags=$(table flags master ${here.master}) && new=$(current_master) || exit; [ "$new" = "$self" ]; do
-      case $flags in *failover_in_progress*) ;; *) redis client unpause >/dev/null; fail "Sentinel gave up the failover. Its log says why" ;; esac
+    while flags=$(table flags master ${here.master}) && new=$(current_master) || { flags= new=$self; }; [ "$new" = "$self" ]; do
+      case $flags in *failover_in_progress*) ;; *)
+        # A sentinel that has crashed may have promoted the replica, and names it as the master when it is back.
+        [ -n "$flags" ] || [ "$(at "$1" role | head -n 1)" != master ] || { new=$1; break; }
+        # One that only hangs may still promote it, so the writes must go on waiting.
+        [ -n "$flags" ] || case $(sentinel myid 2>&1) in *'Connection refused'*) ;; *) redis client pause 30000 write >/dev/null || exit; continue ;; esac
+        redis client unpause >/dev/null; fail "Sentinel gave up the failover. Its log says why" ;;
+      esac
       redis client pause 30000 write >/dev/null || exit
       sleep 0.1
     done
@@ -221,7 +227,12 @@ before_run: |                 # passwords stay on the node
         echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
         continue
       fi
-      others=$(table 'ip place flags' sentinels "$name") || exit
+      others=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'place place flags' replicas "$name") || exit
+      down=$(dead "$replicas" "")
+      if [ "$name" != ${here.master} ] && [ -n "$down" ]; then
+        [ -z "$1" ] || { echo "to do: When" $down "of $name is back or gone for good, run SENTINEL RESET $name on one sentinel after the other."; continue; }
+        echo "to do: The sentinels have forgotten" $down "of $name. Write replicaof into its configuration before it starts."
+      fi
       for watcher in $first $(running "$others" "$1"); do
         peers=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'ip place flags' replicas "$name") || exit
         [ -z "$1" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
@@ -363,6 +374,10 @@ unsupported:
     found: .priority == null
     means: belay cannot read the settings of Redis. It needs the CONFIG command under this name
 
+guard_runbooks:
+  next_start: { on: start, use: redis/check-start }
+  next_leader: { on: transfer-leadership, use: common/check-redis-master }
+
 guards:                       # `stop` includes `restart`
   sentinels:                  # Sentinel's own check, in addition to belay's
     on: [stop, remove, wipe, transfer-leadership, join]   # an old master that is cut off would give its data to a new member
@@ -421,7 +436,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member as $old | [$cluster.members[] | select(.healthy)] as $all | $old.leads != true or $old.as_master == null
       or ($all | all(.as_master == null or .priority == 0 or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
-        and (.policy == null or .policy == ($old.as_master.policy // .policy)) and (.events == $old.as_master.events or $old.as_master.events == ""))))
+        and (.policy == null or .policy == ($old.as_master.policy // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
     because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
     evidence: |
       [$cluster.members[] | select(.as_master != null) | .name as $name | .as_master

@@ -201,12 +201,12 @@ case_recover_with_a_half_moved_slot() {
 case_master_and_replica_differ() {
   start 0
   redis n1 acl setuser app on nopass
-  belay 5 move-leader n1 --yes
+  belay 4 move-leader n1 --yes
   says 'lacks ACL users'
   redis n1 acl deluser app
   redis n1 config set masterauth outdated
-  belay 5 move-leader n1 --yes
-  says 'masterauth differs'
+  belay 4 move-leader n1 --yes
+  says 'could not follow'
   prints master role n1
 }
 
@@ -243,4 +243,53 @@ case_next_master_differs_in_any_setting() {
   belay 0 restart-node n4 --yes
   belay 0 move-leader n1 --yes
   prints master role n4
+}
+
+case_reshard_compares_the_masters() {
+  start 0
+  local node
+  for node in n1 n4 n5; do redis "$node" "acl setuser app on '>pw' '~*' +@all"; done
+  belay 4 reshard n1 n5 --set slots=5 --yes
+  says 'lacks ACL users'
+  redis n1 config set appendonly yes && redis n3 config set appendonly no
+  redis n3 "acl setuser app on '>pw' '~*' +@all"
+  belay 4 reshard n4 n6 --set slots=5 --yes
+  says 'saves less'
+}
+
+case_next_master_evicts_or_refuses_the_login() {
+  start 0
+  redis n6 config set maxmemory 40mb maxmemory-policy allkeys-lru
+  belay 4 move-leader n3 --yes
+  says allkeys-lru
+  redis n1 config set masteruser nobody
+  belay 4 move-leader n1 --yes
+  says 'could not follow'
+  prints master role n1
+  redis n5 config set cluster-replica-no-failover yes
+  eventually 30 eval "$program diagnose lab | grep 'no replica would take over from n2'"
+}
+
+case_recover_with_a_replica_that_has_changed_its_shard() {
+  start 0
+  write_data
+  redis n3 setrange '{a}large' 1 "$(printf %030000d 1)"
+  redis n1 config set repl-diskless-sync-delay 600
+  sleep 1
+  redis n6 cluster replicate "$(redis n1 cluster myid)"
+  fault n1 stop-host & fault n2 stop-host
+  wait
+  belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  says 'belong to another shard'
+  prints 1 redis n4 dbsize
+}
+
+case_new_replica_would_migrate() {
+  start 1
+  belay 0 plan reshard n1 n2 --set slots=5461
+  says 'fewer than three are left'
+  on n6 'systemctl stop redis-server'
+  eventually 30 eval "redis n1 cluster nodes | grep 'slave,fail '"
+  belay 4 replace-node n2 --with n7 --yes
+  says 'Repair or replace n6 first'
 }

@@ -363,7 +363,7 @@ case_replica_with_an_old_password_or_a_full_disk() {
   start 0
   for node in n1 n2 n3; do redis $node "acl setuser app on '>old' '~*' +@all"; done
   redis n1 "acl setuser app resetpass '>new'"
-  belay 5 move-leader --yes
+  belay 4 move-leader --yes
   says 'passwords or rights: app'
   redis n2 "config set save '3600 1'"
   on n2 'rm -f /var/lib/redis/dump.rdb && mkdir /var/lib/redis/dump.rdb'
@@ -468,4 +468,61 @@ case_removal_and_restart_that_take_too_much() {
   eventually 30 eval 'sentinel n1 replicas orders | grep s_down'
   belay 4 remove-node n3 --yes
   says 'would forget n4 too'
+}
+
+case_replica_that_sentinel_cannot_promote() {
+  start 0
+  on n3 "echo 'rename-command SLAVEOF \"\"' >> /etc/redis/redis.conf && systemctl restart redis-server"
+  eventually 30 prints 3 member_count
+  belay 4 move-leader --to n3 --yes
+  says 'other rename-command lines'
+  belay 5 move-leader --to n3 --yes --override next_leader --because 'a test'
+  says 'could not promote'
+  prints n1 leader
+}
+
+case_sentinel_crashes_during_the_failover() {
+  start 0
+  write_data
+  on n1 "pid=\$(systemctl show -P MainPID redis-sentinel)
+    timeout 100 redis-cli -p 26379 subscribe +promoted-slave | { grep -qx message && kill -9 \$pid; }" &
+  belay 0 move-leader --to n3 --yes
+  prints slave role n1
+  prints 1 on n1 'systemctl show -P NRestarts redis-sentinel'
+  is_whole 3
+}
+
+case_rights_and_logins_that_are_not_saved() {
+  start 0
+  redis n2 "acl setuser app on '>pw' '~*' +get" && redis n2 config rewrite
+  belay 0 plan restart-node n2
+  redis n2 acl setuser app +set
+  belay 4 restart-node n2 --yes
+  says user=app
+  on n3 'echo masterauth outdated >> /etc/redis/redis.conf'
+  belay 4 restart-node n3 --yes
+  says 'could not follow'
+}
+
+case_dead_server_of_a_second_master() {
+  start 0
+  local node server='redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes'
+  on n1 "$server" && on n2 "$server --replicaof $(address n1) 6380"
+  for node in n1 n2 n3; do sentinel "$node" monitor sessions "$(address n1)" 6380 2 && sentinel "$node" set sessions down-after-milliseconds 2000; done
+  for node in n1 n2 n3; do eventually 40 prints 1 watched "$node" sessions num-slaves; done
+  on n2 'redis-cli -p 6380 shutdown nosave'
+  belay 0 remove-node n3 --yes
+  says 'SENTINEL RESET sessions'
+  prints 1 watched n1 sessions num-slaves
+}
+
+case_recover_a_replica_that_sentinel_does_not_promote() {
+  start 0
+  on n3 "echo 'rename-command SLAVEOF \"\"' >> /etc/redis/redis.conf && systemctl restart redis-server"
+  eventually 30 prints 3 member_count
+  write_data
+  lose_quorum
+  recover_all
+  belay 0 "${words[@]}" --yes
+  is_whole 1
 }

@@ -1,0 +1,14 @@
+runbook: common/check-redis-login
+summary: Check that a Redis replica could still log in to its master after a restart.
+inputs:
+  node: { type: node, help: the server that restarts }
+
+steps:
+  login:                                    # a server that does not follow now loses nothing by a try
+    diagnose: The configuration of ${node} has the password of its master
+    at: ${node}
+    run: |
+      info=$(redis info replication 2>/dev/null) && [ "$(field master_link_status "$info")" = up ] || exit 0
+      user=$(setting ${node.config_file} masteruser && setting ${node.config_file} primaryuser) || exit
+      secret=$(setting ${node.config_file} masterauth && setting ${node.config_file} primaryauth) || exit
+      can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$(field master_host "$info"):$(field master_port "$info")"
