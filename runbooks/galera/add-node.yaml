@@ -50,21 +50,16 @@ steps:
       type mariadbd >/dev/null || fail "mariadb-server is missing"
       case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "MariaDB is already running" ;; esac
       [ -n "$(peers)" ] || fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
-      why=$(starts_alone) || exit
-      [ -z "$why" ] || fail "it would start as a second cluster: $why"
+      check_joins
       check_data_dir
+      filters
+    expect: split("\n") - [$before.members[].filters[]?] == []
+    otherwise: '"A filter would keep its writes from the other members: \(split("\n") | join(", "))"'
 
-  strangers:                                # it would connect two clusters, and one of them would stop on all its members
-    diagnose: Its wsrep_cluster_address names no other cluster
+  strangers:
+    use: galera/check-addresses
     needs: [vacant]
-    at: ${node}
-    run: |
-      hosts=$(peers) || exit
-      for host in $hosts; do ! connects "$host" ${here.group_port} 2>/dev/null || echo "$host" $(resolve "$host"); done
-    expect: '[$before.members[] | .id, .peers[]?] as $known | split("\n") | all(split(" ") | . == [] or any(IN($known[])))'
-    otherwise: |
-      [$before.members[] | .id, .peers[]?] as $known | [split("\n")[] | split(" ") | select(any(IN($known[])) | not)[0]]
-      | "Galera runs on \(join(", ")), which no member knows. Take it out of wsrep_cluster_address on \($inputs.node.name)"
+    with: { node: "${node}" }
 
   room:                                     # a donor sends all its data
     diagnose: Read the size of the data

@@ -75,3 +75,7 @@ findings:
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'
     means: the disk of ${it.node} is nearly full, and MariaDB stops on a full disk
     evidence: '"\($it.used) % of \($it.mount)"'
+  filters:
+    when: '[$cluster.members[] | select((.filters // []) != [])]'
+    means: a filter on ${it.name} keeps tables out of the replication
+    evidence: $it.filters

@@ -63,7 +63,9 @@ steps:
     at: ${nodes}
     run: |
       check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
-      [ ! -e ${here.data_dir}/gvwstate.dat ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' ${here.data_dir}/gvwstate.dat
+      view=${here.data_dir}/gvwstate.dat
+      [ -e "$view" ] || view=$(kept_view)
+      [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
     parse: keys
     out:
       cluster: .uuid
@@ -71,7 +73,7 @@ steps:
       view: .view // "" | split(" ") - [""]
       was_last: .safe_to_bootstrap == "1"
       # How its cluster ended: with this node as the last one, or in a crash. Null if it left a cluster that went on.
-      ending: if .safe_to_bootstrap == "1" then $here.name elif .seqno == "-1" then .view_id // $here.name else null end
+      ending: if .safe_to_bootstrap == "1" then $here.name elif .seqno == "-1" then .view_id // $here.name else .view_id end
 
   one_history:                              # after a forced start of an older node, equal positions hold different changes
     diagnose: At most one of them was the last member to stop
@@ -105,7 +107,9 @@ steps:
     at: ${nodes}
     run: |                                  # the acts above may take long
       if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
-      systemctl stop ${here.service}
+      # A clean stop deletes the only evidence of a fork, and a second `recover` needs it.
+      cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop ${here.service} || exit
+      [ ! -e gvwstate.kept ] || mv gvwstate.kept "$(kept_view)"
     timeout: 10m
     idempotent: true
     rollback: none
@@ -204,8 +208,10 @@ steps:
     act: Start the others one at a time; they copy the missing data
     at: ${nodes}
     serial: 1
+    # belay: allow text-may-run because the function gets no value
     run: |
-      [ ${here.name} = ${steps.first.name} ] && echo "not needed: it runs already" || systemctl enable --now ${here.service}
+      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it runs already"; exit; }
+      check_joins && systemctl enable --now ${here.service}
     timeout: ${patience}
     rollback: none
     because: clients use it from then on

@@ -6,16 +6,6 @@ inputs:
   patience: { type: duration, default: 30m, help: how long it may take to be synced again }
 
 steps:
-  check:                                    # the guards see only a member that runs
-    diagnose: ${node} will join the cluster, and a full copy would replace no rows of its own
-    when: $before.members | any(.name == $inputs.node.name and .peers != null) | not
-    at: ${node}
-    run: |
-      why=$(starts_alone) || exit
-      [ -z "$why" ] || fail "it would start as a second cluster: $why"
-      own=$(own_rows) || exit
-      [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
-
   restart:
     act: Restart MariaDB on ${node}
     at: ${node}

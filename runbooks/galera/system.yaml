@@ -24,12 +24,18 @@ before_run: |
     [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
+  other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir'; }; }
   is_member() {               # remove-node leaves the data, and disables the unit
     state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
     check_data_dir
     if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
   }
-  connects() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2"; }
+  connects() {                # HOST PORT. A probe that fails for another reason than the network is no answer
+    why=$(LC_ALL=C timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2" 2>&1) && return
+    case $?$why in 124* | *'connect: '* | *'not known'* | *'No address'*) return 1 ;; esac
+    fail "belay could not check whether Galera runs on $1: $why"
+  }
+  kept_view() { echo ${here.data_dir}/gvwstate.kept-$(cksum < ${here.data_dir}/grastate.dat | cut -d ' ' -f 1); }   # valid until the node is a member again
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
@@ -52,11 +58,13 @@ before_run: |
       sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; saved[name] = substr($0, length(name) + 2); next }
       NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
   }
-  starts_alone() {            # prints why its next start would make a second cluster, or a server without Galera
-    hosts=$(peers) && on=$(setting 'wsrep[_-]on') && options=$(my_print_defaults --mysqld && systemctl show-environment) || return
-    [ -n "$hosts" ] || echo "its wsrep_cluster_address is empty"
-    case $on in 0 | [oO][fF][fF] | [fF]*) echo "it has wsrep_on=$on" ;; esac
-    case $options in *wsrep[_-]new[_-]cluster*) echo "it has --wsrep-new-cluster" ;; esac
+  check_joins() {
+    hosts=$(peers) && provider=$(setting 'wsrep[_-]provider') && options=$(my_print_defaults --mysqld && systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service}) || exit
+    [ -n "$hosts" ] || fail "it would start as a second cluster: its wsrep_cluster_address is empty"
+    on=$(printf '%s\n' "$options" | grep -E '^--(loose[_-])?(skip[_-])?wsrep[_-]on(=|$)' | tail -n 1)
+    echo "$on" | grep -qiE '^--(loose.)?wsrep.on(=(1|on|true))?$' || fail "it would start as a second cluster: it has $${on:-no wsrep_on=ON}"
+    [ "$${provider:-none}" != none ] || fail "it would start as a second cluster: it has no wsrep_provider"
+    case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: it has --wsrep-new-cluster" ;; esac
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas
     options=$(my_print_defaults --mysqld) || return
@@ -68,7 +76,7 @@ before_run: |
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -99,8 +107,6 @@ observe:
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         list=$(filters) || exit
         echo FILTERS=$list
-        list=$(starts_alone) || exit
-        echo ALONE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
         weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
@@ -132,6 +138,8 @@ observe:
             then "it does not apply changes, so flow control has stopped the writes on all members"
             # belay itself comes through the socket, and root has a connection of its own.
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
+            elif [.BIND_ADDRESS // "", $node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] == [true, false]
+            then "clients cannot connect: bind-address is \(.BIND_ADDRESS)"
             elif .PORT != null and .PORT != "\($node.port)" then "it listens on port \(.PORT), but port in the inventory is \($node.port)"
             elif (.THREADS_CONNECTED // "0" | tonumber) > (.MAX_CONNECTIONS // "1" | tonumber) then "clients cannot connect: it has reached max_connections"
             else null end),
@@ -144,7 +152,6 @@ observe:
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
-          starts_alone: (.ALONE // ""),
           peers: (.PEERS | split(" ") | unique),
           replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
@@ -164,6 +171,9 @@ unsupported:
   ignored_quorum:
     found: .ignores_quorum
     means: A member has pc.ignore_sb or pc.ignore_quorum, so two parts of the cluster can take writes. Switch these options off
+
+guard_runbooks:
+  next_start: { on: start, use: galera/check-start }
 
 guards:                       # `stop` includes `restart`
   weights:                    # in a plan, the sum is out of date after the first change of members
@@ -195,12 +205,6 @@ guards:                       # `stop` includes `restart`
       or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
     because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
     evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
-  starts_alone:
-    on: stop
-    require: ($target.member.starts_alone // "") == ""
-    because: ${target} would start as a second cluster
-    evidence: $target.member.starts_alone // ""
-    overridable: false
   saved_role:
     on: stop
     require: $target.member.unsaved // [] | all(IN("read_only", "tx_read_only", "event_scheduler") | not)

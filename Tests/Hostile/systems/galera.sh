@@ -414,3 +414,50 @@ case_stopped_member_that_would_start_alone() {
   belay 0 restart-node n2 --yes
   prints 3 member_count
 }
+
+case_next_start_without_galera_or_clients() {
+  start 1
+  on n3 "sed -i 's/^wsrep_on/#wsrep_on/' $config"
+  belay 4 restart-node n3 --yes
+  says 'no wsrep_on=ON'
+  on n2 "printf '[mysqld]\nbind-address=127.0.0.1\nwsrep_node_incoming_address=$(address n2)\n' >> $config"
+  belay 4 restart-node n2 --yes
+  says 'bind-address=127.0.0.1'
+  on n4 "printf '[mysqld]\nbinlog_ignore_db=lab\n' >> $config"
+  belay 4 add-node n4 --yes
+  says binlog_ignore_db=lab
+  prints 3 member_count
+  on n3 "systemctl stop mariadb && sed -i 's/^#wsrep_on/wsrep_on/' $config && sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat"
+  belay 4 restart-node n3 --yes
+  says 'last member of a cluster'
+  on n2 'systemctl restart mariadb'
+  belay 4 status
+  says 'bind-address is 127.0.0.1'
+}
+
+case_replacement_that_clients_cannot_use() {
+  start 1
+  on n4 "printf '[mysqld]\nport=3307\n' >> $config"
+  belay 5 replace-node n1 --with n4 --yes
+  says 'belay keeps n1'
+  sql n1 'replace into writes values (0)'
+}
+
+case_second_recover_after_a_fork() {
+  start 0
+  fault n1 drop-from n2 && fault n1 drop-from n3 && fault n2 drop-from n1 && fault n3 drop-from n1
+  eventually 60 prints 2 wsrep n2 cluster_size
+  eventually 30 prints non-Primary wsrep n1 cluster_status
+  write_data n2
+  as_root n1 "set global wsrep_provider_options = 'pc.bootstrap=1'"
+  for _ in $(seq 8); do eventually 20 sql n1 'replace into writes values (0); delete from writes'; done
+  fault n2 drop-from n3 && fault n3 drop-from n2
+  on n1 'systemctl stop mariadb'
+  eventually 60 prints '' serving
+  recover_all
+  for _ in 1 2; do
+    belay 7 "${words[@]}" --yes
+    says '--set overwrite=n2,n3'
+  done
+  prints '' running
+}

@@ -1,0 +1,40 @@
+runbook: galera/check-start
+summary: Check that a member would join its cluster again, and keep its rows. belay runs it before each start, also in a rollback.
+inputs:
+  node: { type: node, help: the member that starts }
+
+steps:
+  joins:
+    diagnose: ${node} will join the cluster
+    at: ${node}
+    run: check_joins
+
+  clients:
+    diagnose: Clients will reach it
+    needs: []
+    when: $before.members | all(.trouble == null)
+    at: ${node}
+    run: setting 'bind[_-]address'
+    expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
+    otherwise: '"With bind-address=\(.), clients could not connect to it"'
+
+  history:                                  # Galera would add the missing changes, and keep those that only this node has
+    diagnose: It has taken no writes outside of the cluster
+    needs: []
+    when: $before.members | any(.name == $inputs.node.name and .peers != null) | not
+    at: ${node}
+    run: |
+      remedy="Save its data, move it away, and add the node again"
+      ! galera 2>/dev/null | grep -qx WSREP_ON=OFF || fail "it runs without Galera, and may have rows of its own. $remedy"
+      check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
+      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; esac
+
+  rows:                                     # the guards `local_tables` and `filters` see only a member that runs
+    diagnose: A full copy would replace no rows of its own
+    when: $before.members | any(.name == $inputs.node.name and .peers != null) | not
+    at: ${node}
+    run: |
+      own=$(own_rows) || exit
+      [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
+
+  strangers: { use: galera/check-addresses, with: { node: "${node}" } }
