@@ -11,13 +11,16 @@ steps:
     max_failures: 100%
     run: |
       list() { found=$("$@" 2>&1) || [ -z "$found" ] || { echo "$found" >&2; exit 1; }; echo "$found"; }   # both fail if they find nothing
-      data=$(realpath -m -- ${here.data_dir})/ || exit
+      others=$(! type other_data_dirs >/dev/null 2>&1 || other_data_dirs) || exit
       places=$([ ! -e /etc/fstab ] || list findmnt --fstab --list --noheadings --output TARGET) || exit
       units=$(list systemctl list-unit-files --plain --no-legend --type mount --state enabled) || exit
       for unit in $(echo "$units" | cut -d ' ' -f 1); do places=$(echo "$places" && systemctl show -P Where -- "$unit") || exit; done
-      echo "$places" | while read -r place; do
-        case $data in "$place"/*) ;; *) case $place in "$data"*) ;; *) continue ;; esac ;; esac
-        [ -z "$place" ] || mountpoint -q -- "$place" || echo "$place"
+      for data in ${here.data_dir} $others; do
+        data=$(realpath -m -- "$data")/ || exit
+        echo "$places" | while read -r place; do
+          case $data in "$place"/*) ;; *) case $place in "$data"*) ;; *) continue ;; esac ;; esac
+          [ -z "$place" ] || mountpoint -q -- "$place" || echo "$place"
+        done
       done
     out: { missing: . }
 
@@ -62,7 +65,9 @@ steps:
   known:
     diagnose: No spare is left unchecked
     expect: |
-      [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node] - [$inputs.left[].name, $inputs.lost[]?.name] == []
+      [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node | select(IN($steps.disks.nodes[]?.node))]
+      - [$inputs.left[].name, $inputs.lost[]?.name] == []
     otherwise: |
-      [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node] - [$inputs.left[].name, $inputs.lost[]?.name]
+      [$steps.all.nodes[]?.name] - [$steps.spares.nodes[]? | select(.member != null).node | select(IN($steps.disks.nodes[]?.node))]
+      - [$inputs.left[].name, $inputs.lost[]?.name]
       | "belay could not check whether \(join(", ")) is a member by now. Name it as lost. If it has never joined, take it out of the inventory"

@@ -11,11 +11,6 @@ steps:
     use: zookeeper/start-spare
     with: { node: "${node}", patience: "${patience}" }
 
-  paths:
-    use: zookeeper/check-paths
-    when: $inputs.role == "participant"
-    with: { new: "${node}" }
-
   join:
     act: Give it a vote
     when: $inputs.role == "participant"

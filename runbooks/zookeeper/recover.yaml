@@ -120,6 +120,15 @@ steps:
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}
 
+  epoch:                                    # under an epoch that it has seen, a lost node would follow and keep its own changes
+    act: Skip the epochs that the others may have used
+    at: ${keep}
+    run: |
+      directories && cd "$snapshots" && old=$(cat acceptedEpoch) && cp -p acceptedEpoch acceptedEpoch.before-${run.id} &&
+        printf %s $((old + 100000)) > acceptedEpoch
+    rollback:
+      run: directories && cd "$snapshots" && { [ ! -e acceptedEpoch.before-${run.id} ] || mv acceptedEpoch.before-${run.id} acceptedEpoch; }
+
   start:
     act: Start it as an ensemble of its own
     at: ${keep}

@@ -10,8 +10,6 @@ steps:
     at: any(members - ${node})
     run: may_reconfigure
 
-  paths: { use: zookeeper/check-paths, with: { without: "${node}" } }
-
   remove:                                   # before it stops, so that the majority never shrinks
     act: Remove it from the ensemble
     at: any(members - ${node})

@@ -6,19 +6,6 @@ inputs:
   patience: { type: duration, default: 5m, help: how long it may take to serve again }
 
 steps:
-  paths: { use: zookeeper/check-paths }
-
-  saved:                                    # the guard `saved` sees only a server that serves
-    diagnose: The configuration of ${node} lists the members
-    when: $before.members | any(.name == $inputs.node.name and .unsaved != null) | not
-    at: ${node}
-    run: saved_members
-    expect: |
-      [[splits(" ")], [$before.members[].line | capture("server[.](?<text>[^:]*)").text]
-       | map(if startswith("\($inputs.node.server_id)=") then "own" else . end)] as [$saved, $now]
-      | ($saved | length) >= 2 and (($saved - $now) + ($now - $saved) | map(split("=")[0]) | unique | length) <= 1
-    otherwise: '"The configuration of \($inputs.node.name) lists the servers [\(.)], so it may not find the others, or serve alone. Correct its `server` lines"'
-
   restart:
     act: Restart ZooKeeper on ${node}
     at: ${node}

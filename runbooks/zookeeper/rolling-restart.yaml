@@ -5,9 +5,6 @@ inputs:
   skip: { type: nodes, state: member, default: none, help: members that are not restarted }
   patience: { type: duration, default: 5m, help: how long each member may take to serve again }
 
-steps:
-  paths: { use: zookeeper/check-paths }
-
 rolling:
   nodes: members - ${skip}
   within: ${patience}

@@ -9,7 +9,6 @@ inputs:
   patience: { type: duration, default: 5m, help: how long each member may take to serve again }
 
 steps:
-  paths: { use: zookeeper/check-paths }
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }

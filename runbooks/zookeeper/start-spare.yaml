@@ -32,6 +32,7 @@ steps:
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
       [ "$(setting reconfigEnabled)" = true ] || fail ${node.config_file} "needs reconfigEnabled=true"
+      ! grep -qE '^\s*(oraclePath|group[.]|weight[.])' ${node.config_file} || fail "belay does not support oraclePath, group or weight in" ${node.config_file}
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}

@@ -36,6 +36,7 @@ before_run: |
     dynamic=$(setting dynamicConfigFile) && ids=$(sed -n 's/^server[.]\([0-9]*=[^:]*\).*/\1/p' ${here.config_file} "$${dynamic:-/dev/null}") || exit
     echo $ids
   }
+  other_data_dirs() { [ ! -e ${here.config_file} ] || setting dataLogDir; }
   is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
   can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
     user=$(systemctl show -P User ${here.service}) || return
@@ -152,6 +153,10 @@ unsupported:
     found: .static
     means: ZooKeeper runs without reconfigEnabled=true, so its members cannot change. Set it, and use `belay rolling-restart`
     on: [join, add-learner, remove]
+
+guard_runbooks:
+  next_start: { on: start, use: zookeeper/check-start }
+  election: { on: [stop, join, remove], use: zookeeper/check-election }
 
 guards:
   data_dir:

@@ -289,3 +289,45 @@ time.sleep(80)\" >/dev/null 2>&1 &"
   says 'does not write its log'
   takes_writes
 }
+
+case_file_that_takes_the_votes_of_the_others() {
+  start 0
+  on n3 "sed -i '/^server.[12]/s/participant/observer/' \$(sed -n 's/^dynamicConfigFile=//p' $config)"
+  belay 4 restart-node n3 --yes
+  says 'only 1 of 3 voters'
+  belay 6 restart-node n3 --yes --override next_start --because 'a test'
+  prints '' mode n3
+  takes_writes
+}
+
+case_lost_node_returns_with_other_changes() {
+  start 0
+  write_data
+  on n1 "systemctl stop $service"
+  restart_with n3 true
+  eventually 30 client "z.create('/old')"
+  fault n2 stop-host && fault n3 stop-host
+  recover_all
+  on n1 "mkdir /srv/logs && cp $config /tmp/kept && echo dataLogDir=/srv/logs >> $config && echo '/srv/disk /srv/logs none bind,nofail 0 0' >> /etc/fstab"
+  belay 4 "${words[@]}" --yes
+  says '/srv/logs is not mounted'
+  on n1 "cat /tmp/kept > $config"
+  belay 7 "${words[@]}" --yes
+  client "z.create('/new')"
+  fault n2 start-host
+  eventually 90 serves n2
+  prints 'new orders zookeeper' client "y = KazooClient('$(address n2):2181'); y.start(); print(*sorted({'new', 'old', 'orders', 'zookeeper'} & set(y.get_children('/'))))"
+}
+
+case_firewall_that_rejects_the_peer_port() {
+  start 1
+  local old
+  old=$(leader)
+  on n4 "echo oraclePath=/tmp/oracle >> $config"
+  belay 4 add-node n4 --yes
+  says oraclePath
+  on "$(follower)" 'iptables -I INPUT ! -i lo -p tcp --dport 2888 -j REJECT'
+  belay 4 restart-node "$old" --yes
+  says 'could not follow'
+  prints "$old" leader
+}
