@@ -15,8 +15,10 @@ steps:
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
-      limit=$(next_alarm) || exit
-      [ -z "$limit" ] || fail "its disk alarm would block the publishers on all members: it has less free space than $limit"
+
+  definitions: { use: rabbitmq/check-definitions, with: { node: "${node}" } }
+
+  disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 
   cookie:
     diagnose: Read the Erlang cookie of the members
@@ -41,12 +43,14 @@ steps:
 
   same_plugins:                             # without one, an exchange or a protocol would not work on this node
     diagnose: The new node has them too
-    needs: [vacant, plugins]
+    needs: [disk, plugins]
     at: ${node}
     run: rabbitmq-plugins -q list -e -m
-    expect: $steps.plugins.names - [splits("\\s+")] == []
+    expect: ($steps.plugins.names | sort) == ([splits("\\s+") | select(test("^[a-z0-9_]+$"))] | sort)
     otherwise: |
-      "The members have plugins that \($inputs.node.name) lacks. There, run: rabbitmq-plugins enable --offline \($steps.plugins.names - [splits("\\s+")] | join(" "))"
+      ([splits("\\s+") | select(test("^[a-z0-9_]+$"))] - $steps.plugins.names) as $more
+      | if $more != [] then "\($inputs.node.name) has plugins that the members lack. There, run: rabbitmq-plugins disable --offline \($more | join(" "))" else
+      "The members have plugins that \($inputs.node.name) lacks. There, run: rabbitmq-plugins enable --offline \($steps.plugins.names - [splits("\\s+")] | join(" "))" end
 
   peer:
     diagnose: Choose the member to join through

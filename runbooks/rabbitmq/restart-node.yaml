@@ -6,14 +6,6 @@ inputs:
   patience: { type: duration, default: 10m, help: how long it may take to run again }
 
 steps:
-  data:
-    diagnose: ${node} has its data
-    when: $before.members | any(.name == $inputs.node.name and .answered) | not
-    at: ${node}
-    run: is_member
-    expect: . == "yes"
-    otherwise: '"\($inputs.node.name) has no data, so it could start a cluster of its own. Mount its disk, or replace it"'
-
   leave:
     use: rabbitmq/drain-node
     with: { node: "${node}" }

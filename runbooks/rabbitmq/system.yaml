@@ -93,13 +93,12 @@ before_run: |
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
-  next_alarm() {              # prints the disk_free_limit of its files, if the disk has less than that
-    free=$(df -B1 --output=avail -- ${here.data_dir}) || return
-    for file in /etc/rabbitmq/rabbitmq.conf /etc/rabbitmq/conf.d/*.conf; do [ ! -e "$file" ] || cat "$file"; echo; done | cat /proc/meminfo - | awk -F ' *= *' -v free="$${free##*[!0-9]}" '
-      /^MemTotal/ { split($0, words, " "); memory = words[2] * 1024 }
-      $1 == "disk_free_limit.relative" { line = $0; limit = $2 * memory }
-      $1 == "disk_free_limit.absolute" { line = $0; unit = toupper($2); sub(/^[0-9]+/, "", unit); limit = $2 * (unit ~ /I/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("KMGT", substr(unit, 1, 1))) }
-      END { if (limit > free + 0) print line }'
+  settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them
+    contents() { for file; do [ ! -f "$file" ] || { sed 's/^\s*//' "$file" && echo; } || return; done; }
+    unit=$(systemctl show -P Environment ${here.service}) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
+    main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
+    contents "$${main%.conf}.conf" $more $more/*.conf
   }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
@@ -138,7 +137,12 @@ observe:
     status:                   # queues with the same copies are one group, so the answer stays small. Up to 20 queues with one copy keep their names
       run: |
         ask 'case rabbit:is_running() of false -> #{stopped => true}; true ->
-          Servers = Raft(), Found = Queues(Servers), Votes = Voting(Servers),
+          Servers = Raft(), Running = Queues(Servers), Votes = Voting(Servers),
+          Behind = fun() -> [{Name(Q), N, At} || {Q, stream, Nodes, Down} <- Running, P <- [amqqueue:get_pid(Q)], is_pid(P), not lists:member(node(P), Down),
+            State <- [catch osiris_writer:query_replication_state(P)], is_map(State), N <- Nodes -- Down,
+            {At, _} <- [maps:get(N, State, {-1, 0})], {Last, _} <- [maps:get(node(P), State, {-1, 0})], At < Last] end,
+          Stuck = lists:foldl(fun(_, []) -> []; (Pause, Late) -> timer:sleep(Pause), Late -- (Late -- Behind()) end, Behind(), [100, 500, 2000]),
+          Found = [{Q, Kind, Nodes, lists:usort(Down ++ [N || {Stream, N, _} <- Stuck, Stream == Name(Q)])} || {Q, Kind, Nodes, Down} <- Running],
           Same = lists:foldl(fun({Q, Kind, Nodes, Down}, Map) ->
             maps:update_with({Kind, Nodes, Down}, fun(Others) -> [Q | Others] end, [Q], Map) end, #{}, Found),
           Fold = fun Fold([Q | Rest], Names) when Names > 1, Rest /= [] -> [{Q, 1} | Fold(Rest, Names - 1)]; Fold(All, _) -> [{hd(All), length(All)}] end,
@@ -161,7 +165,8 @@ observe:
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             local => [true] == lists:usort([lists:member(element(5, L), [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}])
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
-            stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, suspended | _]} -> true; {_, {timeout, _}} -> true; _ -> false end,
+            stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
+            crashed => lists:sublist([Name(Q) || {Q, classic, [N], []} <- Found, N == node(), true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
@@ -173,9 +178,8 @@ observe:
                     down => Coordinator -- [N || {N, rabbit_stream_coordinator} <- Votes]} || Coordinator /= []]}
         end'
       parse: json
-    next_alarm: { run: next_alarm }
   view: |
-    .next_alarm as $next_alarm | .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
+    .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
       ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)"),
         (.stopped_hosts[]? | "its virtual host \(.) is stopped. See its log, then run `rabbitmqctl restart_vhost`"),
         (select(.stalled) | "the log of its quorum queues does not answer. Its disk may hang"),
@@ -187,8 +191,9 @@ observe:
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
+                 elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               unsaved: (.unsaved // []), next_alarm: ($next_alarm // ""),
+               unsaved: (.unsaved // []),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -219,6 +224,10 @@ unsupported:
     means: this version of the MQTT plugin has a Raft cluster of its own, and belay cannot change its members
     on: [join, remove]
 
+guard_runbooks:
+  next_start: { on: start, use: rabbitmq/check-start }
+  definitions: { on: start, use: rabbitmq/check-definitions }
+
 guards:
   data_dir:
     on: [join, remove]
@@ -231,11 +240,6 @@ guards:
     require: $target.member.unsaved // [] | length == 0
     because: a limit of ${target} was relaxed only with rabbitmqctl. After a restart, its alarm could block the publishers on all members. Write the limit into rabbitmq.conf, and override this guard
     evidence: '$target.member.unsaved // [] | join(", ")'
-  next_alarm:
-    on: stop
-    require: $target.member | (.next_alarm // "") == "" or (.alarms | any(. == "disk"))
-    because: ${target} has less free disk space than its configuration asks for. After a restart, its alarm would block the publishers on all members
-    evidence: $target.member.next_alarm // ""
   classic_queues:
     on: stop
     require: $target.member | (.classic // []) == [] or ($cluster.members | length) == 1

@@ -245,8 +245,11 @@ case_new_node_with_an_alarm() {
   start 1
   write_data
   on n4 'echo disk_free_limit.absolute = 9000GB >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 add-node n4 --yes
+  says 'less free disk space'
+  on n4 "sed -i 's/^disk_free_limit.*9000GB/vm_memory_high_watermark.absolute = 20MB/' /etc/rabbitmq/rabbitmq.conf"
   belay 5 add-node n4 --yes
-  says 'it has a disk alarm'
+  says 'it has a memory alarm'
   is_whole 3
 }
 
@@ -285,4 +288,31 @@ case_closed_to_clients() {
   on n2 "$ctl eval 'sys:suspend(ra_log_wal).'"
   belay 4 status
   says 'disk may hang'
+}
+
+case_start_that_changes_the_whole_cluster() {
+  start 1
+  on n3 "echo '  disk_free_limit.absolute = 9000GB' >> /etc/rabbitmq/rabbitmq.conf && echo load_definitions = /etc/old.json >> /etc/rabbitmq/rabbitmq.conf"
+  belay 4 restart-node n3 --yes
+  says 'less free disk space'
+  says 'With load_definitions'
+  on n4 'echo [rabbitmq_mqtt]. > /etc/rabbitmq/enabled_plugins'
+  belay 4 add-node n4 --yes
+  says 'disable --offline rabbitmq_mqtt'
+  on n4 'echo load_definitions = /etc/old.json >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 add-node n4 --yes
+  says 'With load_definitions'
+}
+
+case_copies_that_only_seem_to_run() {
+  start 0
+  write_invoices n2
+  belay 0 status
+  on n2 'iptables -I INPUT -p tcp --dport 6000:6500 -j DROP'
+  write_data
+  belay 4 restart-node n3 --yes
+  says 'stream events: 1 healthy of 3'
+  on n2 "chmod 000 /var/lib/rabbitmq/mnesia/*/msg_stores/vhosts/*/queues && $ctl eval '
+    [exit(amqqueue:get_pid(Q), kill) || Q <- rabbit_amqqueue:list(), element(4, amqqueue:get_name(Q)) == <<\"invoices\">>].'"
+  eventually 30 eval "$program status | grep 'invoices has crashed'"
 }
