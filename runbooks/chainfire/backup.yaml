@@ -7,11 +7,6 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
-  data:
-    diagnose: ${node} has its data
-    at: ${node}
-    run: check_start
-
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
   lead:
@@ -32,7 +27,7 @@ steps:
     timeout: 1h
     run: |
       umask 077 && mkdir -p -- ${node.backups} && cd -- "$(dirname -- ${node.data_dir})" || exit
-      tar -czf ${node.backups}/${run.id}.part "$(basename -- ${node.data_dir})" && mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
+      tar -chzf ${node.backups}/${run.id}.part "$(basename -- ${node.data_dir})" && mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
     idempotent: true
     rollback: { run: "rm -f -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz" }
 

@@ -95,15 +95,21 @@ findings:
     when: |
       [$steps.status.nodes[] | select(.ok and .leader == .number)] as $leaders
       | if ($leaders | length) < 2 then null
-        else ([$steps.status.nodes[] | select(.ok)] | max_by(.index)) as $ahead
-        | {keep: $ahead.node, losers: ([$steps.status.nodes[].node] - [$ahead.node] | join(","))}
+        else $steps.status.nodes as $all | ($leaders | max_by(.index)) as $newest
+        | ([$leaders[] | select(.number as $id | ([$all[] | select(.ok and .leader == $id)] | length) * 2 > ($all | length))][0] // $newest) as $ahead
+        | {keep: $ahead.node, newest: $newest.node, behind: (if $ahead.index < $newest.index then " --set behind=true" else "" end),
+           losers: ([$steps.status.nodes[].node] - [$ahead.node] | join(","))}
         end
     means: there is more than one leader, so writes go to separate clusters (split brain)
     evidence:
       - '[$steps.status.nodes[] | select(.ok) | "\(.node): leader \(.leader), term \(.term), raft_index \(.index)"]'
       - '[$steps.list.nodes[] | select(.ok) | "\(.node) knows \(.ids)"]'
-      - '"\($it.keep) has the highest raft_index. To keep the side that most members or your clients follow, name its leader, and add --set behind=true"'
-    mend: belay split-brain ${it.keep} --set losers=${it.losers}
+      - |
+        if $it.behind == "" then "\($it.keep) has the highest raft_index"
+        else "most members follow \($it.keep), although \($it.newest) has a higher raft_index. To keep that one: "
+          + "belay split-brain \($it.newest) --set losers=\([$steps.status.nodes[].node] - [$it.newest] | join(","))" end
+        + ". The other side loses its writes, so check first which side your clients use"
+    mend: belay split-brain ${it.keep} --set losers=${it.losers}${it.behind}
   no_majority:
     severity: critical
     when: |                                 # only voters count, and only a node that can be reached can be started

@@ -7,11 +7,6 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
-  data:
-    diagnose: ${node} has its data
-    at: ${node}
-    run: check_start
-
   lead:
     use: chainfire/step-down
     when: $before.leader == $inputs.node.name

@@ -15,30 +15,6 @@ steps:
         | sub(":[0-9]+$"; "") | "\($inputs.node.scheme)://\(.):\($inputs.node.client_port)"
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
 
-  paths:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
-    diagnose: The other members reach each other
-    when: $cluster.leader == $inputs.node.name
-    at: healthy - ${node}
-    each: { peer: "healthy - ${node}" }
-    run: |
-      need nc
-      [ ${here.name} = ${peer.name} ] || nc -z -w 3 ${peer.address} ${peer.raft_port} ||
-        { echo "it does not reach the Raft port of" ${peer.name}". Repair the network first" >&2; exit 1; }
-
-  position:
-    diagnose: Read the position of the leader
-    out: { index: '[$cluster.members[] | select(.leader).index][0] // 0' }
-
-  caught_up:                                # members that started empty vote too, and could elect one of their own
-    diagnose: A majority has its log without it
-    when: $cluster.leader == $inputs.node.name
-    expect: |
-      [$cluster.voters[] | select(.healthy and .name != $inputs.node.name)] | all(.index >= $steps.position.index)
-      or (map(select(.index >= $steps.position.index)) | length) * 2 > ($cluster.voters | length)
-    otherwise: '"Wait until the others have caught up: \([$cluster.voters[] | "\(.name) has raft_index \(.index // "unknown")"] | join(", "))"'
-    within: 30s
-    every: 500ms
-
   transfer:                                 # the command asks the node first, and does nothing if it is not the leader
     act: Move leadership away from ${node} if it is the leader
     at: ${node}

@@ -28,6 +28,10 @@ before_run: |
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
   check_start() {
+    text=$(cat -- ${here.config}) || exit
+    next=$(printf '%s\n' "$text" | grep -oE '^[^#]*data_dir *= *./[[:alnum:]_./-]+' | grep -oE '/[[:alnum:]_./-]+$')
+    [ -z "$next" ] || [ "$next" = ${here.data_dir} ] || [ "$next" -ef ${here.data_dir} ] ||
+      { echo "it would start from $next, but data_dir in the inventory is" ${here.data_dir} >&2; exit 1; }
     [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
   }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
@@ -60,7 +64,9 @@ observe:
     def field($key; $pattern): . as $line | [capture("(^|[\\s,])" + $key + "=" + $pattern).value][0]
       // error("\(said("member-list"; [$line])) and not \($key)");
     [.status[].line] as $status | ($status | index("damaged") != null) as $damaged
-    | {leader: told($status; "leader"), term: told($status; "raft_term"), index: told($status; "raft_index")} as $status
+    | "it has logged a corrupted log entry. See belay repair" as $damage
+    | if $damaged and (.list // []) == [] then {down: $damage} else
+      {leader: told($status; "leader"), term: told($status; "raft_term"), index: told($status; "raft_index")} as $status
     | [.list[].line] as $list
     | [$list[] | select(test("(^|[\\s,])ID=")) | {id: field("ID"; "(?<value>[0-9]{1,15})\\b"), name: field("Name"; "(?<value>[^,]*)"),
         peer_url: field("PeerURLs"; "\\[(?<value>[^\\],]+)\\]"), learner: (field("IsLearner"; "(?<value>true|false)\\b") == "true")}] as $members
@@ -81,9 +87,9 @@ observe:
         index: ($status.index | tonumber),
         leader: (if $status.leader == "none" then null else $status.leader end),
         healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
-        down: (if $damaged then "it has logged a corrupted log entry. See belay repair" else null end),
+        down: (if $damaged then $damage else null end),
         members: $members
-      }
+      } end
   identify: $member.peer_url == $node.peer_url
   lists_dead: true
   service: ${unit}
@@ -98,6 +104,10 @@ dialects:
         --ca-file ${certs}/ca.crt --cert-file ${certs}/chainfire-node-${node_id}.crt --key-file ${certs}/chainfire-node-${node_id}.key
   re_add:                   # versions in which a learner becomes a voter by being added once more
     node: { promote: re-add }
+
+guard_runbooks:
+  next_start: { on: start, use: chainfire/check-start }
+  next_leader: { on: transfer-leadership, use: chainfire/check-leader }
 
 guards:                     # in addition to belay's own quorum check
   odd:

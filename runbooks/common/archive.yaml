@@ -14,8 +14,8 @@ steps:
     timeout: 2h
     run: |
       umask 077 && mkdir -p -- ${to} &&
-        echo ${only} | tr , '\n' | tar -C ${data} --exclude=./${without} -cf ${to}/data-${run.id}.part -T - &&
-        sync ${to}/data-${run.id}.part && tar -C ${data} --compare -f ${to}/data-${run.id}.part >&2 &&
+        echo ${only} | tr , '\n' | tar -C ${data} --dereference --exclude=./${without} -cf ${to}/data-${run.id}.part -T - &&
+        sync ${to}/data-${run.id}.part && tar -C ${data} --dereference --compare -f ${to}/data-${run.id}.part >&2 &&
         mv -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar
     idempotent: true
     rollback: { run: "rm -f -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar" }

@@ -20,8 +20,8 @@ steps:
 
   same_mode:
     diagnose: The new store is as consistent as they are
-    expect: '[$steps.modes.nodes[]?.mode] | unique != ["strong"]'
-    otherwise: '"The stores have the consistency strong. Add --set consistency=strong"'
+    expect: '[$steps.modes.nodes[]?.mode] | all(. != "strong")'
+    otherwise: '"A store has the consistency strong. Add --set consistency=strong"'
 
   reach_pd:
     diagnose: The new node reaches PD

@@ -37,11 +37,10 @@ steps:
   spares:
     diagnose: Check whether a spare node runs a store
     when: $before.agreed | not
-    at: spares
+    at: spares - ${stores}
     empty: ok
-    max_failures: 100%
-    run: systemctl is-active flaredb || true
-    out: { runs: '. == "active"' }
+    run: systemctl show -P ActiveState flaredb
+    out: { runs: 'IN("inactive", "failed") | not' }
 
   all_named:                                # without PD, belay does not know the other stores
     diagnose: You named every store

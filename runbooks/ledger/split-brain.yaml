@@ -40,7 +40,9 @@ steps:
       files=$(tar -tf ${backup}) || exit
       printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
         { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
-      date +%s && { stat -c %Y -- ${backup} && date -ud "$(tar --utc --full-time -tvf ${backup} | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s; } | sort -n | head -n 1   # a copy of the archive has a new date
+      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -c %Y -- ${backup}) || exit
+      newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
+      date +%s && echo $((newest < written ? newest : written))   # a copy of the archive has a new date
     parse: { lines: '^(?<time>\d+)$' }
     expect: |
       def seconds: [scan("([0-9.]+)(ms|d|h|m|s)") | (.[0] | tonumber) * {d: 86400, h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;

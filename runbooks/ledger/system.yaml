@@ -90,6 +90,10 @@ observe:
   service: ledger
   port: ${rpc_port}
 
+guard_runbooks:
+  next_start: { on: start, use: ledger/check-start }
+  next_leader: { on: transfer-leadership, use: ledger/check-leader }
+
 guards:
   election:                 # a transfer may stop the leader, so the others must be able to elect a new one
     on: transfer-leadership

@@ -13,16 +13,6 @@ steps:
       old: '[$cluster.members[] | select(.name == $inputs.node.name)][0].id'
     expect: $cluster.voters | any(.healthy and .name != $inputs.node.name)
 
-  paths:                    # followers talk only to the leader, so a missing firewall rule shows only under the next one
-    diagnose: The other members reach each other
-    when: $cluster.leader == $inputs.node.name
-    at: healthy - ${node}
-    each: { peer: "healthy - ${node}" }
-    run: |
-      [ ${here.name} = ${peer.name} ] ||
-        timeout 5 $${pod:+kubectl exec $pod --} grpcurl -plaintext $${schema:+-protoset $schema} ${peer.rpc} ledger.v1.HealthService/Check >/dev/null ||
-        { echo "it does not reach" ${peer.name} "at" ${peer.rpc}". Repair the network first" >&2; exit 1; }
-
   # belay: allow text-may-run because an address has no special shell characters
   transfer:                 # LG8. If the server lacks this request, LG7: stop the leader until another is elected
     act: Move leadership away from ${node} if it is the leader

@@ -29,7 +29,9 @@ steps:
     timeout: 1h
     run: |                  # a copy of the archive has a new date
       tar -tf ${backup} db wal >/dev/null || exit
-      { stat -c %Y -- ${backup} && date -ud "$(tar --utc --full-time -tvf ${backup} | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s; } | sort -n | head -n 1
+      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -c %Y -- ${backup}) || exit
+      newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
+      echo $((newest < written ? newest : written))
     out: { age: tonumber | now - . | floor, began: now }
 
   room: { use: common/check-room, with: { node: "${node}", data: "${backup}", to: "${node.data_dir}" } }

@@ -119,11 +119,17 @@ observe:
                 elif $node.counts == "equal" and ($others | any(.assertion_count >= $member.assertion_count - 1)) then 0
                 else null end)
           }]
-        } + if $shards == null then {} else {groups: [$shards[] | select(.replicas != []) | {name: "\(.id)", members: .replicas, needs: 0}]} end
+        } + if $shards != null then {groups: [$shards[] | select(.replicas != []) | {name: "\(.id)", members: .replicas, needs: 0}]}
+            elif $alone then {}
+            # Without a list of replicas, belay knows only that the data is somewhere on the members.
+            else {groups: [{name: "all assertions", members: [$members[].id], needs: 0}]} end
       end
   identify: $member.id == $node.node_id
   service: ${service}
   port: ${api_port}
+
+guard_runbooks:
+  copied: { on: [remove, wipe], use: stemedb/check-copies }
 
 guards:
   identified:
@@ -160,6 +166,12 @@ guards:
         .name as $from | (.sees // {}) | to_entries[] | select(.value != "UP" and .key != $target.member.id)
           | "\($from) calls \(.key) \(.value)"
       else "\(.name) is \(.health)" end] | join(", ")
+  majority:
+    on: stop
+    severity: warning
+    require: $target.member.healthy != true or ($cluster.members | length != 2)
+    because: the other member has no quorum while ${target} is stopped
+    evidence: '"2 members"'
   four_nodes:
     on: [add-voter, add-learner]
     require: ($after.members | length) <= $target.most_members

@@ -35,6 +35,8 @@ case_split_brain_keeps_the_majority() {
   index() { client "$1" status | sed -n 's/^raft_index: //p'; }
   local kept node
   kept=$(index n3)
+  belay 4 diagnose lab
+  says 'most members follow'
   words=(split-brain n3 --set 'losers=n1,n2' --confirm 'discard what only n1,n2 have written and keep n3' --yes)
   belay 0 "${words[@]}" --set behind=true
   for node in n1 n2; do [ "$(index $node)" -ge "$kept" ]; done
@@ -81,4 +83,28 @@ case_followers_do_not_reach_each_other() {
   prints "$old" leader
   fault "${others[0]}" accept-all
   belay 0 step-down "$old" --yes
+}
+
+case_leader_that_would_start_from_another_directory() {
+  start 0
+  local node
+  node=$(leader)
+  on "$node" "install -d -o chainfire /var/lib/other && sed -i 's|/var/lib/chainfire|/var/lib/other|' /etc/centra-cloud/chainfire.toml"
+  belay 4 step-down "$node" --yes
+  says 'would start from /var/lib/other'
+  prints "$node" leader
+}
+
+case_own_runbook_without_the_right_effects() {
+  start 0
+  own() { printf 'runbook: chainfire/own\nsummary: A test.\nsteps:\n' && printf '  %s\n' "$@"; } >runbooks/chainfire/own.yaml
+  own 'stop: { act: Stop, at: n2, effect: { stop: n1 }, service: { name: chainfire, state: stopped } }'
+  belay 4 run chainfire/own --yes
+  says 'the guards would judge n1'
+  lose_quorum
+  own 'start: { act: Start, at: [n2, n3], service: { name: chainfire, state: started } }' \
+    "works: { verify: It works, expect: \$cluster.healthy, within: 1m }" "last: { verify: It fails, expect: 'false' }"
+  belay 6 run chainfire/own --yes
+  says 'leaves it running'
+  prints 3 member_count
 }

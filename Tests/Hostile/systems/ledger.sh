@@ -85,5 +85,7 @@ case_start_that_forces_a_new_cluster() {
   node=$(follower)
   on "$node" "mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=inferadb-ledger --listen 0.0.0.0:50051 --data /var/lib/ledger --single\n' \
     > /run/systemd/system/ledger.service.d/single.conf && systemctl daemon-reload"
-  belay 4,6,7 backup "$node" --yes
+  belay 4 backup "$node" --yes
+  says 'Take --single out'
+  prints 3 member_count
 }

@@ -81,3 +81,23 @@ case_empty_replicas_and_another_factor() {
   belay 4 backup n1 --yes
   says sole_copy
 }
+
+case_backup_of_linked_directories() {
+  start 0
+  write_data
+  on n2 "systemctl stop $service && mkdir /ssd && mv /data/db /data/wal /ssd && ln -s /ssd/db /ssd/wal /data && systemctl start $service"
+  eventually 60 "$program" status
+  belay 0 backup n2 --yes
+  on n2 'tar -tvf /var/backups/stemedb/*.tar | grep "^-.* db/"'
+}
+
+case_no_member_lists_the_shards() {
+  start 0
+  sed -i -E '/^ +n[123]: /s|vars: [{]|vars: {"shards_url":"http://127.0.0.1:1",|' "$BELAY_INVENTORY"
+  {
+    printf 'runbook: stemedb/own\nsummary: A test.\nsteps:\n'
+    for node in n1 n2 n3; do echo "  $node: { act: Wipe, at: $node, effect: { wipe: $node }, run: 'true', rollback: none, because: a test }"; done
+  } >runbooks/stemedb/own.yaml
+  belay 4 run stemedb/own --yes
+  says 'discard all assertions on n3'
+}
