@@ -18,7 +18,10 @@ extension EndToEndTests.FlareDB {
       #expect([started, put, get] == [started, put, get].sorted(), "\(calls)")
       #expect(!calls.contains { $0.contains("DELETE ") }, "belay sent no removal: \(calls)")
 
-      let replaced = try await belay.run("replace-node", "n4", "--with", "n5", "--yes")
+      let weaker = try await belay.run("plan", "replace-node", "n4", "--with", "n5")
+      #expect(weaker.exit == 4 && weaker.tells("--set consistency=strong"), "\(weaker)")
+      let replaced = try await belay.run(
+        "replace-node", "n4", "--with", "n5", "--set", "consistency=strong", "--yes")
       #expect(replaced.exit == 0, "\(replaced)")
       let changes = try lab.flareDBChanges()
       let came = try #require(changes.firstIndex { $0.hasPrefix("n5: flaredb-server") })
