@@ -14,12 +14,14 @@ extension Workspace {
     guard !because.isEmpty else {
       throw UsageError("--override needs --because \"…\": the journal keeps your reason")
     }
-    let known = system?.guards ?? []
-    let runbooks = system?.guardRunbooks.map(\.name) ?? []
-    let all = known.map(\.name) + runbooks
+    var known = (system?.guards ?? []).map {
+      (name: $0.name, isOverridable: $0.isOverridable, location: $0.location)
+    }
+    known += (system?.guardRunbooks ?? []).map { ($0.name, $0.isOverridable, $0.use.location) }
+    let all = known.map(\.name)
     return try names.map { name in
       guard let declared = known.first(where: { $0.name == name }) else {
-        if (runbooks + [MemberGroups.guardName, Membership.answersGuardName]).contains(name) {
+        if [MemberGroups.guardName, Membership.answersGuardName].contains(name) {
           return GuardOverride(guardName: name, because: because)
         }
         let near = didYouMean(name, among: all)

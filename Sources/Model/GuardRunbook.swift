@@ -12,10 +12,11 @@ package struct GuardRunbook: Sendable {
   package var name: String
   package var effects: [Effect.Kind]
   package var use: Located<String>
+  package var isOverridable: Bool
   /// Nil until a runbook with acts is loaded: only such a one needs it.
   package var runbook: Runbook?
 
-  package init(name: String, effects: [Effect.Kind], use: Located<String>) {
-    (self.name, self.effects, self.use) = (name, effects, use)
+  package init(name: String, effects: [Effect.Kind], use: Located<String>, isOverridable: Bool) {
+    (self.name, self.effects, self.use, self.isOverridable) = (name, effects, use, isOverridable)
   }
 }

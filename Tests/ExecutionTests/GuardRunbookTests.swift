@@ -66,7 +66,15 @@ import Testing
     #expect(bench.acts(on: "n2") == [])
   }
 
+  @Test func aStopThatARollbackCouldNotUndoIsRefused() async throws {
+    let bench = try bench(spoil(), stop)
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(bench.acts(on: "n2") == [])
+  }
+
   @Test func aMemberThatStaysStoppedNeedsNoCheck() async throws {
+    let stop =
+      "stop: { act: Stop it, at: n2, effect: { stop: n2 }, run: echo, rollback: none, because: it is unfit }"
     let bench = try bench(spoil(), stop)
     #expect(try await bench.start(bench.transport()) == .done)
   }

@@ -1,18 +1,12 @@
 runbook: galera/check-start
-summary: Check that a member would join its cluster again, and keep its rows. belay runs it before each start, also in a rollback.
+summary: Check that a member would serve its clients again, and keep its rows. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
 
 steps:
-  joins:
-    diagnose: ${node} will join the cluster
-    at: ${node}
-    run: check_joins
-
   clients:
     diagnose: Clients will reach it
-    needs: []
-    when: $before.members | all(.trouble == null)
+    when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | contains("bind-address") | not))
     at: ${node}
     run: setting 'bind[_-]address'
     expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
@@ -25,7 +19,9 @@ steps:
     at: ${node}
     run: |
       remedy="Save its data, move it away, and add the node again"
-      ! galera 2>/dev/null | grep -qx WSREP_ON=OFF || fail "it runs without Galera, and may have rows of its own. $remedy"
+      answer=$(galera 2>&1) || [ "$(systemctl show -P SubState ${node.service} || echo running)" != running ] ||
+        fail "MariaDB runs, but does not say whether it uses Galera: $answer"
+      case $answer in *WSREP_ON=OFF*) fail "it runs without Galera, and may have rows of its own. $remedy" ;; esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
       case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; esac
 

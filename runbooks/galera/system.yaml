@@ -173,6 +173,7 @@ unsupported:
     means: A member has pc.ignore_sb or pc.ignore_quorum, so two parts of the cluster can take writes. Switch these options off
 
 guard_runbooks:
+  starts_alone: { on: start, use: galera/check-joins, overridable: false }
   next_start: { on: start, use: galera/check-start }
 
 guards:                       # `stop` includes `restart`

@@ -133,8 +133,9 @@ struct SystemReader {
     readDefinition(entry, "the guard", problems) { keys in
       let effects = keys.required("on", .oneOrMore(of: Shape<Effect.Kind>.choice))
       let use = keys.required("use", Shape<String>.runbookName.located())
+      let isOverridable = keys.optional("overridable", .flag) ?? true
       guard let effects, let use else { return nil }
-      return GuardRunbook(name: entry.key.value, effects: effects, use: use)
+      return GuardRunbook(name: entry.key.value, effects: effects, use: use, isOverridable: isOverridable)
     }
   }
 

@@ -39,9 +39,11 @@ package struct Expectation: Sendable {
 
   /// Why a member that the run has added cannot take the place of an old one.
   package func troubleOfANewMember(in now: Membership) -> String? {
-    guard before?.members.allSatisfy({ $0.record["trouble"]?.stringValue == nil }) == true else { return nil }
+    let old = before?.members.compactMap { $0.record["trouble"]?.stringValue } ?? []
     return effects.filter(\.kind.addsAMember).compactMap { effect in
-      now.member(of: effect.node)?.record["trouble"]?.stringValue.map { "\(effect.node): \($0)" }
+      now.member(of: effect.node)?.record["trouble"]?.stringValue.flatMap {
+        old.contains($0) ? nil : "\(effect.node): \($0)"
+      }
     }.first
   }
 

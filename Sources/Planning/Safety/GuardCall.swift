@@ -69,8 +69,12 @@ extension Plan {
   private func leadsToAStart(_ effect: PlannedEffect) -> Bool {
     let own = steps.compactMap(\.effect).filter { $0.node == effect.node }.map(\.kind)
     guard !own.contains(where: { $0.addsAMember || $0 == .wipe }) else { return false }
-    return effect.kind.startsAServer
-      || effect.kind == .stop && own.contains(where: \.startsAServer) && !getsOtherData(effect.node)
+    guard effect.kind == .stop else { return effect.kind.startsAServer }
+    // A rollback would start it. A broken member must stay removable, though.
+    let mayBeUndone =
+      !own.contains(.remove) && before?.membership?.member(of: effect.node)?.health == .healthy
+      && steps.contains { $0.effect == effect && $0.undo.acts }
+    return (mayBeUndone || own.contains(where: \.startsAServer)) && !getsOtherData(effect.node)
   }
 
   /// Whether the node is new, or an act takes its data away. `end`: the last step that counts.

@@ -418,8 +418,10 @@ case_stopped_member_that_would_start_alone() {
 case_next_start_without_galera_or_clients() {
   start 1
   on n3 "sed -i 's/^wsrep_on/#wsrep_on/' $config"
-  belay 4 restart-node n3 --yes
+  belay 4 restart-node n3 --yes --override next_start --because 'a test'
   says 'no wsrep_on=ON'
+  belay 4 restart-node n3 --yes --override starts_alone --because 'a test'
+  says 'cannot be overridden'
   on n2 "printf '[mysqld]\nbind-address=127.0.0.1\nwsrep_node_incoming_address=$(address n2)\n' >> $config"
   belay 4 restart-node n2 --yes
   says 'bind-address=127.0.0.1'
