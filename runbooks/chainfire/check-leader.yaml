@@ -2,15 +2,14 @@ runbook: chainfire/check-leader
 summary: Check that the others can go on without the leader. belay runs it before it moves leadership, also in a rollback.
 inputs:
   node: { type: node, help: the member that leads now }
-  to: { type: nodes, help: the members that may lead next }
 
 steps:
   start: { use: chainfire/check-start, with: { node: "${node}" } }   # the transfer restarts it
 
   paths:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
     diagnose: The other members reach each other
-    at: ${to}
-    each: { peer: "${to}" }
+    at: healthy - ${node}
+    each: { peer: "healthy - ${node}" }
     run: |
       need nc
       [ ${here.name} = ${peer.name} ] || nc -z -w 3 ${peer.address} ${peer.raft_port} ||

@@ -90,6 +90,7 @@ before_run: |
       said=$(ask_etcd -S --max-time 4 "$url/health" 2>&1)
       case $said in *'"health":"true"'*) return ;; esac
     done
+    [ -n "$urls" ] || [ -z "$section" ] || fail "belay finds no HOST:PORT of etcd in" ${here.config_file}", so it could not check whether etcd takes writes"
     [ -z "$urls" ] || fail "no member of Patroni's etcd says that it takes writes. See etcdctl alarm list. $url answers: $said"
   }
   etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does

@@ -139,7 +139,7 @@ observe:
         ask 'case rabbit:is_running() of false -> #{stopped => true}; true ->
           Servers = Raft(), Running = Queues(Servers), Votes = Voting(Servers),
           Behind = fun() -> [{Name(Q), N, At} || {Q, stream, Nodes, Down} <- Running, P <- [amqqueue:get_pid(Q)], is_pid(P), not lists:member(node(P), Down),
-            State <- [catch osiris_writer:query_replication_state(P)], is_map(State), N <- Nodes -- Down,
+            State <- [case catch osiris_writer:query_replication_state(P) of #{} = Known -> Known; _ -> #{node(P) => {0, 0}} end], N <- Nodes -- Down,
             {At, _} <- [maps:get(N, State, {-1, 0})], {Last, _} <- [maps:get(node(P), State, {-1, 0})], At < Last] end,
           Stuck = lists:foldl(fun(_, []) -> []; (Pause, Late) -> timer:sleep(Pause), Late -- (Late -- Behind()) end, Behind(), [100, 500, 2000]),
           Found = [{Q, Kind, Nodes, lists:usort(Down ++ [N || {Stream, N, _} <- Stuck, Stream == Name(Q)])} || {Q, Kind, Nodes, Down} <- Running],
