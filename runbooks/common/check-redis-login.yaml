@@ -8,7 +8,8 @@ steps:
     diagnose: The configuration of ${node} has the password of its master
     at: ${node}
     run: |
-      info=$(redis info replication 2>/dev/null) && [ "$(field master_link_status "$info")" = up ] || exit 0
+      info=$(redis info replication 2>&1) || case $info in *'Connection refused'* | *'no answer') exit 0 ;; *) fail "$info" ;; esac
+      [ "$(field master_link_status "$info")" = up ] || exit 0
       user=$(setting ${node.config_file} masteruser && setting ${node.config_file} primaryuser) || exit
       secret=$(setting ${node.config_file} masterauth && setting ${node.config_file} primaryauth) || exit
       can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$(field master_host "$info"):$(field master_port "$info")"

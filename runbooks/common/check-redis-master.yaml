@@ -34,7 +34,9 @@ steps:
     diagnose: Read which commands are renamed
     needs: []
     at: ["${node}", "${to}"]
-    run: values ${here.config_file} rename-command | tr -d "\"' " | tr A-Z a-z | sort -u | sha256sum
+    run: |
+      lines=$(values ${here.config_file} rename-command) || exit
+      printf '%s\n' "$lines" | tr -d "\"' " | tr A-Z a-z | sort -u | sha256sum
     out: { digest: . }
 
   commands:

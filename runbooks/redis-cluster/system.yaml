@@ -21,13 +21,14 @@ dialects:
 before_run: |                 # the password stays on the node
   fail() { echo "$*" >&2; exit 1; }
   values() {                  # FILE KEY: also from included files
+    [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
-      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2"; done; fi
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
     done
   }
   setting() {                 # FILE KEY: the last value, without quotes
-    [ -r "$1" ] || fail "cannot read $1. Set its path in the inventory"
-    values "$1" "$2" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
+    found=$(values "$1" "$2") || exit
+    [ -z "$found" ] || printf '%s\n' "$found" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
   }
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
   client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…

@@ -25,13 +25,14 @@ dialects:
 before_run: |                 # passwords stay on the node
   fail() { echo "$*" >&2; exit 1; }
   values() {                  # FILE KEY: also from included files
+    [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
-      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2"; done; fi
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
     done
   }
   setting() {                 # FILE KEY: the last value, without quotes
-    [ -r "$1" ] || fail "cannot read $1. Set its path in the inventory"
-    values "$1" "$2" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
+    found=$(values "$1" "$2") || exit
+    [ -z "$found" ] || printf '%s\n' "$found" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
   }
   follows() { setting ${here.config_file} replicaof && setting ${here.config_file} slaveof; }   # the master after the next start
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
@@ -175,9 +176,10 @@ before_run: |                 # passwords stay on the node
     # Sentinel would try until its failover-timeout, and the writes would wait that long.
     if [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file}; then
       said=$(login_for ${here.master} "$1" 2>&1 && ask "$user" "$secret" "$1" slaveof no port 2>&1)
-      case $said in *NOPERM* | *'unknown command'*) fail "Sentinel could not promote it: $said" ;; esac
+      case $said in *'not an integer'* | *'Invalid '*' port'*) ;; *) fail "Sentinel could not promote it: $said" ;; esac
     fi
-    known=$(table 'place flags' replicas ${here.master}) || exit
+    known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
+    peers=$(running "$peers" "")
     ranks=
     for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
       info=$(at "$replica" info replication) || exit
@@ -202,9 +204,13 @@ before_run: |                 # passwords stay on the node
       case $flags in *failover_in_progress*) ;; *)
         # A sentinel that has crashed may have promoted the replica, and names it as the master when it is back.
         [ -n "$flags" ] || [ "$(at "$1" role | head -n 1)" != master ] || { new=$1; break; }
-        # One that only hangs may still promote it, so the writes must go on waiting.
-        [ -n "$flags" ] || case $(sentinel myid 2>&1) in *'Connection refused'*) ;; *) redis client pause 30000 write >/dev/null || exit; continue ;; esac
-        redis client unpause >/dev/null; fail "Sentinel gave up the failover. Its log says why" ;;
+        # One that only hangs may promote it later, and the writes until then would be lost. So another one finishes the failover.
+        [ -z "$flags" ] && [ -n "$peers" ] || {
+          redis client unpause >/dev/null
+          fail "Sentinel gave up the failover; its log says why. If a sentinel hangs, restart it now: it could still promote $1"
+        }
+        watcher=$(echo "$peers" | head -n 1) peers=$(echo "$peers" | sed 1d)
+        [ "$(current_master)" != "$self" ] || sentinel failover ${here.master} >/dev/null ;;
       esac
       redis client pause 30000 write >/dev/null || exit
       sleep 0.1

@@ -526,3 +526,28 @@ case_recover_a_replica_that_sentinel_does_not_promote() {
   belay 0 "${words[@]}" --yes
   is_whole 1
 }
+
+case_sentinel_hangs_during_the_failover() {
+  start 0
+  write_data
+  local node began
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 600000; done
+  on n1 "pid=\$(systemctl show -P MainPID redis-sentinel)
+    timeout 100 redis-cli -p 26379 subscribe +try-failover | { grep -qx message && kill -STOP \$pid; }" &
+  "$program" move-leader --to n3 --yes &
+  began=$!
+  eventually 90 prints slave role n1
+  redis n3 set during 1
+  on n1 'kill -CONT $(systemctl show -P MainPID redis-sentinel)'
+  wait $began
+  prints 1 redis "$(leader)" get during
+  is_whole 3
+}
+
+case_included_file_is_gone() {
+  start 0
+  on n2 'echo include /etc/redis/gone.conf >> /etc/redis/redis.conf'
+  belay 4 restart-node n2 --yes
+  says 'cannot read /etc/redis/gone.conf'
+  prints slave role n2
+}
