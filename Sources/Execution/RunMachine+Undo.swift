@@ -59,10 +59,11 @@ extension RunMachine {
     }
   }
 
-  /// The new members that a rollback of an unfinished run takes out again.
+  /// The new members that a rollback of an unfinished run takes out again: those after its last final act.
   package var unprovenMembers: Set<NodeName> {
-    guard !hasEndedWell, firstFinalAct == nil else { return [] }
-    let joins = plan.steps.filter {
+    guard !hasEndedWell else { return [] }
+    let line = lastFinalAct?.id
+    let joins = plan.steps.reversed().prefix { $0.id != line }.filter {
       $0.effect?.kind.addsAMember == true && $0.taskKeys.contains(where: mayBeUndone)
     }
     return Set(joins.compactMap(\.effect?.node))

@@ -84,7 +84,8 @@ package struct StepChecker: Sendable {
         // Where members find each other by gossip, each one is alone for a moment.
         split = split ?? AwakeDeadline(.seconds(5), clock: clock)
         if split?.isOver == true {
-          attempt.outcome = .failed(reason: "\(stray) has started as a cluster of its own")
+          attempt.outcome = .failed(
+            reason: "\(stray) has started as a cluster of its own, and may have taken writes")
           return attempt
         }
       } else {
@@ -116,7 +117,8 @@ package struct StepChecker: Sendable {
   private func ask(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) async -> Attempt {
     guard case .command(let command) = task.kind else { return judge(step, task, nil, in: scope) }
     guard let node = scope.node(at: task.place) else {
-      return Attempt(outcome: .failed(reason: "the cluster has no leader"), isAnswered: false)
+      let unknown = scope.now.flatMap { $0.membership == nil ? $0.reasonForNoMembership : nil }
+      return Attempt(outcome: .failed(reason: unknown ?? "the cluster has no leader"), isAnswered: false)
     }
     do {
       let prepared = try command.prepare(scope.at(node, loop: task.loop), secrets)

@@ -16,14 +16,7 @@ steps:
     diagnose: etcd is installed there, is not running and has no data
     needs: []
     at: ${node}
-    run: |
-      type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
-      ! systemctl is-active --quiet etcd || fail "etcd is already running"
-      check_start
-      [ -z "$(path_of wal.dir "$(settings)")" ] || fail "belay does not support a wal-dir outside of the data directory"
-      [ ! -e ${node.data_dir}/member ] || fail "there is data of another membership in" ${node.data_dir}
-      systemctl show -p EnvironmentFiles etcd | grep -qF -- =${node.env_file}" " ||
-        fail "the unit etcd does not read" ${node.env_file}": correct env_file in the inventory"
+    run: check_spare
 
   quota:
     diagnose: It has room for as much data as the members

@@ -18,6 +18,7 @@ steps:
     at: ${keep}
     run: |
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      check_env_file
       all=$(settings) || exit
       data=$(path_of data.dir "$all" | tail -n 1)
       [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}
@@ -68,6 +69,8 @@ steps:
     otherwise: |
       if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
       else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. To give it up, move it away there" end
+
+  check_start: { use: etcd/check-start, with: { node: "${keep}" } }   # without a quorum, no guard runs
 
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }
 

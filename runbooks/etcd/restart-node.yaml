@@ -20,7 +20,8 @@ steps:
   serves:
     verify: It serves again, and so do all others
     expect: |                               # an alarm stays until the operator disarms it
-      ($cluster.healthy or $cluster.leader != null and ($cluster.members | all(.healthy and .why == null)) and $cluster.problems == $before.problems)
+      ($cluster.healthy or $cluster.leader != null and ($cluster.members | all(.healthy and .why == null))
+        and $cluster.problems == [$before.problems[] | select(contains("an alarm blocks writes"))])
       and [$before.members[].id] - [$cluster.members[].id] == []
     otherwise: '[([$before.members[].name] - [$cluster.members[].name])[] | "\(.) is no longer a member"] + [$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}

@@ -39,7 +39,8 @@ before_run: |
   }
   forces_new() {              # [MANIFEST]: prints true or false
     all=$(settings "$@") || return
-    if printf '%s\n' "$all" | grep -qiE '^[^#]*force.new.cluster([^=:]|$|[=:] *.?[1t])'; then echo true; else echo false; fi
+    # YAML has many words for true, and a unit may use a variable.
+    if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   quota_of() {                # SETTINGS
@@ -74,6 +75,21 @@ before_run: |
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
   }
+  check_env_file() {          # what belay writes there must have an effect
+    all=$(settings) || exit
+    case $all in *=${here.env_file}" "*) ;; *) fail "the unit etcd does not read" ${here.env_file}": correct env_file in the inventory" ;; esac
+    if printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?[^ "]'; then
+      fail "belay does not support a config-file here: with one, etcd ignores what belay writes to" ${here.env_file}". Move the settings there"
+    fi
+  }
+  check_spare() {
+    type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
+    ! systemctl is-active --quiet etcd || fail "etcd is already running"
+    check_start
+    check_env_file
+    [ -z "$(path_of wal.dir "$all")" ] || fail "belay does not support a wal-dir outside of the data directory"
+    [ ! -e ${here.data_dir}/member ] || fail "there is data of another membership in" ${here.data_dir}
+  }
 
 wipe:
   allow: [/var/lib/etcd]    # acts may wipe only these directories
@@ -91,7 +107,7 @@ observe:
             { while read -r id host port; do nc -z -w 2 "$host" "$port" >/dev/null 2>&1 && echo "$id" & done; wait; }
         }
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
-        printf '%s\n"ForceNew" : %s\n' "$s" "$(forces_new || echo unknown)"
+        printf '%s\n' "$s"
         case $s in *'"IsLearner" : true'*) metrics >/dev/null 2>&1 || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
@@ -132,8 +148,7 @@ observe:
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
         own: {version: $facts.Version, alarms: $alarms, trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
-              unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end),
-              force_new: ($facts.ForceNew | IN(null, "false") | not)}
+              unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }
   lists_dead: true          # only `member remove` takes a member from the list
   service: etcd

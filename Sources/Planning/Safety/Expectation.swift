@@ -47,13 +47,16 @@ package struct Expectation: Sendable {
     }.first
   }
 
-  /// A member that the run has started again, and that serves as a cluster of its own while the others go on without it.
+  /// A member that the run has started, and that serves as a cluster of its own while the others go on without it.
   /// No check can foresee every setting that causes this. Some systems restart a leader to move leadership.
   package func stray(in now: Observation, voting: Voting) -> NodeName? {
     guard let before else { return nil }
     return effects.filter { [.start, .restart, .transferLeadership].contains($0.kind) }.map(\.node).first {
       node in
-      guard before.member(of: node) != nil, let own = now.report(of: node)?.view, own.isHealthy,
+      // A new node may be alone for a while. With another identifier, it will never join.
+      let isNew = effects.contains { $0.node == node && $0.kind.addsAMember }
+      guard let own = now.report(of: node)?.view, own.isHealthy,
+        before.member(of: node) != nil || isNew && own.cluster != before.cluster,
         own.members?.allSatisfy({ $0.id == own.selfID || $0.isLearner }) == true
       else { return false }
       let rest = agree(now.reports.filter { $0.node != node }, voting: voting)

@@ -415,3 +415,42 @@ case_recover_would_start_from_another_directory() {
   says 'would start from /var/lib/etcd/new'
   says 'keep n2, n3 switched off'
 }
+
+case_configuration_file() {
+  start 1
+  on n3 'echo force-new-cluster: yes > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'remove all other members'
+  on n3 'echo force-new-cluster: no > /etc/etcd.yml'
+  belay 0 plan restart-node n3
+  on n4 'echo name: n4 > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'does not support a config-file'
+  prints 3 voters
+}
+
+# No check can see into the program that the unit starts.
+case_replacement_of_a_dead_member_starts_alone() {
+  start 1
+  write_data
+  on n4 'cat > /etc/start-etcd; mkdir -p /etc/systemd/system/etcd.service.d
+    printf "[Service]\nExecStart=\nExecStart=/bin/sh /etc/start-etcd\n" > /etc/systemd/system/etcd.service.d/own.conf; systemctl daemon-reload' \
+    <<<'unset ETCD_INITIAL_CLUSTER ETCD_INITIAL_CLUSTER_STATE; exec etcd'
+  on n3 'systemctl stop etcd'
+  belay 7 replace-node n3 --with n4 --yes
+  prints $'n1\nn2' running
+  says 'n4 has started as a cluster of its own'
+  [ "$(any member list | wc -l)" = 2 ]
+  is_whole 2
+}
+
+case_recover_with_too_small_a_quota() {
+  start 0
+  on n1 'echo ETCD_QUOTA_BACKEND_BYTES=1000 >> /etc/default/etcd'
+  lose_quorum
+  for node in n2 n3; do on "$node" 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  belay 4 "${words[@]}" --yes
+  says ETCD_QUOTA_BACKEND_BYTES
+}
