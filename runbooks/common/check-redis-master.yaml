@@ -19,8 +19,8 @@ steps:
     run: |
       settings_of() {
         pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-        printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name == "save" || name == "unixsocket" || name == "tls-port" { $0 = $0 != "" && $0 != "0" }
-          name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
+        printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name ~ /^(save|unixsocket|tls-port|cluster-announce-hostname)$/ { $0 = $0 != "" && $0 != "0" }
+          name ~ /hostname$/ || name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
         echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
       }
       own=$(settings_of ${node.address}:${node.port}) && theirs=$(settings_of ${next.address}:${next.port}) || exit

@@ -18,6 +18,8 @@ steps:
       cd ${node.data_dir} && files=$(data_files) || exit
       [ -z "$files" ] || fail "set these files in" ${node.data_dir} "aside first:" $files
 
+  address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
+
   reach:
     diagnose: It reaches every healthy member
     at: ${node}

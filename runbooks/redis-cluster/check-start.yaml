@@ -14,3 +14,5 @@ steps:
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
+
+  address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }

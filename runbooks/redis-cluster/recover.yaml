@@ -47,10 +47,12 @@ steps:
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
-        END { print "shard:" shard; print "slots:" slots[shard] + 0 }'
+        { for (i = 9; i <= NF; i++) if ($i ~ /^\[/) moving = moving "," (substr($i, 2) + 0) }
+        END { print "moving:" moving; print "shard:" shard; print "slots:" slots[shard] + 0 }'
     parse: keys
     out:
       shard: .shard
+      moving: .moving
       slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
@@ -91,6 +93,7 @@ steps:
       + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
+      moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
@@ -171,8 +174,9 @@ steps:
     steady: 3
 
   mark:                                     # forgetting a master also erases the marks of a slot that was half moved to or from it
-    act: Mark each slot as half moved of which another master has keys
+    act: Mark the slots again that were half moved
     at: ${left}
+    # belay: allow text-may-run because the value has only numbers
     run: |
       if is_replica; then echo "not needed: it is a replica"; exit; fi
       nodes=$(redis cluster nodes) || exit
@@ -183,7 +187,14 @@ steps:
       [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
       strays=$(printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0')
       [ -n "$strays" ] || { echo "not needed: it has only keys of its own slots"; exit; }
-      echo "$strays" | while read -r slot owner; do redis cluster setslot "$slot" importing "$owner" || exit; done
+      # A replica that has missed a whole move has old keys. They must not replace those of the owner.
+      echo "$strays" | while read -r slot owner; do
+        case ${steps.newest.moving} in *,"$slot",*) redis cluster setslot "$slot" importing "$owner" || exit ;; *) echo "hidden $slot" ;; esac
+      done
+    out:
+      todo: |
+        [scan("hidden ([0-9]+)")[0]] | if . == [] then "" else "\($here.name) has keys that clients do not see, in \(length) slots of other masters (\(.[:10] | join(", "))). "
+        + "If it missed a finished move, they are old. If both masters were lost during a move, they are the only copy. CLUSTER GETKEYSINSLOT lists them" end
     timeout: 5m
     idempotent: true
     rollback: none

@@ -35,14 +35,15 @@ steps:
         if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $inputs.to.member.shard)] | length) > 3 then ""
         else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
 
-  # One slot may have nearly all data. A server that drops keys needs room for that. The others stop with an error, so an estimate is enough.
+  # One slot may have nearly all data. A server that drops keys needs room for that, and for its replication backlog, which the move fills.
+  # The others stop with an error, so an estimate is enough.
   space:
     diagnose: Compare the data with the maxmemory of the second shard
     out:
       short: |
         [$before.members[] | select(.id == $inputs.from.member.shard) | .memory][0] as $data
         | [$before.members[] | select(.shard == $inputs.to.member.shard and .maxmemory > 0)
-           | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor else $data end)) as $needed
+           | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor else $data + .free_backlog end)) as $needed
            | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
 
@@ -63,6 +64,12 @@ steps:
     out:
       from: $before.members[] | select(.id == $inputs.from.member.shard).place
       to: $before.members[] | select(.id == $inputs.to.member.shard).place
+
+  reach:                                    # a master serves nobody while it waits for the other one
+    diagnose: All nodes reach the master of the second shard
+    at: members
+    # belay: allow text-may-run because the value is an address from the observation
+    run: said=$(at ${steps.masters.to} ping 2>&1) || fail "it does not reach $said. Repair the network first"
 
   alike:
     diagnose: The second shard has the functions and the ACL users of the first
@@ -105,3 +112,10 @@ steps:
     at: ${to}
     run: secret=$(password) && client 50 ${to.user} "$secret" ${to.address}:${to.port} --cluster check ${to.address}:${to.port}
     within: 1m
+
+  kept:
+    verify: The second shard has dropped no keys
+    when: $inputs.evict | not
+    expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard).evicted]] | .[0] == .[1] and .[0][0] != null'
+    otherwise: '"The slots have moved, but the master of \($inputs.to.name) may have dropped keys meanwhile. See evicted_keys in its INFO"'
+    within: 10s

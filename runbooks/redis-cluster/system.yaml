@@ -61,7 +61,10 @@ before_run: |                 # the password stays on the node
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
-        on,* | off,*' on '* | [~+]*) line= ;;
+        '&*,'*' allchannels '*) ;;
+        '&*,'*' resetchannels '*) line= ;;
+        '&*,'*) ;;            # the default before Redis 7
+        on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
@@ -168,12 +171,12 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
-        redis cluster info && info=$(redis info replication persistence memory keyspace) || exit
+        redis cluster info && info=$(redis info replication persistence memory keyspace stats) || exit
         printf '%s\n' "$info"
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
-        lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events 2>&1) ||
+        lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
@@ -209,8 +212,11 @@ observe:
           role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
           shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
+            elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
+            then "clients cannot find it: it has no cluster-announce-hostname"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | contains("fail?")) | .id],
           as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},

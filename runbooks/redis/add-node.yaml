@@ -27,9 +27,12 @@ steps:
       systemctl show -P ActiveState ${node.sentinel_service}
     out: { has_sentinel: '. == "active"' }    # it watches another cluster on this node
 
+  address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
+
+  sentinel_address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.sentinel_file}" } }
+
   reach:
     diagnose: It reaches every healthy member
-    needs: [vacant]
     at: ${node}
     each: { peer: healthy }
     run: at ${peer.address}:${peer.port} ping

@@ -12,3 +12,5 @@ steps:
       [ -n "$master" ] || redis ping >/dev/null 2>&1 || fail "it would start as a second master. Write replicaof into" ${node.config_file}
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
+
+  address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }

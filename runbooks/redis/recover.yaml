@@ -224,7 +224,7 @@ steps:
     expect: |
       $cluster.leader == $steps.newest.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
       and ($cluster.members | any(.verdict // "" | startswith("OK")))
-    otherwise: '"\($steps.newest.name) is not the master of all remaining nodes, or the sentinels cannot agree. See belay status"'
+    otherwise: '"\($steps.newest.name) is not the master of all remaining nodes, or the sentinels cannot agree. \([$cluster.nodes[] | select(.why != null and (.name | IN($inputs.left[].name))) | "\(.name): \(.why)"] | join("; "))"'
     within: 10m
     every: 1s
     steady: 3

@@ -34,7 +34,10 @@ before_run: |                 # passwords stay on the node
     found=$(values "$1" "$2") || exit
     [ -z "$found" ] || printf '%s\n' "$found" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
   }
-  follows() { setting ${here.config_file} replicaof && setting ${here.config_file} slaveof; }   # the master after the next start
+  follows() {                 # the master after the next start
+    lines=$(setting ${here.config_file} replicaof && setting ${here.config_file} slaveof) || exit
+    echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # not "no one"
+  }
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
   client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
     limit=$1 user=$2 secret=$3 place=$4; shift 4
@@ -66,7 +69,10 @@ before_run: |                 # passwords stay on the node
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
-        on,* | off,*' on '* | [~+]*) line= ;;
+        '&*,'*' allchannels '*) ;;
+        '&*,'*' resetchannels '*) line= ;;
+        '&*,'*) ;;            # the default before Redis 7
+        on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
@@ -175,8 +181,11 @@ before_run: |                 # passwords stay on the node
     done
     # Sentinel would try until its failover-timeout, and the writes would wait that long.
     if [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file}; then
-      said=$(login_for ${here.master} "$1" 2>&1 && ask "$user" "$secret" "$1" slaveof no port 2>&1)
-      case $said in *'not an integer'* | *'Invalid '*' port'*) ;; *) fail "Sentinel could not promote it: $said" ;; esac
+      login_for ${here.master} "$1"
+      # Sentinel sends one transaction. This one is never run.
+      said=$(printf '%s\n' multi exec multi 'slaveof no port' 'config rewrite' 'client kill type none' | client 5 "$user" "$secret" "$1" 2>&1)
+      [ "$(echo "$said" | grep -cx -e QUEUED -e OK)" = 5 ] && [ "$said" = "$${said#*NOPERM}" ] ||
+        fail "Sentinel could not promote it: $(echo "$said" | grep -vE '^(OK|QUEUED|)$' || echo no answer)"
     fi
     known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")

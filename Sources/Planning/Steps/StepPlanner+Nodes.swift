@@ -56,6 +56,11 @@ extension StepPlanner {
       return []
     }
     if nodes.isEmpty, !mayBeEmpty, !problems.hasErrors, !basis.planner.runbook.isDiagnosis {
+      // Then the cluster is at fault, not the runbook.
+      if scope.before?.membership?.members.allSatisfy({ $0.health != .healthy }) == true {
+        problems.refuse(step.id, "no member is healthy. `belay status` says why")
+        return []
+      }
       problems.report(
         "empty-selection", "\"\(selector.value)\" selects no node", at: selector.location,
         help: "write \"empty: ok\" in the step if there may be none")

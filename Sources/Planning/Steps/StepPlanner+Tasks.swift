@@ -111,6 +111,10 @@ extension StepPlanner {
         command.late[reference.text] = .some(value)
       } else if let value {
         command.fixed[reference.text] = value
+      } else if path.count > 2, path[1] == "member", let name = local.text(at: [path[0], "name"]),
+        let membership = local.before?.membership, membership.member(of: NodeName(name)) == nil
+      {
+        problems.refuse(step.id, "\(name) is not a member of the cluster")
       } else {
         problems.reportMissing(reference, in: local, at: text)
       }

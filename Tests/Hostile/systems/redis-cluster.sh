@@ -293,3 +293,56 @@ case_new_replica_would_migrate() {
   belay 4 replace-node n2 --with n7 --yes
   says 'Repair or replace n6 first'
 }
+
+case_recover_with_a_replica_that_missed_a_move() {
+  start 0
+  local node
+  redis n1 mset '{06S}deleted' old '{06S}changed' old && redis n1 set b 1
+  eventually 20 prints 3 redis n4 dbsize
+  hold_back n4
+  redis n1 --cluster reshard "$(address n1):6379" --cluster-yes --cluster-slots 1 \
+    --cluster-from "$(redis n1 cluster myid)" --cluster-to "$(redis n2 cluster myid)"
+  redis n2 del '{06S}deleted' && redis n2 set '{06S}changed' new
+  eventually 20 eval 'redis n4 cluster nodes | grep "connected 0 "'
+  for node in n1 n3; do fault "$node" stop-host & done
+  wait
+  let_go n4
+  belay 7 recover n2,n4,n5,n6 n1,n3 --yes --confirm 'go on without n1,n3 and lose what only they have'
+  prints 0 redis n2 exists '{06S}deleted'
+  prints new redis n2 get '{06S}changed'
+  says 'n4 has keys that clients do not see'
+}
+
+case_reshard_without_room_or_a_path() {
+  start 1
+  redis n2 config set repl-backlog-size 32mb maxmemory 30mb maxmemory-policy allkeys-lru
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'Raise maxmemory'
+  redis n2 config set maxmemory 60mb
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  belay 4 reshard n1 n7 --set slots=1 --yes
+  says 'n7 is not a member'
+  fault n2 drop-from n1
+  belay 4 reshard n1 n5 --set slots=1 --yes
+  says 'does not reach'
+}
+
+case_master_without_a_hostname() {
+  start 0
+  local node
+  for node in n1 n2 n3 n4 n5 n6; do redis "$node" config set cluster-announce-hostname "$node" cluster-preferred-endpoint-type hostname; done
+  redis n4 "config set cluster-announce-hostname ''"
+  belay 4 move-leader n1 --yes
+  says cluster-announce-hostname
+  redis n1 "config set cluster-announce-hostname ''"
+  belay 4 status
+  says 'clients cannot find it'
+}
+
+case_new_node_while_no_member_is_healthy() {
+  start 1
+  on n4 'systemctl stop redis-server' && on n1 'systemctl stop redis-server'
+  eventually 30 eval '! serving'
+  belay 4 add-node n7 --yes
+  says 'no member is healthy'
+}

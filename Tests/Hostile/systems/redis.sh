@@ -551,3 +551,32 @@ case_included_file_is_gone() {
   says 'cannot read /etc/redis/gone.conf'
   prints slave role n2
 }
+
+case_files_that_differ_from_the_running_server() {
+  start 1
+  local right
+  for right in '&events' '%R~shared' allchannels; do
+    redis n2 "acl setuser app reset on '>pw' '~app' +@all" && redis n2 config rewrite
+    redis n2 "acl setuser app '$right'"
+    belay 4 restart-node n2 --yes
+    says user=app
+  done
+  on n3 'echo replicaof no one >> /etc/redis/redis.conf'
+  belay 4 restart-node n3 --yes
+  says 'second master'
+  on n4 "echo replica-announce-ip $(address n1) >> /etc/redis/redis.conf"
+  belay 4 add-node n4 --yes
+  says 'Correct replica-announce-ip'
+}
+
+case_sentinel_may_not_rewrite_the_configuration() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis "$node" "acl setuser watcher on '>pw' allchannels +@all -config" && redis "$node" config rewrite; done
+  for node in n1 n2 n3; do sentinel "$node" set orders auth-user watcher auth-pass pw; done
+  belay 5 move-leader --yes
+  says 'config|rewrite'
+  for node in n1 n2 n3; do redis "$node" "acl setuser watcher '+config|rewrite'" && redis "$node" config rewrite; done
+  belay 0 move-leader --to n2 --yes
+  prints n2 leader
+}
