@@ -43,16 +43,26 @@ steps:
       sql -c "
         select json_build_object(
           'bytes', (select sum(pg_database_size(oid)) from pg_database) + (select sum(size) from pg_ls_waldir()),
+          'tablespaces', (select coalesce(string_agg(pg_tablespace_location(oid), ','), '') from pg_tablespace),
           'version', current_setting('server_version_num')::int / 10000,
           'senders', current_setting('max_wal_senders')::int - (select count(*) from pg_stat_replication))"
     parse: json
-    out: { bytes: .bytes, version: .version }
+    out: { bytes: .bytes, version: .version, tablespaces: .tablespaces }
     expect: .senders >= 3                   # copying takes two, streaming one
     otherwise: '"The leader has \(.senders) free WAL senders, and a new replica needs 3. Raise max_wal_senders"'
 
+  tablespaces:                              # remove-node sets only the data directory aside
+    diagnose: The directories of the tablespaces are empty there
+    at: ${node}
+    run: |
+      echo ${steps.size.tablespaces} | tr , '\n' | while read -r place; do
+        files=$([ ! -e "$place" ] || ls -A -- "$place") || exit
+        [ -z "$files" ] || { echo "there is data in the tablespace $place: move it away first" >&2; exit 1; }
+      done
+
   room:
     diagnose: The new node has enough disk space and the same version of PostgreSQL
-    needs: [size, vacant]
+    needs: [tablespaces, vacant]
     at: ${node}
     run: |
       # belay: allow unbounded-loop because dirname ends at /, which always exists

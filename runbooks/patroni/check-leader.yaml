@@ -10,6 +10,21 @@ steps:
     expect: $before.members | all(.trouble == null or (.name | IN($inputs.to[].name) | not))
     otherwise: '[$before.members[] | select(.trouble != null) | "\(.name): \(.trouble)"] | join("; ")'
 
+  restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
+
+  consumers:                                # PostgreSQL stops only when they have confirmed all changes, and no member takes writes until then
+    diagnose: The clients of its logical slots confirm what they get
+    at: ${node}
+    run: |
+      goal=$(sql -c 'select max(sent_lsn) from pg_stat_replication') || exit
+      for _ in $(seq 25); do
+        late=$(echo "select slot_name from pg_replication_slots join pg_stat_replication on pid = active_pid
+          where slot_type = 'logical' and coalesce(flush_lsn, write_lsn, '0/0') < :'goal'" | sql -v ON_ERROR_STOP=1 -v goal="$${goal:-0/0}") || exit
+        [ -n "$late" ] || exit 0
+        sleep 1
+      done
+      fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
+
   follow:
     for: { member: healthy }
     steps:
@@ -20,7 +35,9 @@ steps:
     needs: []
     at: ["${node}", "${to}"]
     run: |
-      sql -c "select name || '=' || left(md5(setting), 8) from pg_settings where not pending_restart
+      sql -c "select name || '=' || left(md5(case when source !~ 'user|database' then setting else   -- a setting of this role hides that of the server
+          coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), boot_val, '') end), 8)
+        from pg_settings own where not pending_restart
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)

@@ -15,6 +15,11 @@ steps:
     otherwise: |
       "With \($inputs.node.config_file) and the variables of its unit, it does not find the members, so it would start as a second primary. Check scope, namespace and the store there"
 
+  postgres:
+    use: patroni/check-postgres
+    when: $inputs.effect | IN("stop", "restart")
+    with: { node: "${node}" }
+
   follow:                                   # a member that is stopped already loses nothing by a try
     for: { source: leader }
     empty: ok

@@ -31,7 +31,7 @@ before_run: |
   own_state() {               # with the node's clock, for the age of dcs_last_seen
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
-  sql() { runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@"; }
+  sql() ( cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@" )
   # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops or reloads.
   make_synchronous() {        # MEMBER, on the leader
     # `back` takes the values out of the file again. They stay in effect until the next reload.
@@ -170,6 +170,7 @@ observe:
     | ($listed.lag // 0 | if type == "number" then . + $unapplied else null end) as $lag
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
+        + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
       elif $postgres == null then null
       elif $leads then
         (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only"
@@ -282,6 +283,12 @@ guards:                       # `stop` includes `restart`
       or ($target.member | . == null or .health == "unhealthy" and .role != "sync_standby" and .role != "quorum_standby")
       or any(.healthy and (.leads | not) and .name != $target.name and .can_be_synchronous != false)
     because: with synchronous_mode_strict, writes would wait. No other replica can be synchronous
+  next_synchronous:           # a switchover restarts PostgreSQL on the old leader
+    on: transfer-leadership
+    require: |
+      $target.member.leads != true or ($cluster.members | all((.synchronous_mode and .strict) | not)
+        or (map(select(.healthy and (.leads | not) and .can_be_synchronous != false)) | length > 1))
+    because: with synchronous_mode_strict, writes would wait until ${target} has restarted as a replica. Add a replica first
   standby_names:              # also `join`, because its undo is a removal
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | all(.has_standby_names != true or .synchronous_mode)

@@ -524,3 +524,60 @@ case_recover_while_a_lost_member_runs() {
   belay 4 recover "$left" "$old,$lost" --yes --confirm "go on without $old,$lost and lose what only they have"
   says 'may still run on a lost node'
 }
+
+case_switchover_restarts_the_old_leader() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  sql "$old" "alter system set shared_preload_libraries = 'pg_stat_statement'" && sql "$old" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says 'no library pg_stat_statement'
+  sql "$old" "alter system set shared_preload_libraries = 'pg_stat_statements'"
+  belay 0 plan move-leader --to "$next"
+  tag "$next" nosync true
+  configure '{"synchronous_mode": true, "synchronous_mode_strict": true}'
+  eventually 30 prints 1 sql "$old" "select count(*) from pg_stat_replication where sync_state = 'sync'"
+  belay 4 move-leader --yes
+  says next_synchronous
+  prints "$old" leader
+}
+
+case_setting_of_the_role_hides_that_of_the_server() {
+  start 0
+  local next
+  next=$(follower)
+  sql "$(leader)" 'alter role postgres set statement_timeout = 0'
+  belay 0 plan move-leader --to "$next"
+  sql "$next" "alter system set statement_timeout = '500ms'" && sql "$next" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says statement_timeout
+}
+
+case_logical_consumer_hangs() {
+  start 0
+  local old
+  configure '{"postgresql": {"parameters": {"wal_level": "logical", "wal_sender_timeout": 0}}}'
+  eventually 30 prints $'n1\nn2\nn3' listed .pending_restart
+  belay 0 rolling-restart --yes
+  old=$(leader)
+  configure '{"slots": {"cdc": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}'
+  on "$old" 'runuser -u postgres -- sh -c "echo \$\$ > /tmp/consumer; sleep 6; exec pg_recvlogical -d postgres -S cdc --start -F 1 -s 1 -f /tmp/changes" >/dev/null 2>&1 &'
+  eventually 30 prints t sql "$old" "select active from pg_replication_slots where slot_name = 'cdc'"
+  eventually 90 "$program" plan move-leader
+  on "$old" 'kill -STOP $(cat /tmp/consumer)'
+  takes_writes
+  belay 4 move-leader --yes
+  says 'client of the logical slot cdc'
+  prints "$old" leader
+}
+
+case_spare_with_an_old_tablespace() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do on "$node" 'install -d -o postgres /var/lib/postgresql/space'; done
+  sql "$(leader)" "create tablespace space location '/var/lib/postgresql/space'"
+  belay 0 plan add-node n4
+  on n4 'touch /var/lib/postgresql/space/old'
+  belay 4 add-node n4 --yes
+  says 'data in the tablespace'
+}
