@@ -13,6 +13,7 @@ steps:
   newcomer:                                 # if two stores share an ID, PD lists the older one
     diagnose: PD does not list this node as a healthy store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or (.healthy | not)))
+    otherwise: 'if $cluster.agreed then "\($inputs.node.name) is a healthy store already" else "belay could not read the stores from PD. See belay status" end'
 
   stranger:
     diagnose: PD has no regions at the address of this node

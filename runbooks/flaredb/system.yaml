@@ -91,6 +91,9 @@ observe:
   service: flaredb
   port: ${store_port}
 
+guard_runbooks:
+  next_start: { on: start, use: flaredb/check-start }
+
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
   enough_stores:              # only some versions of PD check this, and a store listed as Up may be unreachable
@@ -111,6 +114,16 @@ guards:
       or ($cluster.members | all(.name == $target.member.name or .healthy or .regions == 0))
     because: another store is not up, and a region with replicas on both would lose its majority
     evidence: '[$cluster.members[] | "\(.name) \(.health)"]'
+  three_copies:
+    on: stop
+    require: $target.member.healthy != true or ($target.member | .regions == 0 or .joining) or $target.replicas >= 3
+    because: with fewer than three replicas, the regions of ${target} have no majority without it
+  last_copy:                  # PD's list does not say which stores share a region
+    on: [remove, wipe]
+    require: |
+      [$cluster.members[] | select((.healthy or .joining or .regions == 0) | not).name] | length < $target.replicas or all(. != $target.name)
+    because: a region may have all its replicas on stores that are down. Start one of them first; an override gives up such regions
+    evidence: '"\($target.replicas) replicas; down: \([$cluster.members[] | select(.healthy | not).name] | join(", "))"'
   settled:
     on: [stop, remove, wipe]
     require: |

@@ -9,6 +9,7 @@ steps:
   dead:                     # for a healthy member, use remove-node
     diagnose: It does not serve
     expect: $before.members | any(.name == $inputs.node.name and (.healthy | not))
+    otherwise: '"\($inputs.node.name) may still serve. Use belay remove-node"'
 
   known:
     diagnose: Read the member's identifier

@@ -88,7 +88,7 @@ steps:
     at: ${survivor}
     run: |
       backup=${backup}
-      [ -n "$backup" ] || exec cp -aT -- ${survivor.data_dir}.set-aside-${run.id} ${survivor.data_dir}
+      [ -n "$backup" ] || exec cp -aT -- ${survivor.data_dir}.set-aside-${run.id}/. ${survivor.data_dir}
       mkdir -p -- ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf "$backup" || exit
       user=$(systemctl show --property=User --value ledger)
       [ -z "$user" ] || chown -R -- "$user": ${survivor.data_dir}

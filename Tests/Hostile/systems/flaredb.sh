@@ -56,3 +56,21 @@ case_strong_stores_and_two_that_are_stopped() {
   for node in n2 n3; do on $node 'systemctl stop flaredb'; done
   belay 0 plan restart-node n3
 }
+
+case_next_start_without_its_data() {
+  start 0
+  on n3 "mkdir /var/lib/empty && sed -i 's|/var/lib/flaredb|/var/lib/empty|' /etc/centra-cloud/flaredb.toml"
+  belay 4 restart-node n3 --yes
+  says /var/lib/empty
+  belay 0 restart-node n2 --yes
+}
+
+case_one_replica() {
+  start 0
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {replicas: 1, |' "$BELAY_INVENTORY"
+  belay 4 restart-node n3 --yes
+  says three_copies
+  on n3 'systemctl stop flaredb'
+  belay 4 remove-node n3 --yes
+  says last_copy
+}

@@ -89,3 +89,16 @@ case_start_that_forces_a_new_cluster() {
   says 'Take --single out'
   prints 3 member_count
 }
+
+case_backup_with_other_settings() {
+  start 0
+  on n2 'echo OPTIONS=--single > /etc/ledger.env; mkdir -p /etc/systemd/system/ledger.service.d
+    printf "[Service]\nEnvironmentFile=/etc/ledger.env\n" > /etc/systemd/system/ledger.service.d/own.conf; systemctl daemon-reload'
+  belay 4 backup n2 --yes
+  says 'Take --single out'
+  on n3 'mkdir /var/lib/unused'
+  sed -i -E '/^ +n3: /s|vars: [{][}]|vars: {data_dir: /var/lib/unused}|' "$BELAY_INVENTORY"
+  belay 4 backup n3 --yes
+  says 'would start from /var/lib/ledger'
+  belay 0 backup n1 --yes
+}
