@@ -56,9 +56,10 @@ steps:
     expect: split("\n") - [$before.members[].filters[]?] == []
     otherwise: '"A filter would keep its writes from the other members: \(split("\n") | join(", "))"'
 
+  clients: { use: galera/check-clients, with: { node: "${node}" } }
+
   strangers:
     use: galera/check-addresses
-    needs: [vacant]
     with: { node: "${node}" }
 
   room:                                     # a donor sends all its data

@@ -4,26 +4,27 @@ inputs:
   node: { type: node, help: the member that starts }
 
 steps:
-  clients:
-    diagnose: Clients will reach it
-    when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | contains("bind-address") | not))
-    at: ${node}
-    run: setting 'bind[_-]address'
-    expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
-    otherwise: '"With bind-address=\(.), clients could not connect to it"'
+  clients: { use: galera/check-clients, with: { node: "${node}" } }
 
   history:                                  # Galera would add the missing changes, and keep those that only this node has
     diagnose: It has taken no writes outside of the cluster
     needs: []
-    when: $before.members | any(.name == $inputs.node.name and .peers != null) | not
     at: ${node}
     run: |
       remedy="Save its data, move it away, and add the node again"
       answer=$(galera 2>&1) || [ "$(systemctl show -P SubState ${node.service} || echo running)" != running ] ||
         fail "MariaDB runs, but does not say whether it uses Galera: $answer"
-      case $answer in *WSREP_ON=OFF*) fail "it runs without Galera, and may have rows of its own. $remedy" ;; esac
+      case $answer in
+        *WSREP_ON=OFF* | *WSREP_PROVIDER=none*) fail "it runs without Galera, and may have rows of its own. $remedy" ;;
+        *WSREP_CLUSTER_STATUS=Primary*) printf '%s\n' "$answer" | grep -qx WSREP_CLUSTER_SIZE=1 || exit 0 ;;
+      esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
-      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; esac
+      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '' | *' -1'*) exit 0 ;; esac
+      case $answer in *WSREP_ON=ON*) exit 0 ;; esac
+      # Galera has written a position when it stopped. A later start with Galera would have changed this file.
+      started=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) || exit
+      [ -z "$${started#n/a}" ] || [ "$(date -d "$started" +%s)" -le "$(stat -c %Y ${node.data_dir}/grastate.dat)" ] ||
+        fail "it has run without Galera since $started, and may have rows of its own. $remedy"
 
   rows:                                     # the guards `local_tables` and `filters` see only a member that runs
     diagnose: A full copy would replace no rows of its own

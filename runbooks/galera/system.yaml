@@ -65,6 +65,8 @@ before_run: |
     echo "$on" | grep -qiE '^--(loose.)?wsrep.on(=(1|on|true))?$' || fail "it would start as a second cluster: it has $${on:-no wsrep_on=ON}"
     [ "$${provider:-none}" != none ] || fail "it would start as a second cluster: it has no wsrep_provider"
     case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: it has --wsrep-new-cluster" ;; esac
+    other=$(printf '%s\n' "$options" | grep -v '^--' | grep -oE -e '--([a-z]+.)?wsrep.(on|provider|cluster.address)(=|\s|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
+    [ -z "$other" ] || fail "it could start as a second cluster: its unit or the environment of systemd has" $other". Move that into the configuration"
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas
     options=$(my_print_defaults --mysqld) || return
@@ -72,11 +74,11 @@ before_run: |
   }
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
     filters && cd ${here.data_dir} || return
-    find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+    find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -107,6 +109,8 @@ observe:
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         list=$(filters) || exit
         echo FILTERS=$list
+        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 -name '*.isl') || exit
+        echo OUTSIDE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
         weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
@@ -125,7 +129,9 @@ observe:
     | def on: . != null and (ascii_downcase | IN("true", "yes", "on", "1"));
     if . == null then null
     elif .STARTING != null then {down: "MariaDB is starting"}
-    elif .WSREP_ON != "ON" then error("MariaDB runs there without Galera (wsrep_on is off), and may take writes")
+    elif .WSREP_ON != "ON" or .WSREP_PROVIDER == "none" then "MariaDB runs on \($node.name) without Galera, and may take writes" as $alone
+      | if $node.state != "member" then error($alone) else
+        {cluster: "none (\($alone))", self: $node.address, healthy: true, own: {trouble: $alone}, members: [$node.address | {id: ., name: .}]} end
     elif .WSREP_CLUSTER_STATUS == null then error("MariaDB reports no wsrep_cluster_status")
     elif .WSREP_CLUSTER_STATUS != "Primary" then {down: "it is not in the Primary component"}
     else (if .WSREP_LOCAL_STATE_COMMENT != "Synced" then "it is not synced, but \(.WSREP_LOCAL_STATE_COMMENT)"
@@ -146,7 +152,7 @@ observe:
           filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
-          node_name: .WSREP_NODE_NAME, unseen: (.UNSEEN // "" | split(" ")),
+          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, unseen: (.UNSEEN // "" | split(" ")),
           events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
@@ -171,6 +177,10 @@ unsupported:
   ignored_quorum:
     found: .ignores_quorum
     means: A member has pc.ignore_sb or pc.ignore_quorum, so two parts of the cluster can take writes. Switch these options off
+  data_directory:
+    found: .outside
+    means: A table has its own DATA DIRECTORY, and a full copy may leave it out. Move it into the data directory of MariaDB
+    on: [join, stop, remove, wipe]
 
 guard_runbooks:
   starts_alone: { on: start, use: galera/check-joins, overridable: false }

@@ -463,3 +463,50 @@ case_second_recover_after_a_fork() {
   done
   prints '' running
 }
+
+case_node_that_has_run_alone_since() {
+  start 0
+  on n2 "systemctl stop mariadb && cp $config /tmp/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config && sleep 1 && systemctl start mariadb"
+  on n2 "systemctl stop mariadb && cp /tmp/kept $config"
+  belay 4 restart-node n2 --yes
+  says 'has run without Galera'
+  on n2 'systemctl start mariadb'
+  belay 0 remove-node n3 --yes
+  on n3 "sed -i 's/bootstrap: 0/bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  sql n3 'insert into writes values (-1)'
+  on n3 'systemctl stop mariadb'
+  write_data
+  belay 4,6 rollback last --yes
+  says 'last member of a cluster'
+  is_whole 2
+}
+
+case_table_outside_of_the_data_directory() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on "$node" 'install -d -o mysql /var/lib/large'; done
+  as_root n1 "create table lab.large (id int primary key) data directory = '/var/lib/large'"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'DATA DIRECTORY'
+  as_root n1 'drop table lab.large'
+  belay 0 plan add-node n4
+  on n4 "printf '[mysqld]\nwsrep_provider_options=pc.ignore_sb=true\n' >> $config"
+  belay 4 add-node n4 --yes
+  says pc.ignore_sb
+}
+
+case_member_starts_without_galera() {
+  start 0
+  write_data
+  on n3 'systemctl set-environment MYSQLD_OPTS=--wsrep-provider=none'
+  belay 4 restart-node n3 --yes
+  says --wsrep-provider
+  # No check can know what the unit does before the start.
+  on n3 'systemctl unset-environment MYSQLD_OPTS; mkdir -p /etc/systemd/system/mariadb.service.d
+    cat > /etc/systemd/system/mariadb.service.d/own.conf; systemctl daemon-reload' \
+    <<<$'[Service]\nExecStartPre=+/bin/systemctl set-environment MYSQLD_OPTS=--wsrep-provider=none'
+  belay 6 restart-node n3 --yes --set patience=1m
+  prints $'n1\nn2' running
+  says 'cluster of its own'
+  is_whole 2
+}
