@@ -95,10 +95,13 @@ observe:
         case $before in *'Mode: leader'* | *'Mode: follower'*) ;; *) exit 0 ;; esac
         since=$(date +%s.%N -d '-0.02 seconds') logs=$(setting dataLogDir)
         [ -n "$logs" ] || logs=$(setting dataDir)
-        size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero; printf '\0\0\0\10\0\0\0\1\377\377\377\365'; } |
+        size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
+          # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.
+          [ "$(setting localSessionsEnabled)" != true ] || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
+          printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
-        [ "$(setting localSessionsEnabled)" != true ] && [ -d "$logs/version-2" ] || exit 0
+        [ -d "$logs/version-2" ] || exit 0
         for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
         fail "it does not write its log in $logs. Its disk may hang"
     file:                     # `conf` does not show `reconfigEnabled`

@@ -85,6 +85,7 @@ extension Workspace {
     let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseHiddenStops()
+    try plan.refuseToChangeNewMembers(except: replay.machine.changes.joined)
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
     return plan
@@ -208,6 +209,21 @@ extension RollbackPlan {
     throw Stop(
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
       help: "repair the cluster first; `belay status` shows it")
+  }
+
+  /// The undos on a spare have no effects, so no guard judges them. But an operator may have finished the join by hand.
+  fileprivate func refuseToChangeNewMembers(except joined: Set<NodeName>) throws {
+    guard let before = plan.before?.membership, let now = observation?.membership else { return }
+    let known = joined.union(before.missing).union(
+      undos.compactMap(\.effect).filter { $0.kind == .remove }.map(\.node))
+    let new = undos.compactMap(\.node).first {
+      !known.contains($0) && before.member(of: $0) == nil && now.member(of: $0) != nil
+    }
+    guard let new else { return }
+    throw Stop(
+      .changed,
+      "\(new) has become a member without this run, and this rollback could harm it; nothing was changed",
+      help: "keep it, and close the run: belay rollback \(run) \(settling(undos))")
   }
 
   /// A removed node that starts may join again past all guards, or begin a cluster of its own.

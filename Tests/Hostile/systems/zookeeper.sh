@@ -274,8 +274,11 @@ case_file_with_other_addresses() {
   says 'lists other members'
 }
 
+case_disk_hangs_with_local_sessions() { case_disk_of_a_voter_hangs "echo localSessionsEnabled=true >> $config"; }
+
 case_disk_of_a_voter_hangs() {
   start 0
+  [ $# = 0 ] || reboot_with "$1"
   belay 0 status
   local node
   node=$(leader)
@@ -330,4 +333,18 @@ case_firewall_that_rejects_the_peer_port() {
   belay 4 restart-node "$old" --yes
   says 'could not follow'
   prints "$old" leader
+}
+
+case_rollback_after_a_join_by_hand() {
+  start 1
+  write_data
+  killed_after 'ok  *spare.start' add-node n4 --yes
+  eventually 60 serves n4
+  on n1 "/usr/share/zookeeper/bin/zkCli.sh reconfig -add 'server.4=$(address n4):2888:3888:participant;2181'" >/dev/null
+  eventually 60 prints follower mode n4
+  belay 9 rollback last --yes
+  is_whole 4
+  says 'n4 has become a member'
+  belay 0,6 rollback last --yes --settle spare.start=undone --settle spare.configure=undone --because 'it stays'
+  is_whole 4
 }
