@@ -7,6 +7,8 @@ steps:
   import:
     diagnose: ${node} imports no definitions when it starts
     at: ${node}
-    run: all=$(settings) && printf '%s\n' "$all" | sed -nE 's/^((management[.])?load_definitions|definitions[.](local[.]path|https[.]url)).*/\1/p'
+    run: |
+      all=$(settings) && printf '%s\n' "$all" | sed -nE 's/^((management[.])?load_definitions|definitions[.](local[.]path|https[.]url)).*/\1/p
+        s/^erlang: .*\b(load_definitions|import_backend)\b.*/\1 in advanced.config or rabbitmq.config/p'
     expect: . == ""
     otherwise: '"With \(.), its start overwrites the policies and users of the whole cluster. An old policy can drop messages. Take this setting out"'

@@ -56,6 +56,7 @@ steps:
       ask '
         Found = Queues(Raft()),
         #{self => node(), members => Members(), directory => Directory(), khepri => true == (catch rabbit_khepri:is_enabled()),
+          ram => ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type()),
           can_shrink => lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
           shared => [Name(Q) || {Q, quorum, Nodes = [_, _ | _], _} <- Found, lists:member(node(), Nodes)],
           refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other]
@@ -84,6 +85,15 @@ steps:
     diagnose: RabbitMQ does not use Khepri
     expect: $steps.survey.found.khepri == false
     otherwise: '"belay cannot recover a cluster that keeps its definitions in Khepri"'
+
+  disc:
+    diagnose: ${keep} has its definitions on its disk
+    expect: $steps.survey.found.ram == false
+    otherwise: '"\($inputs.keep.name) is a RAM node: if it stops, all users, policies and queues are gone. Keep it running, and save them with rabbitmqctl export_definitions"'
+
+  # Without a majority, no guard runs.
+  check_start: { use: rabbitmq/check-start, with: { node: "${keep}" } }
+  check_definitions: { use: rabbitmq/check-definitions, with: { node: "${keep}" } }
 
   version:
     diagnose: This RabbitMQ can shrink its quorum queues by force

@@ -93,12 +93,14 @@ before_run: |
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
-  settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them
+  settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config
     contents() { for file; do [ ! -f "$file" ] || { sed 's/^\s*//' "$file" && echo; } || return; done; }
     unit=$(systemctl show -P Environment ${here.service}) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
-    contents "$${main%.conf}.conf" $more $more/*.conf
+    contents "$${main%.conf}.conf" $more $more/*.conf || return
+    erlang=$(contents "$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)" "$${main%.conf*}.config") || return
+    printf '%s\n' "$erlang" | sed '/^%/d; s/^/erlang: /'
   }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that

@@ -316,3 +316,24 @@ case_copies_that_only_seem_to_run() {
     [exit(amqqueue:get_pid(Q), kill) || Q <- rabbit_amqqueue:list(), element(4, amqqueue:get_name(Q)) == <<\"invoices\">>].'"
   eventually 30 eval "$program status | grep 'invoices has crashed'"
 }
+
+case_recover_restarts_the_last_node() {
+  lab 2 0
+  local words=(recover n2 n1 --yes --confirm 'go on with n2 alone and lose what only n1 have')
+  on n1 "systemctl stop $service"
+  on n1 'mv /var/lib/rabbitmq/mnesia /var/lib/rabbitmq/away'
+  on n2 'echo "[{rabbit, [{load_definitions, \"/etc/old.json\"}]}]." > /etc/rabbitmq/advanced.config'
+  belay 4 "${words[@]}"
+  says 'load_definitions in advanced.config'
+  on n2 'rm /etc/rabbitmq/advanced.config; echo vm_memory_high_watermark.absolute = 2048 >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 "${words[@]}"
+  says '2048 bytes'
+  on n2 'sed -i s/2048/2GB/ /etc/rabbitmq/rabbitmq.conf'
+  belay 0 plan recover n2 n1
+  on n1 "mv /var/lib/rabbitmq/away /var/lib/rabbitmq/mnesia && systemctl start $service"
+  on n2 "$ctl stop_app && $ctl change_cluster_node_type ram && $ctl start_app"
+  fault n1 stop-host
+  belay 4 "${words[@]}"
+  says 'is a RAM node'
+  write_invoices n2
+}
