@@ -16,7 +16,9 @@ steps:
         fail "MariaDB runs, but does not say whether it uses Galera: $answer"
       case $answer in
         *WSREP_ON=OFF* | *WSREP_PROVIDER=none*) fail "it runs without Galera, and may have rows of its own. $remedy" ;;
-        *WSREP_CLUSTER_STATUS=Primary*) printf '%s\n' "$answer" | grep -qx WSREP_CLUSTER_SIZE=1 || exit 0 ;;
+        *WSREP_CLUSTER_STATUS=Primary*)
+          printf '%s\n' "$answer" | grep -qx WSREP_CLUSTER_SIZE=1 || exit 0
+          fail "it serves as a cluster of one, so only it may have the newest rows. Let another member join it first" ;;
       esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
       case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '' | *' -1'*) exit 0 ;; esac

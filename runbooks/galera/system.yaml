@@ -65,7 +65,7 @@ before_run: |
     echo "$on" | grep -qiE '^--(loose.)?wsrep.on(=(1|on|true))?$' || fail "it would start as a second cluster: it has $${on:-no wsrep_on=ON}"
     [ "$${provider:-none}" != none ] || fail "it would start as a second cluster: it has no wsrep_provider"
     case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: it has --wsrep-new-cluster" ;; esac
-    other=$(printf '%s\n' "$options" | grep -v '^--' | grep -oE -e '--([a-z]+.)?wsrep.(on|provider|cluster.address)(=|\s|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
+    other=$(printf '%s\n' "$options" | sed -E '/^--/d; s,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oE -e '--([a-z]+.)?wsrep.(on|provider|cluster.address)(=|\s|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
     [ -z "$other" ] || fail "it could start as a second cluster: its unit or the environment of systemd has" $other". Move that into the configuration"
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas

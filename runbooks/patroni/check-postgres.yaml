@@ -13,7 +13,7 @@ steps:
     stdin: |
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f
         where error is not null and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
-      union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null
+      union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null and type is null
       union all select 'there is no library ' || library
         from (select setting from pg_file_settings where name = 'shared_preload_libraries' order by seqno desc limit 1) next,
           regexp_split_to_table(next.setting, '[", ]+') library, pg_config place

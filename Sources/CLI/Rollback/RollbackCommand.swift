@@ -85,7 +85,7 @@ extension Workspace {
     let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseHiddenStops()
-    try plan.refuseToChangeNewMembers(except: replay.machine.changes.joined)
+    try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
     return plan
@@ -212,11 +212,11 @@ extension RollbackPlan {
   }
 
   /// The undos on a spare have no effects, so no guard judges them. But an operator may have finished the join by hand.
-  fileprivate func refuseToChangeNewMembers(except joined: Set<NodeName>) throws {
+  fileprivate func refuseToChangeNewMembers(since machine: RunMachine) throws {
     guard let before = plan.before?.membership, let now = observation?.membership else { return }
-    let known = joined.union(before.missing).union(
+    let known = machine.changes.joined.union(before.missing).union(
       undos.compactMap(\.effect).filter { $0.kind == .remove }.map(\.node))
-    let new = undos.compactMap(\.node).first {
+    let new = undos.compactMap { machine.sentTo[$0.task] }.first {
       !known.contains($0) && before.member(of: $0) == nil && now.member(of: $0) != nil
     }
     guard let new else { return }

@@ -152,7 +152,7 @@ case_successor_is_synchronous() {
   says synchronous_mode_strict
   belay 4 move-leader --to "${others[0]}" --yes
   says synchronous
-  belay 0 move-leader --yes
+  belay 0 move-leader --yes --override next_synchronous --because 'writes may wait'
   prints "${others[1]}" leader
   is_whole 3
 }
@@ -564,7 +564,7 @@ case_logical_consumer_hangs() {
   on "$old" 'runuser -u postgres -- sh -c "echo \$\$ > /tmp/consumer; sleep 6; exec pg_recvlogical -d postgres -S cdc --start -F 1 -s 1 -f /tmp/changes" >/dev/null 2>&1 &'
   eventually 30 prints t sql "$old" "select active from pg_replication_slots where slot_name = 'cdc'"
   eventually 90 "$program" plan move-leader
-  on "$old" 'kill -STOP $(cat /tmp/consumer)'
+  on "$old" "kill -STOP \$(cat /tmp/consumer)"
   takes_writes
   belay 4 move-leader --yes
   says 'client of the logical slot cdc'

@@ -538,7 +538,7 @@ case_sentinel_hangs_during_the_failover() {
   began=$!
   eventually 90 prints slave role n1
   redis n3 set during 1
-  on n1 'kill -CONT $(systemctl show -P MainPID redis-sentinel)'
+  on n1 "kill -CONT \$(systemctl show -P MainPID redis-sentinel)"
   wait $began
   prints 1 redis "$(leader)" get during
   is_whole 3
