@@ -65,7 +65,7 @@ steps:
       from: $before.members[] | select(.id == $inputs.from.member.shard).place
       to: $before.members[] | select(.id == $inputs.to.member.shard).place
 
-  reach:                                    # a master serves nobody while it waits for the other one
+  reach:                                    # a master answers no client while it waits for the other one
     diagnose: All nodes reach the master of the second shard
     at: members
     # belay: allow text-may-run because the value is an address from the observation

@@ -36,7 +36,7 @@ before_run: |                 # passwords stay on the node
   }
   follows() {                 # the master after the next start
     lines=$(setting ${here.config_file} replicaof && setting ${here.config_file} slaveof) || exit
-    echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # not "no one"
+    echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # a line without a port makes it a master
   }
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
   client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
