@@ -11,6 +11,9 @@ package protocol PlannedAct: Sendable {
   var isRefusedOnMembers: Bool { get }
   func prepare(in site: ActSite) throws -> PreparedCommand
 
+  /// Whether the act may start this unit.
+  func starts(_ unit: String) -> Bool
+
   /// It must work even if the act ended halfway.
   func prepareUndo(in site: ActSite) throws -> PreparedCommand
   /// The unit that the undo stops, because the act has started it.
@@ -41,6 +44,7 @@ extension PlannedAct {
   package var stateAfter: [Probe: ProbeResult] { [:] }
   package var isRefusedOnMembers: Bool { false }
   package func cleanUpCommand(in site: ActSite) -> String? { nil }
+  package func starts(_ unit: String) -> Bool { false }
   package var unitStoppedByUndo: String? { nil }
   package var undoStartsAUnit: Bool { false }
   package var reasonToNeedBackup: String? { nil }

@@ -64,6 +64,11 @@ package struct Observer: Sendable {
     let others = isLost ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
     reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
     reports += await ask(others.subtracting(first.map(\.node)).sorted())
+    // An inventory that is so far out of date may name only the smaller part of a split cluster.
+    if changes == MembershipChanges(), members.intersection(others).count * 2 <= members.count {
+      let spares = cluster.nodes.map(\.name).filter { !members.contains($0) && !others.contains($0) }
+      reports += await ask(spares).filter { $0.state == .serves && $0.view?.members?.count ?? 0 > 1 }
+    }
     for index in reports.indices where !members.contains(reports[index].node) {
       reports[index].isSpare = true
     }

@@ -134,7 +134,7 @@ extension RunMachine {
     }
     guard let membership else {
       return deferred.hadOtherRuns
-        ? "another run has changed the cluster since, and belay cannot find out whether \(node) is a member again"
+        ? "another command has locked the cluster since, and belay cannot find out whether \(node) is a member again"
         : nil
     }
     // If the cluster's list omits dead members, the node may have come back by itself. Then the act is still wanted,

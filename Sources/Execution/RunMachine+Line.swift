@@ -66,12 +66,13 @@ extension RunMachine {
   mutating func pauseAtTheLine() -> Bool {
     guard let again = halfFinished, let line = lastFinalAct else { return false }
     let join = plan.join(after: line.id).flatMap { $0.steps.isSubset(of: again) ? $0 : nil }
+    let needingTheJoin = join.map { plan.steps(needing: $0) } ?? []
     var turns: [StepID: PlannedTurn] = [:]
     for step in plan.steps where step.turn == nil && decisions[step.id] != false {
       let places = Set(step.tasks.map(\.place.name))
       let own = step.effect?.node ?? (places.count == 1 ? places.first ?? nil : nil)
       let isOpen = step.role == .act && !step.taskKeys.allSatisfy(isDone)
-      let node = join?.steps.contains(step.id) == true ? join?.node : isOpen ? own : nil
+      let node = needingTheJoin.contains(step.id) ? join?.node : isOpen ? own : nil
       turns[step.id] = node.map { PlannedTurn(id: StepID($0.rawValue), node: $0) }
     }
     for step in plan.steps where step.role == .act && step.undo.acts {

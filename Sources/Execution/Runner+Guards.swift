@@ -26,19 +26,35 @@ extension Runner {
   func refusalByRunbooks(_ step: PlannedStep, _ key: TaskKey, isUndo: Bool, in context: ActContext) async
     -> String?
   {
-    guard var effect = isUndo ? step.effectOfUndo(step.tasks[key.index]) : step.effect, let observer else {
-      return nil
+    guard let observer, !observer.system.guardRunbooks.isEmpty else { return nil }
+    let task = step.tasks[key.index]
+    var declared = isUndo ? step.effectOfUndo(task) : step.effect
+    if let path = declared?.lateOther {
+      declared?.other = context.scope.inside(step.locals).text(at: path).map { NodeName($0) }
     }
-    if let path = effect.lateOther {
-      effect.other = context.scope.inside(step.locals).text(at: path).map { NodeName($0) }
+    // A final start begins a new cluster on purpose. So only the plan judges it, before the run changes the node's settings.
+    let start =
+      isUndo || step.isFinal == true
+      ? nil : plan.undeclaredStart(by: task, of: step, on: context.scope.node(at: task.place), observer.units)
+    for effect in [declared, start].compactMap(\.self) {
+      let calls = plan.calls(of: observer.system.guardRunbooks, before: effect, now: context.scope.now)
+      if let reason = refusal(of: effect, among: await verdicts(of: calls), key, isUndo) { return reason }
     }
+    return nil
+  }
+
+  private func verdicts(of calls: [GuardCall]) async -> [DeclaredVerdict] {
+    // `belay rollback` may come days later. So a start must also pass on the cluster as it is now.
+    var late = machine.reopening == nil ? [] : calls.filter { $0.declared.effects.contains(.start) }
+    let now = late.isEmpty ? nil : await observer?.observe()
+    for index in late.indices { late[index].observation = now }
     var verdicts: [DeclaredVerdict] = []
-    for call in plan.calls(of: observer.system.guardRunbooks, before: effect, now: context.scope.now) {
+    for call in calls + (now?.membership == nil ? [] : late) {
       var problem = await survey.problem(in: call)
       while problem != nil, canAct, await hadNoNetwork() { problem = await survey.problem(in: call) }
       verdicts.append(plan.verdict(on: call, problem: problem))
     }
-    return refusal(of: effect, among: verdicts, key, isUndo)
+    return verdicts
   }
 
   /// Stops a member that has started as a cluster of its own, in place of the undo. It may have taken writes, so only the

@@ -28,8 +28,9 @@ package struct Survey: Sendable {
     facts.observation = await checker.observer?.observeSettled(within: .seconds(3))
     var plan = try await plan(with: planner, facts)
     await checkUsers(of: &plan)
-    guard plan.before?.membership != nil else { return plan }
-    let calls = plan.earlyCalls(of: planner.system?.guardRunbooks ?? [])
+    guard plan.before?.membership != nil || plan.isApplicable else { return plan }
+    let calls = plan.earlyCalls(
+      of: planner.system?.guardRunbooks ?? [], units: checker.observer?.units ?? [:])
     let problems = await inParallel(calls) { await problem(in: $0.call) }
     for (due, problem) in zip(calls, problems) { plan.note(due.call, of: due.step, problem: problem) }
     return plan

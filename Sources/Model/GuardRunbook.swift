@@ -13,10 +13,15 @@ package struct GuardRunbook: Sendable {
   package var effects: [Effect.Kind]
   package var use: Located<String>
   package var isOverridable: Bool
+  /// The runbooks that this guard does not judge, because they have their own checks for the same danger.
+  package var exceptions: [String]
   /// Nil until a runbook with acts is loaded: only such a one needs it.
   package var runbook: Runbook?
 
-  package init(name: String, effects: [Effect.Kind], use: Located<String>, isOverridable: Bool) {
+  package init(
+    name: String, effects: [Effect.Kind], use: Located<String>, isOverridable: Bool, exceptions: [String]
+  ) {
+    self.exceptions = exceptions
     (self.name, self.effects, self.use, self.isOverridable) = (name, effects, use, isOverridable)
   }
 }

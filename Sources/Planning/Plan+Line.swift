@@ -4,6 +4,8 @@ package import Model
 package struct PlannedJoin: Hashable, Sendable {
   package var node: NodeName
   package var steps: Set<StepID>
+  /// How the IDs of the called runbook's steps begin; empty if none is called.
+  var call: String
 
   /// Whether the node votes by now. To take it out again would leave the cluster worse off than to stop.
   package func isFinished(in membership: Membership?) -> Bool {
@@ -60,7 +62,19 @@ extension Plan {
     let path = adding.id.rawValue.split(separator: ".")
     let shared = zip(path, line.rawValue.split(separator: ".")).prefix { $0 == $1 }.count
     let call = shared + 1 < path.count ? path[...shared].joined(separator: ".") + "." : ""
-    return PlannedJoin(node: effect.node, steps: Set(later.map(\.id).filter { $0.rawValue.hasPrefix(call) }))
+    return PlannedJoin(
+      node: effect.node, steps: Set(later.map(\.id).filter { $0.rawValue.hasPrefix(call) }), call: call)
+  }
+
+  /// The steps that `--skip` leaves out with this join: the rest of its runbook, and the verifications right after that.
+  package func steps(needing join: PlannedJoin) -> Set<StepID> {
+    let rest = steps.drop { !join.steps.contains($0.id) }.filter {
+      !$0.isSkipped && !join.steps.contains($0.id)
+    }
+    let needless = rest.prefix {
+      $0.role == .verify || !join.call.isEmpty && $0.id.rawValue.hasPrefix(join.call)
+    }
+    return join.steps.union(needless.map(\.id))
   }
 
   /// The steps that belay undoes and begins again if the run fails after this final act: a join that is not finished,

@@ -155,7 +155,13 @@ extension Plan {
       let witness = before?.reports.first {
         $0.node != name && $0.view?.members?.contains { $0.node == name } == true
       }
-      if let witness { refuse("\(name) is not a spare: \(witness.node) lists it as a member") }
+      if let witness {
+        refuse("\(name) is not a spare: \(witness.node) lists it as a member")
+      } else if before != nil, steps.contains(where: { $0.isActiveAct && $0.setsDataAside(on: name) }) {
+        refuse(
+          "\(name) may have become a member, so belay does not take its data away: \(Observation.reasonForNoMembership(before))"
+        )
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import Testing
 /// Guards that ask the nodes. Here a node is unfit while it has the file `unfit`.
 @Suite struct GuardRunbookTests {
   private static let system = """
+      service: mini
     guard_runbooks:
       next_start: { on: start, use: mini/check-start }
       next_leader: { on: transfer-leadership, use: mini/check-leader }
@@ -22,11 +23,13 @@ import Testing
     """
   }
 
-  private func bench(_ steps: String..., check: String = check("node", "node")) throws -> Bench {
+  private func bench(_ steps: String..., check: String = check("node", "node"), system: String = system)
+    throws -> Bench
+  {
     try Bench(
       steps.joined(separator: "\n"),
       library: ["mini/check-start": check, "mini/check-leader": Self.check("to", "nodes")],
-      system: Self.system)
+      system: system)
   }
 
   private func act(_ kind: String, undo: String) -> String {
@@ -90,6 +93,47 @@ import Testing
     let bench = try bench(stop, spoil(undo: "true"), start)
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts(on: "n2") == ["stop"])
+  }
+
+  /// An act without an effect. Its command never runs: the nodes of this test are this machine.
+  private func bare(_ command: String = "systemctl start mini", isFinal: Bool = false) -> String {
+    """
+    bare: { act: Start them, at: [n2, n3], run: "true || \(command)", rollback: { run: echo }, final: \(isFinal) }
+    """
+  }
+
+  @Test(
+    arguments: [
+      ("systemctl start mini", true), ("sudo /bin/systemctl --no-block restart other mini.service", true),
+      ("systemctl enable --now 'mini'", true), ("said=$(service mini start)", true),
+      ("systemctl enable mini", false), ("systemctl start mini-backup", false),
+      ("echo 'systemctl start mini'", false),
+    ], [true, false])
+  func aStartNeedsNoEffectAndNoQuorumToBeJudged(_ row: (command: String, starts: Bool), hasQuorum: Bool)
+    async throws
+  {
+    let bench = try bench(bare(row.command, isFinal: true))
+    try spoil(bench)
+    if !hasQuorum { try bench.show(members: []) }
+    let plan = try await bench.survey(bench.transport())
+    #expect((plan.before?.membership != nil) == hasQuorum)
+    #expect(
+      plan.refusals.map(\.reason)
+        == (row.starts ? ["start n2: next_start: n2: exit status 1: it is unfit"] : []))
+  }
+
+  @Test(arguments: [false, true]) func onlyAFinalStartMayFollowAChangeThatTheGuardRefuses(isFinal: Bool)
+    async throws
+  {
+    let bench = try bench(spoil(), bare(isFinal: isFinal))
+    #expect(try await bench.start(bench.transport()) == (isFinal ? .done : .rolledBack))
+  }
+
+  @Test(arguments: ["test", "other"]) func anExceptionHoldsOnlyForItsRunbook(_ name: String) async throws {
+    let bench = try bench(
+      bare(), system: Self.system.replacing("on: start,", with: "on: start, except: mini/\(name),"))
+    try spoil(bench)
+    #expect(try await bench.survey(bench.transport()).isApplicable == (name == "test"))
   }
 
   @Test func anOverrideHoldsForTheRun() async throws {

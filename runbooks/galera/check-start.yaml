@@ -1,14 +1,11 @@
 runbook: galera/check-start
-summary: Check that a member would serve its clients again, and keep its rows. belay runs it before each start, also in a rollback.
+summary: Check that a member would keep its rows. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
 
 steps:
-  clients: { use: galera/check-clients, with: { node: "${node}" } }
-
   history:                                  # Galera would add the missing changes, and keep those that only this node has
     diagnose: It has taken no writes outside of the cluster
-    needs: []
     at: ${node}
     run: |
       remedy="Save its data, move it away, and add the node again"
@@ -24,9 +21,19 @@ steps:
       case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '' | *' -1'*) exit 0 ;; esac
       case $answer in *WSREP_ON=ON*) exit 0 ;; esac
       # Galera has written a position when it stopped. A later start with Galera would have changed this file.
-      started=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) || exit
-      [ -z "$${started#n/a}" ] || [ "$(date -d "$started" +%s)" -le "$(stat -c %Y ${node.data_dir}/grastate.dat)" ] ||
+      started=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) && stopped=$(stat -c %Y ${node.data_dir}/grastate.dat) || exit
+      # After a reboot, only the journal of systemd knows it.
+      [ -n "$${started#n/a}" ] || started=$(journalctl -q -n 1 -o short-iso UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=start JOB_RESULT=done | cut -d ' ' -f 1)
+      [ -z "$started" ] || [ "$(date -d "$started" +%s)" -le "$stopped" ] ||
         fail "it has run without Galera since $started, and may have rows of its own. $remedy"
+
+  cluster:
+    diagnose: Its data is from this cluster
+    when: $before.agreed
+    at: ${node}
+    run: "[ ! -e ${node.data_dir}/grastate.dat ] || sed -n 's/^uuid: *//p' ${node.data_dir}/grastate.dat"
+    expect: (test("[1-9a-f]") | not) or . == $before.id
+    otherwise: '"Its data is from the cluster \(.), and a full copy would replace it. Save its data, move it away, and add the node again"'
 
   rows:                                     # the guards `local_tables` and `filters` see only a member that runs
     diagnose: A full copy would replace no rows of its own
@@ -35,5 +42,14 @@ steps:
     run: |
       own=$(own_rows) || exit
       [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
+
+  feed:
+    diagnose: It would go on replicating from a server outside the cluster
+    when: $before.members | any(.name == $inputs.node.name and .replicates)
+    at: ${node}
+    run: |
+      options=$(my_print_defaults --mysqld) || exit
+      ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || ! galera | grep -q '^SLAVES_RUNNING=[1-9]' ||
+        fail "with skip-slave-start, a restart ends its replication from another server. Run STOP SLAVE there first, and START SLAVE afterwards"
 
   strangers: { use: galera/check-addresses, with: { node: "${node}" } }

@@ -11,6 +11,7 @@ node:                         # defaults for every node; the inventory can overr
   data_dir: /var/lib/mysql
   config_dir: /etc/mysql      # belay looks for `wsrep_cluster_address` in the .cnf files below it
   arbitrator_weight: 1        # `pc.weight` of garbd, which belay cannot ask
+  may_differ: ""              # settings in which a node may differ from the members, with commas between them
 
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
@@ -59,6 +60,9 @@ before_run: |
       NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
   }
   check_joins() {
+    user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
+    [ "$readable" = "$(my_print_defaults --mysqld)" ] ||
+      fail "it could start as a second cluster: the user $user reads other settings than root. Let it read each file in" ${here.config_dir}
     hosts=$(peers) && provider=$(setting 'wsrep[_-]provider') && options=$(my_print_defaults --mysqld && systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service}) || exit
     [ -n "$hosts" ] || fail "it would start as a second cluster: its wsrep_cluster_address is empty"
     on=$(printf '%s\n' "$options" | grep -E '^--(loose[_-])?(skip[_-])?wsrep[_-]on(=|$)' | tail -n 1)
@@ -182,9 +186,10 @@ unsupported:
     means: A table has its own DATA DIRECTORY, and a full copy may leave it out. Move it into the data directory of MariaDB
     on: [join, stop, remove, wipe]
 
-guard_runbooks:
-  starts_alone: { on: start, use: galera/check-joins, overridable: false }
-  next_start: { on: start, use: galera/check-start }
+guard_runbooks:               # `recover` writes the addresses, and compares the histories of all nodes
+  starts_alone: { on: start, use: galera/check-joins, overridable: false, except: galera/recover }
+  next_start: { on: start, use: galera/check-start, except: galera/recover }
+  clients: { on: start, use: galera/check-clients }
 
 guards:                       # `stop` includes `restart`
   weights:                    # in a plan, the sum is out of date after the first change of members

@@ -63,7 +63,7 @@ steps:
     timeout: 5m
     out:                                    # an election compares these; the length of a transaction ID varies
       position: |
-        if .[0].key == "none" then [-1] else [(.[0].value | tonumber)] + ([.[1:][].value | [length, .]] | max // [0, ""]) end
+        if all(.value == "0") then [-1] else [(.[0].value | tonumber)] + ([.[1:][].value | [length, .]] | max // [0, ""]) end
 
   known:
     diagnose: belay has read the position of each member that it can reach

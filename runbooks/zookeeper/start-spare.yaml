@@ -32,11 +32,13 @@ steps:
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
       [ "$(setting reconfigEnabled)" = true ] || fail ${node.config_file} "needs reconfigEnabled=true"
-      ! grep -qE '^\s*(oraclePath|group[.]|weight[.])' ${node.config_file} || fail "belay does not support oraclePath, group or weight in" ${node.config_file}
+      check_files
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
+
+  settings: { use: zookeeper/check-settings, with: { node: "${node}" } }
 
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
   seeds:
@@ -49,7 +51,7 @@ steps:
 
   configure:                                # ZooKeeper itself changes both files as soon as it runs
     act: Write the member list to its configuration
-    needs: [allowed, reach, vacant, seeds]
+    needs: [allowed, reach, settings, seeds]
     at: ${node}
     run: |
       cat > ${node.members_file} && chown zookeeper: ${node.members_file} || exit

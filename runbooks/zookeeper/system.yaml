@@ -15,6 +15,7 @@ node:                         # defaults for every node; the inventory can overr
   members_file: /etc/zookeeper/conf/zoo.cfg.dynamic   # `dynamicConfigFile` of a new node
   client: /usr/share/zookeeper/bin/zkCli.sh
   login_file: ""              # a file on the node with USER:PASSWORD of ZooKeeper's superuser, if reconfiguration needs one
+  may_differ: ""              # settings in which a server may differ from the members, with commas between them
 
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
@@ -35,6 +36,14 @@ before_run: |
   saved_members() {           # NUMBER=HOST of each server that its next start knows
     dynamic=$(setting dynamicConfigFile) && ids=$(sed -n 's/^server[.]\([0-9]*=[^:]*\).*/\1/p' ${here.config_file} "$${dynamic:-/dev/null}") || exit
     echo $ids
+  }
+  check_files() {             # those of the next start
+    command=$(systemctl show -P ExecStart ${here.service}) && dynamic=$(setting dynamicConfigFile) || exit
+    for file in $(printf '%s\n' "$command" | grep -oE ' /[^ ]+[.]cfg'); do
+      [ "$file" -ef ${here.config_file} ] || fail "its unit starts ZooKeeper with $file, but config_file in the inventory is" ${here.config_file}
+    done
+    found=$(grep -lsE '^\s*(oraclePath|group[.]|weight[.])' ${here.config_file} "$${dynamic:-/dev/null}")
+    [ -z "$found" ] || fail "belay does not support oraclePath, group or weight in" $found
   }
   other_data_dirs() { [ ! -e ${here.config_file} ] || setting dataLogDir; }
   is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
@@ -118,7 +127,9 @@ observe:
         + (.value | {name: split(":")[0], observer: test(":observer")})] as $members
     | if $state | contains("not currently serving requests") then { down: "it belongs to no majority" }
       elif $mode == "read-only" then { down: "it belongs to no majority, and only serves reads" }
-      elif $mode == "standalone" then error("it runs in standalone mode, not in an ensemble")
+      elif $mode == "standalone" then "\($node.name) runs in standalone mode, not in an ensemble" as $alone | "\($node.server_id)" as $id
+        | if $node.state != "member" then error($alone) else
+          {cluster: "none (\($alone))", self: $id, leader: $id, healthy: true, own: {trouble: $alone}, members: [{id: $id, name: $node.address, learner: false}]} end
       elif $mode == null or $conf.serverId == null or $members == [] then null
       else {
         cluster: "zookeeper", self: $conf.serverId, healthy: true,

@@ -12,6 +12,18 @@ struct PlannedRun: PlannedAct {
 
   func prepare(in site: ActSite) throws -> PreparedCommand { try command.prepare(site.values, site.secrets) }
 
+  func starts(_ unit: String) -> Bool {
+    func starts(_ command: ShellCommand) -> Bool {
+      let words = command.words.map(\.text).drop { $0 != "service" && !$0.hasSuffix("systemctl") }
+      let hasVerb = words.contains {
+        $0 == "start" || $0.hasSuffix("restart") || $0 == "enable" && words.contains("--now")
+      }
+      return hasVerb && words.contains { isSameUnit($0, unit) } || command.inner.contains(where: starts)
+    }
+    return display.contains(unit.prefix { $0 != "." })
+      && ShellScript.read(display).commands.contains(where: starts)
+  }
+
   func prepareUndo(in site: ActSite) throws -> PreparedCommand {
     guard let undoCommand else { throw MissingValue(description: "\(site.task) has no undo command") }
     return try undoCommand.prepare(site.values, site.secrets)

@@ -54,6 +54,10 @@ package enum ServiceState: String, CaseIterable, Codable, Sendable {
   case started, stopped, restarted, reloaded
 }
 
+func isSameUnit(_ one: String, _ other: String) -> Bool {
+  one == other || one == "\(other).service" || other == "\(one).service"
+}
+
 func unitProblems(_ name: String, at place: SourceLocation) -> [Diagnostic] {
   let isValid = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "@:._-\\".contains($0)) }
   if name.contains("${") || isValid && !name.isEmpty && !name.hasPrefix("-") { return [] }
@@ -94,6 +98,10 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     guard let expected else { throw MissingValue(description: reasonToNeedBackup ?? "") }
     let known = "ActiveState=\(expected.active)\nUnitFileState=\(expected.enabled)"
     return PreparedCommand(display: undoDisplay, command: call("undo", site, known: known))
+  }
+
+  package func starts(_ unit: String) -> Bool {
+    isSameUnit(name, unit) && (state == .started || state == .restarted)
   }
 
   package var unitStoppedByUndo: String? {

@@ -134,8 +134,11 @@ struct SystemReader {
       let effects = keys.required("on", .oneOrMore(of: Shape<Effect.Kind>.choice))
       let use = keys.required("use", Shape<String>.runbookName.located())
       let isOverridable = keys.optional("overridable", .flag) ?? true
+      let exceptions = keys.optional("except", .oneOrMore(of: Shape<String>.runbookName)) ?? []
       guard let effects, let use else { return nil }
-      return GuardRunbook(name: entry.key.value, effects: effects, use: use, isOverridable: isOverridable)
+      return GuardRunbook(
+        name: entry.key.value, effects: effects, use: use, isOverridable: isOverridable,
+        exceptions: exceptions)
     }
   }
 

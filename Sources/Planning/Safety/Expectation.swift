@@ -57,12 +57,16 @@ package struct Expectation: Sendable {
       let isNew = effects.contains { $0.node == node && $0.kind.addsAMember }
       guard let own = now.report(of: node)?.view, own.isHealthy,
         before.member(of: node) != nil || isNew && own.cluster != before.cluster,
-        own.members?.allSatisfy({ $0.id == own.selfID || $0.isLearner }) == true
+        own.leader == own.selfID || !voting.hasLeader
       else { return false }
       let rest = agree(now.reports.filter { $0.node != node }, voting: voting)
-      return rest.works && rest.membership?.cluster == before.cluster
+      let isAlone = own.members?.allSatisfy { $0.id == own.selfID || $0.isLearner } == true
+      // With a wrong name or weight, it lists the others and still leads beside their leader.
+      let isASecondLeader =
+        voting.hasLeader && rest.membership?.leader?.health == .healthy
+        && effects.contains { $0.node == node && $0.kind != .transferLeadership }
+      return (isAlone || isASecondLeader) && rest.works && rest.membership?.cluster == before.cluster
         && rest.membership?.healthyVoters.contains { $0.node.flatMap(before.member) != nil } == true
-        && (own.leader == own.selfID || !voting.hasLeader)
     }
   }
 

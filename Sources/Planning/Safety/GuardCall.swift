@@ -24,7 +24,7 @@ extension Plan {
   package func calls(of guards: [GuardRunbook], before effect: PlannedEffect, now: Observation?)
     -> [GuardCall]
   {
-    guards.compactMap { declared in
+    guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
       // A start must be possible without a quorum, so it is judged by the cluster before the run.
       if declared.effects.contains(.start), leadsToAStart(effect) {
         return GuardCall(declared: declared, effect: effect, observation: before)
@@ -38,14 +38,34 @@ extension Plan {
   }
 
   /// The calls whose answer does not depend on an act of this plan, once for each guard and node.
-  package func earlyCalls(of guards: [GuardRunbook]) -> [(step: StepID, call: GuardCall)] {
+  /// `units`: the unit of the database on each node.
+  package func earlyCalls(of guards: [GuardRunbook], units: [NodeName: String]) -> [(
+    step: StepID, call: GuardCall
+  )] {
     var seen: Set<[String]> = []
-    return steps.flatMap { step -> [(step: StepID, call: GuardCall)] in
-      guard let effect = step.effect, effect.lateOther == nil, !getsOtherData(effect.node, before: step.id)
-      else { return [] }
-      return calls(of: guards, before: effect, now: before)
-        .filter { seen.insert([$0.declared.name, effect.node.rawValue]).inserted }.map { (step.id, $0) }
+    return steps.flatMap { step in
+      let declared = step.effect.flatMap {
+        $0.lateOther == nil && !getsOtherData($0.node, before: step.id) ? $0 : nil
+      }
+      let starts = step.tasks.map { undeclaredStart(by: $0, of: step, on: $0.place.name, units) }
+      return ([declared] + starts).compactMap(\.self).flatMap { calls(of: guards, before: $0, now: before) }
+        .filter { seen.insert([$0.declared.name, $0.effect.node.rawValue]).inserted }.map { (step.id, $0) }
     }
+  }
+
+  /// The start of a member that the act's `effect` does not name. An effect names only one node.
+  package func undeclaredStart(
+    by task: PlannedTask, of step: PlannedStep, on node: NodeName?, _ units: [NodeName: String]
+  ) -> PlannedEffect? {
+    guard step.isActiveAct, let node, let unit = units[node], let report = before?.report(of: node),
+      step.effect?.node != node || step.effect?.kind.startsAServer == false
+    else { return nil }
+    // The inventory may still call the last member a spare.
+    let isMember =
+      report.isSpare != true
+      || before?.membership.map { $0.member(of: node) != nil } ?? (step.isFinal == true)
+    guard isMember, task.act?.starts(unit) == true, !getsOtherData(node, before: step.id) else { return nil }
+    return PlannedEffect(kind: .start, node: node)
   }
 
   /// `problem`: why the guard's runbook has failed; nil if it has passed.
@@ -82,12 +102,16 @@ extension Plan {
     let last = steps.firstIndex { $0.id == end } ?? steps.count
     return steps.prefix(last + 1).contains { step in
       step.effect?.node == node && step.effect?.kind.addsAMember == true
-        || step.tasks.contains { if case .moveAside = $0.kind { $0.place.name == node } else { false } }
+        || step.setsDataAside(on: node)
     }
   }
 }
 
 extension PlannedStep {
+  func setsDataAside(on node: NodeName) -> Bool {
+    tasks.contains { if case .moveAside = $0.kind { $0.place.name == node } else { false } }
+  }
+
   /// The real effect of an undo. The undo of a `service:` act starts the unit only if it ran before.
   package func effectOfUndo(_ task: PlannedTask) -> PlannedEffect? {
     guard case .restore(let implied) = undo, let effect, implied?.kind != .stop else { return undo.effect }

@@ -510,3 +510,41 @@ case_member_starts_without_galera() {
   says 'cluster of its own'
   is_whole 2
 }
+
+case_history_after_a_reboot() {
+  start 0
+  on n2 "systemctl disable --now mariadb && cp $config /root/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config && sleep 1 && systemctl start mariadb"
+  # systemd forgets a unit that is stopped and disabled, as it does at a reboot.
+  on n2 "systemctl stop mariadb && cp /root/kept $config && systemctl daemon-reload"
+  belay 4 restart-node n2 --yes
+  says 'has run without Galera'
+  on n2 "sed -i -E 's/^(uuid: *)......../\112345678/' /var/lib/mysql/grastate.dat"
+  belay 4 restart-node n2 --yes
+  says 'from the cluster 12345678'
+  on n3 "printf '[mysqld]\nwsrep_provider_options=pc.ignore_sb=true\n' >> $config; systemctl stop mariadb"
+  on n1 'systemctl stop mariadb'
+  on n2 "sed -i '/^uuid/s/[1-9a-f]/0/2g' /var/lib/mysql/grastate.dat"
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says pc.ignore_sb
+}
+
+case_late_rollback_over_local_rows() {
+  start 0
+  belay 0 remove-node n3 --yes
+  on n3 'echo rows > /var/lib/mysql/lab/own.MYD'
+  belay 6 rollback last --yes
+  says own.MYD
+  prints $'n1\nn2' running
+}
+
+case_settings_that_the_server_reads_differently() {
+  start 1
+  on n4 "printf '[mysqld]\nlower_case_table_names=1\n' >> $config"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'than the members: lower_case_table_names.'
+  on n3 "chmod 640 $config"
+  belay 4 restart-node n3 --yes
+  says 'reads other settings than root'
+  belay 0 restart-node n2 --yes
+}

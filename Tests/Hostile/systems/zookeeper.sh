@@ -348,3 +348,40 @@ case_rollback_after_a_join_by_hand() {
   belay 0,6 rollback last --yes --settle spare.start=undone --settle spare.configure=undone --because 'it stays'
   is_whole 4
 }
+
+case_server_without_a_setting_of_the_members() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on "$node" "echo extendedTypesEnabled=true >> $config"; done
+  belay 4 add-node n4 --yes
+  says 'other settings than the members: extendedTypesEnabled.'
+  on n4 "echo extendedTypesEnabled=true >> $config"
+  belay 0 add-node n4 --yes
+  on n2 "sed -i /extendedTypes/d $config"
+  belay 4 restart-node n2 --yes
+  says extendedTypesEnabled
+}
+
+# strays NODE: the guard refuses the restart. After an override, the rollback stops the member.
+strays() {
+  belay 4 restart-node "$1" --yes
+  belay 6 restart-node "$1" --yes --override next_start --because 'a test' --set patience=40s
+  says 'cluster of its own'
+  prints '' mode "$1"
+  takes_writes
+}
+
+case_member_starts_standalone() {
+  start 0
+  on "$(follower)" "printf 'dataDir=/var/lib/zookeeper\nclientPort=2181\nadmin.enableServer=false\n' > /etc/zookeeper/other.cfg
+    sed -i s,conf/zoo.cfg,other.cfg, /lib/systemd/system/zookeeper.service; systemctl daemon-reload"
+  strays "$(follower)"
+}
+
+case_member_starts_with_a_weight() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "printf '\ngroup.1=1:2:3\nweight.${node#n}=3\n' >> \$(sed -n s/^dynamicConfigFile=//p $config)"
+  strays "$node"
+}

@@ -1,0 +1,37 @@
+runbook: zookeeper/check-settings
+summary: Check that a server has the settings that all other members have. With others it may drop nodes, or refuse requests when it leads.
+inputs:
+  node: { type: node, help: the server that starts }
+
+steps:
+  read:                                     # without places, tuning and monitoring. A value may be a password
+    diagnose: Read zoo.cfg and the Java properties of the servers
+    at: ["${node}", "healthy - ${node}"]
+    max_failures: 100%                      # a member that has failed since must not keep this one from starting
+    run: |
+      own=$(cat -- ${here.config_file}) && unit=$(systemctl cat ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
+      for file in environment java.env zookeeper-env.sh /etc/default/zookeeper $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
+        [ ! -e "$file" ] || unit=$(printf '%s\n' "$unit" && cat -- "$file") || exit
+      done
+      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute)[.][^ \"']+"; printf '%s\n' "$own"; } |
+        sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g' | grep -E '^[[:alnum:]_.]+=' |
+        grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
+        while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
+    parse: keys
+    out: { values: . }
+
+  compare:                                  # a restart is how a member gets new settings. It must only keep those that its data needs
+    diagnose: Compare them
+    out:
+      names: |
+        ($steps.read.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.read.nodes[] | select(.node != $inputs.node.name).values] as $others
+        | if $before.members | any(.name == $inputs.node.name) then ["extendedTypesEnabled", "emulate353TTLNodes", "jute.maxbuffer"] - ($own | keys)
+          else [$own, $others[] | keys[]] | unique end
+        | map(select(. as $name | $others != [] and ($others | all(.[$name] != $own[$name])))) - ($inputs.node.may_differ | [splits("[, ]")])
+
+  same:
+    diagnose: ${node} has the settings of the members
+    expect: $steps.compare.names == []
+    otherwise: |
+      if $steps.compare.names == null then "belay could not read the settings of \($inputs.node.name)" else
+      "\($inputs.node.name) has other settings than the members: \($steps.compare.names | join(", ")). Make them equal, or name them in the variable may_differ of the inventory" end
