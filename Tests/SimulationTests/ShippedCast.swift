@@ -65,7 +65,11 @@ struct ShippedCast {
   private static let metrics = ["ledger/add-node:caught_up", "ledger/remove-node:writes"]
 
   private static let parts: [String: [Part]] = [
-    "chainfire/add-node": ["learner-first", "voter", "learner-only"].map { Part(with: ["way": $0]) },
+    "chainfire/add-node": ["learner-first", "voter", "learner-only"].map {
+      Part(with: ["way": $0], granted: ["chainfire/add-node:cluster"])
+    },
+    "chainfire/replace-node": [Part(granted: ["chainfire/add-node:cluster"])],
+    "chainfire/install-certs": [Part(granted: ["chainfire/install-certs:scheme"])],
     "chainfire/install": [Part(with: ["archive": "$certs/programs.tar.gz"])],
     "chainfire/join": [Part(with: ["node": "config-4"])],
     "chainfire/remove-node": ["config-1", "config-3"].map { Part(with: ["node": $0]) },

@@ -74,6 +74,13 @@ steps:
     expect: >-
       ($inputs.node.node_id | tostring | test("^[1-9][0-9]*$"))
       and ($before.members | all(.id != ($inputs.node.node_id | tostring)))
+    otherwise: '"\($inputs.node.name) has the node_id \($inputs.node.node_id). Give it a number that no member has"'
+
+  cluster:
+    diagnose: The inventory has the ID of this cluster
+    when: $before.agreed
+    expect: $before.id == "\($inputs.node.cluster_id)"
+    otherwise: '"The members have the cluster ID \($before.id). Set cluster_id to it in the inventory"'
 
   certificates:
     diagnose: The node has its own TLS certificate, valid for at least one day
@@ -97,7 +104,7 @@ steps:
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, near, version, unique, trusted]
+    needs: [reach, near, version, cluster, trusted]
     at: ${node}
     file: { path: "${node.config}", template: chainfire.toml, mode: "0644" }
 

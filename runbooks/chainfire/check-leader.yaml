@@ -14,13 +14,3 @@ steps:
       need nc
       [ ${here.name} = ${peer.name} ] || nc -z -w 3 ${peer.address} ${peer.raft_port} ||
         { echo "it does not reach the Raft port of" ${peer.name}". Repair the network first" >&2; exit 1; }
-
-  caught_up:                                # members that started empty vote too, and could elect one of their own
-    diagnose: A majority has its log without it
-    expect: |
-      [$before.members[] | select(.leader).index][0] as $goal
-      | $goal != null and $cluster.agreed and ([$cluster.voters[] | select(.healthy and .name != $inputs.node.name)] | all(.index >= $goal)
-        or (map(select(.index >= $goal)) | length) * 2 > ($cluster.voters | length))
-    otherwise: '"Wait until the others have caught up: \([$cluster.voters[] | "\(.name) has raft_index \(.index // "unknown")"] | join(", "))"'
-    within: 30s
-    every: 500ms

@@ -13,12 +13,6 @@ steps:
     at: ${node}
     run: cd ${node.certs} && ls ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
 
-  data:
-    diagnose: As a member, it has its data
-    when: $inputs.node.state == "member"
-    at: ${node}
-    run: check_start
-
   mend:
     act: Make chainfire the owner of the files, and make the key private
     at: ${node}

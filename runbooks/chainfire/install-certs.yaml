@@ -7,20 +7,24 @@ inputs:
   certs: { type: string, pattern: '/[^\n]+', help: "the local directory with the output of `belay run chainfire/make-certs`" }
 
 steps:
+  scheme:
+    diagnose: The cluster uses TLS
+    expect: $inputs.node.scheme == "https"
+    otherwise: '"With TLS, \($inputs.node.name) could not talk to members without it. If all of them use TLS, set scheme: https in the inventory"'
+
   sound:
     use: common/check-certificate
     with: { certs: "${certs}", name: "chainfire-node-${node.node_id}", address: "${node.address}", seconds: "2592000" }
 
   handed:
     diagnose: Read the new certificate and its CA
-    when: $inputs.node.scheme == "https"
     at: controller
     run: cat -- ${certs}/chainfire-node-${node.node_id}.crt ${certs}/ca.crt
     out: { both: . }
 
   trusted:                                  # unhealthy members are skipped: run this runbook for each of them too
     diagnose: The healthy members trust this CA, and it signed their certificates
-    when: $inputs.node.scheme == "https" and $before.agreed
+    when: $before.agreed
     at: healthy - ${node}
     empty: ok
     run: |
@@ -33,10 +37,14 @@ steps:
     diagnose: The node is not serving clients
     at: ${node}
     run: |
+      are_loaded() {                        # the server keeps the files that it found at its start
+        since=$(date -d "$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.unit})" +%s) || return
+        for name in ca chainfire-node-${node.node_id}; do changed=$(stat -Lc %Z -- ${node.certs}/$name.crt) && [ "$changed" -le "$since" ] || return; done
+      }
       if systemctl is-active --quiet ${node.unit}; then
         url=${node.client_url}
         if ! grep -q '^\[network.tls\]' ${node.config}; then tls= url=http://${node.address}:${node.client_port}
-        elif ! openssl verify -CAfile ${node.certs}/ca.crt ${node.certs}/chainfire-node-${node.node_id}.crt; then url=; fi >&2
+        elif ! openssl verify -CAfile ${node.certs}/ca.crt ${node.certs}/chainfire-node-${node.node_id}.crt && are_loaded; then url=; fi >&2
         # A member with an invalid certificate cannot answer.
         [ -z "$url" ] || status "$url" | grep -qw 'leader: none' ||
           { echo "it runs and does not say \"leader: none\": use belay rotate-certs if it serves, else stop it first" >&2; exit 1; }
@@ -46,16 +54,10 @@ steps:
     parse: keys
     out: { settings: .settings, runs: .runs }
 
-  data:
-    diagnose: As a member, it has its data
-    when: $steps.idle.runs == "yes" and $inputs.node.state == "member"
-    at: ${node}
-    run: check_start
-
   # belay: allow stop-without-effect because the node has no leader and is not part of a quorum
   stop:
     act: Stop it
-    needs: [sound, trusted, data]
+    needs: [sound, trusted, idle]
     when: $steps.idle.runs == "yes"
     at: ${node}
     service: { name: "${node.unit}", state: stopped }

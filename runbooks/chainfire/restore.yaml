@@ -30,6 +30,8 @@ steps:
     out: { path: .backup, sum: .sum }
     expect: .backup != null and .sum != null
 
+  log: { use: common/check-log, with: { node: "${node}", effect: wipe } }   # with an old log, it would vote for a member that is behind
+
   lead:
     use: chainfire/step-down
     when: $before.leader == $inputs.node.name

@@ -43,7 +43,9 @@ steps:
         [ "$(openssl x509 -in ca.crt -noout -fingerprint -sha256)" = ${steps.authority.trusted} ] ||
           { echo "ca.crt is not the CA that the nodes trust: --set authority=new makes all members trust both first" >&2; exit 1; }
       else
-        openssl crl2pkcs7 -nocrl -certfile ca-bundle.crt | openssl pkcs7 -print_certs -noout | grep -c subject= | grep -qx 2 ||
+        openssl crl2pkcs7 -nocrl -certfile ca-bundle.crt | openssl pkcs7 -print_certs -noout | grep -c subject= | grep -qx 2 &&
+          for line in $(grep -n BEGIN ca-bundle.crt | cut -d : -f 1); do tail -n +"$line" ca-bundle.crt | openssl x509 -noout -fingerprint -sha256; done |
+          grep -qxF ${steps.authority.trusted} ||
           { echo "ca-bundle.crt must hold the old authority and the new one" >&2; exit 1; }
       fi
 

@@ -11,11 +11,10 @@ inputs:
 # anyway. First, belay looks for faults that a restart does not fix.
 steps:
   data:
-    diagnose: Each member has data, has logged no corruption, and has free disk space
+    diagnose: Each member has logged no corruption, and has free disk space
     needs: []
     at: ${nodes}
     run: |
-      check_start
       ! is_damaged all || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
       [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 

@@ -27,13 +27,6 @@ before_run: |
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
-  check_start() {
-    text=$(cat -- ${here.config}) || exit
-    next=$(printf '%s\n' "$text" | grep -oE '^[^#]*data_dir *= *./[[:alnum:]_./-]+' | grep -oE '/[[:alnum:]_./-]+$')
-    [ "$next" = ${here.data_dir} ] || [ "$next" -ef ${here.data_dir} ] ||
-      { echo "it would start from $${next:-a directory that its configuration does not name in full}, but data_dir in the inventory is" ${here.data_dir} >&2; exit 1; }
-    [ -n "$(ls -A -I lost+found -- ${here.data_dir})" ] || { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }
-  }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     journalctl --quiet --lines=1 >/dev/null || exit
     journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" --lines="$1" --no-pager -o cat |
@@ -108,6 +101,7 @@ dialects:
 guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
+  caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 
 guards:                     # in addition to belay's own quorum check
   odd:

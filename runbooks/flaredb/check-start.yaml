@@ -6,9 +6,9 @@ inputs:
 steps:
   data:
     diagnose: ${node} will find its data
-    when: $before.members | any(.name == $inputs.node.name and .regions != 0)
+    when: $before.members | $before.agreed == false or any(.name == $inputs.node.name and .regions != 0)
     at: ${node}
     run: |
       next=$(sed -nE "/^ *\[/q; s/^ *data_dir *= *[\"']([^\"']+).*/\\1/p" ${node.settings}) || exit
       [ "$next" -ef ${node.data_dir} ] && [ -n "$(ls -A -I lost+found -- "$next")" ] ||
-        { echo "it would start from '$next', and belay expects its data in" ${node.data_dir}". Mount its disk, or correct data_dir" >&2; exit 1; }
+        { echo "it would start from $${next:-a directory that its settings do not name}, and belay expects its data in" ${node.data_dir}". Mount its disk, or correct data_dir" >&2; exit 1; }

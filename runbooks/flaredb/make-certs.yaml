@@ -7,6 +7,17 @@ inputs:
   days: { type: int, default: 365, min: 1, max: 3650, help: how many days the certificates are valid }
 
 steps:
+  pairs:
+    diagnose: No file in the directory would be overwritten
+    at: controller
+    run: |
+      [ -e ${certs} ] || exit 0
+      cd -- ${certs} || exit
+      [ ! -e ca.crt ] || [ -e ca.key ] || { echo "there is a ca.crt without its ca.key. Add the key, or use an empty directory" >&2; exit 1; }
+      for key in ca.key placement-driver.key flaredb-node-*.key; do
+        [ ! -e "$key" ] || [ -e "$${key%.key}.crt" ] || { echo "$key has no certificate beside it. Add that, or move the key away" >&2; exit 1; }
+      done
+
   authority:
     act: Create the directory, and a CA if it has none
     at: controller

@@ -31,6 +31,29 @@ steps:
           *) echo "PD refuses to cancel the removal: $answer; if the store is empty, add it again with belay add-node" >&2; exit 1 ;;
         esac
 
+  listed:
+    verify: The stores agree on PD's list
+    expect: $cluster.agreed
+    otherwise: $cluster.problems | join("; ")
+    within: 1m
+    every: 200ms
+    out:
+      dropped: ($cluster.members | all(.name != $inputs.node.name)) and ($before.members | any(.name == $inputs.node.name and .regions != 0))
+      id: '[$before.members[] | select(.name == $inputs.node.name).id][0]'
+
+  counted:                                  # some versions of PD drop a store from the list before it is empty
+    verify: PD counts no region on the store
+    when: $steps.listed.dropped
+    at: any(members - ${node})
+    run: request --fail ${here.pd_endpoint}/pd/api/v1/stats/region
+    parse: json
+    expect: .store_peer_count | type == "object" and (.[$steps.listed.id] // 0) == 0
+    otherwise: '"\($inputs.node.name) still has \(.store_peer_count[$steps.listed.id] // "an unknown number of") regions"'
+    within: ${patience}
+    every: 1s
+    progress: .store_peer_count[$steps.listed.id] // 0
+    stalled: ${stalled}
+
   emptied:
     verify: PD has moved the regions and no longer lists the store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))

@@ -93,9 +93,16 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
+  connected: { on: stop, use: flaredb/check-paths }
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
+  same_replicas:
+    on: [stop, remove, wipe]
+    require: $cluster.members | all(.replicas == null or "\(.replicas)" == "\($target.replicas)")
+    because: PD keeps another number of replicas than `replicas` in the inventory says. Correct it there
+    evidence: '"PD keeps \([$cluster.members[].replicas] | max)"'
+    overridable: false
   enough_stores:              # only some versions of PD check this, and a store listed as Up may be unreachable
     on: remove
     require: |
@@ -122,7 +129,8 @@ guards:
     on: [remove, wipe]
     require: |
       [$cluster.members[] | select((.healthy or .joining or .regions == 0) | not).name] | length < $target.replicas or all(. != $target.name)
-    because: a region may have all its replicas on stores that are down. Start one of them first; an override gives up such regions
+    because: a region may have all its replicas on stores that are down. PD cannot move it until you start one of them
+    overridable: false
     evidence: '"\($target.replicas) replicas; down: \([$cluster.members[] | select(.healthy | not).name] | join(", "))"'
   settled:
     on: [stop, remove, wipe]
@@ -161,7 +169,6 @@ dialects:
       ask:
         cluster:              # the ID has 64 bits: read as text to keep every digit
           run: request --fail ${here.pd_endpoint}/pd/api/v1/cluster
-          parse: { lines: '"id": ?(?<id>\d+)' }
       view: |
         def bytes:
           if type == "number" then .
@@ -189,9 +196,9 @@ dialects:
           else . end
         | [$stores[] | select(.address == $process.address)][0] as $self
         | {
-            cluster: $cluster[0].id,
+            cluster: [$cluster // "" | scan("\"id\": ?([0-9]+)")[0]][0],
             self: ($self.id // "none at \($process.address)"),
             healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
-            own: {pending: $pending, listens: ($process.serves == "true")},
+            own: {pending: $pending, listens: ($process.serves == "true"), replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
             members: $stores
           }

@@ -41,9 +41,19 @@ steps:
       printf -- '%s\n' ${steps.new.certificate} | openssl verify -CAfile ${here.ca_file} ||
         { echo "install its CA first: belay rotate-certs --set authority=new" >&2; exit 1; }
 
+  pd_settings:
+    diagnose: PD would start with the settings that it runs with
+    at: pd
+    run: |
+      since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
+      for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
+        [ "$(stat -Lc %Y -- "$file")" -le "$(date -d "$since" +%s)" ] ||
+          { echo "$file has changed since PD started, so PD may not start again. Check the change, and restart PD first" >&2; exit 1; }
+      done
+
   stop_pd:
     act: Stop PD
-    needs: [something, still_good, accepted]
+    needs: [something, still_good, pd_settings]
     at: pd
     service: { name: placement-driver, state: stopped }
 

@@ -9,7 +9,9 @@ steps:
   dead:                     # for a healthy member, use remove-node
     diagnose: It does not serve
     expect: $before.members | any(.name == $inputs.node.name and (.healthy | not))
-    otherwise: '"\($inputs.node.name) may still serve. Use belay remove-node"'
+    otherwise: |
+      if $before.agreed and ($before.members | all(.name != $inputs.node.name)) then "The cluster does not list \($inputs.node.name)"
+      else "\($inputs.node.name) may still serve. Use belay remove-node" end
 
   known:
     diagnose: Read the member's identifier
@@ -50,7 +52,8 @@ steps:
   gone:
     verify: The others agree that it is gone, and have a quorum
     expect: >-
-      $cluster.agreed and $cluster.leader != null and ($cluster.voters | length) == ($before.voters | length) - 1
+      $cluster.agreed and $cluster.leader != null and ($cluster.voters | length) == ([$before.voters[].name] - [$inputs.node.name] | length)
+      and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) * 2 > ($cluster.voters | length)
     within: 1m
     every: 1s

@@ -12,8 +12,12 @@ inputs:
 
 steps:
   enough:                   # LG4; the server itself allows removing all voters but one
-    diagnose: Enough voters stay, and the cluster has no learner
-    expect: ($before.voters | length) - 1 >= $inputs.least and $before.learners == []
+    diagnose: Enough voters stay, and the cluster has no other learner
+    expect: ($before.learners | any(.name == $inputs.node.name)) or ($before.voters | length) - 1 >= $inputs.least and $before.learners == []
+    otherwise: |
+      if $before.agreed | not then $before.problems | join("; ")
+      elif $before.learners != [] then "\($before.learners[0].name) is still a learner. Wait until it votes, or remove it first"
+      else "Fewer than \($inputs.least) voters would stay. Add a node first, or lower that number with --set least=NUMBER" end
 
   measured:                 # belay needs this metric for the check after the removal
     diagnose: The leader reports its pending writes

@@ -19,6 +19,11 @@ steps:
     diagnose: All of them run under systemd, not in Docker or Kubernetes
     expect: '[$inputs.survivor, $inputs.others[]] | all(.pod + .container == "")'
 
+  directories:
+    diagnose: Their data is where the inventory says
+    at: ["${survivor}", "${others} - ${lost}"]
+    run: check_data_dir
+
   most:                     # read before anything is stopped; an index that cannot be read is unknown
     diagnose: No other node has more data than ${survivor}
     when: $inputs.backup == ""

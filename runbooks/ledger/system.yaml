@@ -43,6 +43,14 @@ before_run: |
     echo "the answer of ${here.name} cannot be read:" $members >&2
     exit 1
   }
+  fail() { echo "$*" >&2; exit 1; }
+  check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
+    files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show -P Environment ledger &&
+      for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&
+      systemctl show -P ExecStart ledger) || exit
+    data=$(printf '%s\n' "$all" | sed -nE 's#.*(--data[= ]|LEDGER__DATA=)[^/]?(/[[:alnum:]_./@+-]+).*#\2#p' | tail -n 1)
+    [ -z "$data" ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
+  }
 
 data_programs: [grpcurl, rpc, join, leave]
 observe:
@@ -93,6 +101,7 @@ observe:
 guard_runbooks:
   next_start: { on: start, use: ledger/check-start }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
+  caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 
 guards:
   election:                 # a transfer may stop the leader, so the others must be able to elect a new one

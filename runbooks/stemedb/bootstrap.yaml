@@ -45,14 +45,18 @@ steps:
     act: Start the second node, without data
     at: ${second}
     effect: { start: "${second}" }
-    run: systemctl start ${second.service}
-    rollback: { effect: { remove: "${second}" }, run: "systemctl stop ${second.service}" }
+    run: systemctl enable --quiet --now ${second.service}
+    rollback:
+      effect: { remove: "${second}" }
+      run: systemctl disable --quiet --now ${second.service} && { systemctl reset-failed ${second.service} 2>/dev/null || true; }
   third_on:
     act: Start the third node, without data
     at: ${third}
     effect: { start: "${third}" }
-    run: systemctl start ${third.service}
-    rollback: { effect: { remove: "${third}" }, run: "systemctl stop ${third.service}" }
+    run: systemctl enable --quiet --now ${third.service}
+    rollback:
+      effect: { remove: "${third}" }
+      run: systemctl disable --quiet --now ${third.service} && { systemctl reset-failed ${third.service} 2>/dev/null || true; }
 
   empty:
     verify: Both are healthy, and have no assertions
@@ -95,9 +99,11 @@ steps:
     final: true                             # from then on, the other two may have shards and writes of their own
     rollback:
       run: |
-        ! systemctl is-active --quiet ${first.service} ||
-          curl -fsS --max-time 5 ${first.shards_url} | jq -e --arg id ${first.node_id} '.shards | all(.replicas | index($id))' >/dev/null ||
-          { echo "it may not have every shard any more. Use belay remove-node for the other two" >&2; exit 1; }
+        ! systemctl is-active --quiet ${first.service} || {
+          curl -fsS --max-time 5 ${first.shards_url} | jq -e --arg id ${first.node_id} '.shards | all(.replicas | index($id))' >/dev/null &&
+          counts=$(for url in ${second.health_url} ${third.health_url} ${first.health_url}; do curl -fsS --max-time 5 "$url" || exit; done) &&
+          echo "$counts" | jq -se 'map(.assertion_count) | all(. != null) and last == max' >/dev/null; } ||
+          { echo "it may not have every shard and assertion any more. Use belay remove-node for the other two" >&2; exit 1; }
         systemctl stop ${first.service}
 
   formed:

@@ -101,13 +101,3 @@ steps:
     act: Write its cluster settings
     at: ${node}
     file: { path: "${node.config_file}", template: cluster.toml, mode: "0644" }
-
-  boot:                                     # undone after the join: the node leaves the cluster first, then stops
-    act: Enable StemeDB at boot
-    at: ${node}
-    run: systemctl enable --quiet ${node.service}
-    rollback:
-      effect: { stop: "${node}" }
-      run: |                                # a crashed unit stays `failed`
-        systemctl disable --quiet --now ${node.service} || exit
-        systemctl reset-failed ${node.service} 2>/dev/null || true

@@ -17,17 +17,18 @@ steps:
     rollback:                               # a server that runs would join again, and its data would stop the next attempt
       # belay: allow stop-without-effect because the undo of `join` has already removed the node
       run: |
-        systemctl stop ${node.service} || exit
+        systemctl disable --quiet --now ${node.service} || exit
+        systemctl reset-failed ${node.service} 2>/dev/null
         for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
           [ -n "$(ls -A -- "$directory")" ] || continue
           mv -- "$directory" "$directory.set-aside-"${run.id} && install -d -o ${node.user} -- "$directory" || exit
         done
 
   join:
-    act: Start StemeDB on the node, which then joins by gossip
+    act: Start and enable StemeDB on the node, which then joins by gossip
     at: ${node}
     effect: { add-voter: "${node}" }
-    run: systemctl start ${node.service}
+    run: systemctl enable --quiet --now ${node.service}
     timeout: 6m                             # the undo polls for about 5 minutes
     landed: $cluster.members | any(.name == $inputs.node.name)
     rollback:                               # gossip may not list it yet, so it must be absent for 5 s

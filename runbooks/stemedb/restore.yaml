@@ -72,6 +72,7 @@ steps:
     act: Start it again
     at: ${node}
     service: { name: "${node.service}", state: started }
+    final: true                             # clients write to it from then on, and a rollback would put the old data back
 
   serves:
     verify: The node is healthy

@@ -77,7 +77,9 @@ observe:
   ask:                      # run on every member, in parallel
     health: { run: "curl -fsS --max-time 4 ${here.health_url}", parse: json }
     members: { run: "curl -fsS --max-time 4 ${here.members_url}", parse: json, optional: true }
-    quorum: { run: "curl -fsS --max-time 4 ${here.quorum_url}", parse: json, optional: true }
+    quorum:                 # a node that is alone has no gateway
+      run: curl -fsS --max-time 4 ${here.quorum_url} || { ! curl -fs --max-time 1 ${here.members_url} >/dev/null && echo null; }
+      parse: json
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json, optional: true }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
@@ -101,7 +103,7 @@ observe:
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
             address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
             trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
-            quorum: ($alone or $quorum.quorum == true),
+            quorum: (if $alone then true else $quorum.quorum end), counts: ($members | map({key: .id, value: .assertion_count}) | from_entries),
             whole: ($alone or ($quorum.quorum == true and $quorum.status == "healthy" and ($members | all(.status == "UP")))),
             lags: [$metrics // [] | .[] | select(.name | test("replication_lag_seconds$"))
               | {of: [.labels[]], seconds: (if .value | isnan or isinfinite then null else .value end)}]
@@ -109,6 +111,7 @@ observe:
           members: [$members[] | . as $member | {
             id, name: .id, learner: false, status, assertion_count, last_seen,
             shards: (if $shards == null then null else [$shards[] | select(.replicas | index($member.id))] | length end),
+            has_twin: ([$shards[]?.replicas | select(index($member.id))] as $own | $own != [] and any($own[0][]; . as $id | . != $member.id and ($own | all(index($id))))),
             sole_copies: (
               # A member is listed as a replica while it still fetches the data.
               ($member.assertion_count // 0 | if $node.counts == "equal" then . * 0.9 - 10 else [., 1] | min end) as $least
@@ -129,7 +132,8 @@ observe:
   port: ${api_port}
 
 guard_runbooks:
-  copied: { on: [remove, wipe], use: stemedb/check-copies }
+  next_start: { on: start, use: stemedb/check-start }
+  copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:
   identified:

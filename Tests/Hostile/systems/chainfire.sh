@@ -108,3 +108,48 @@ case_own_runbook_without_the_right_effects() {
   says 'leaves it running'
   prints 3 member_count
 }
+
+case_kept_member_would_start_without_its_data() {
+  start 0
+  on n1 "standin fault own-cluster; install -d -o chainfire /srv/empty && sed -i 's|/var/lib/chainfire|/srv/empty|' /etc/centra-cloud/chainfire.toml"
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  recover_all
+  belay 4 plan "${words[@]:0:4}" --set behind=true
+  says 'would start from /srv/empty'
+}
+
+case_inventory_names_only_the_smaller_part() {
+  start 2
+  belay 0 replace-node n1 --with n4 --yes
+  belay 0 replace-node n2 --with n5 --yes
+  on n3 'standin fault own-cluster behind'
+  eventually 30 eval 'client n3 status | grep -x "leader: 3" && client n4 status | grep -x "leader: [45]"'
+  belay 4 status
+  belay 4 unbootstrap n4 --yes
+  client n5 put probe 1
+  local node
+  for node in n3 n4 n5; do on "$node" 'systemctl stop chainfire'; done
+  belay 4 unbootstrap n4 --yes
+  says 'may have become a member'
+}
+
+case_restore_beside_a_voter_that_is_behind() {
+  start 0
+  local node other
+  node=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$(follower)")
+  belay 0 backup "$node" --yes
+  on n1 "standin fault learner-stalls $other"
+  write_data
+  on "$node" 'systemctl stop chainfire'
+  belay 4 restore "$node" --yes
+  says 'have caught up'
+}
+
+case_certificate_is_gone_while_the_member_serves() {
+  STANDIN_PROFILE=tls start 0
+  on n1 'cat /srv/standin/ca/ca.crt' > ca.crt && on n1 'cat /srv/standin/ca/ca.key' > ca.key
+  belay 0 run chainfire/make-certs --set nodes=n2 --set "out=$PWD/new" --set "ca=$PWD/ca.crt" --set "ca_key=$PWD/ca.key" --yes
+  on n2 'rm /etc/centra-cloud/certs/chainfire-node-2.crt'
+  belay 4 install-certs n2 --set "certs=$PWD/new" --yes
+  says 'else stop it first'
+}

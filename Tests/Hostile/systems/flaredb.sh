@@ -74,3 +74,34 @@ case_one_replica() {
   belay 4 remove-node n3 --yes
   says last_copy
 }
+
+case_store_is_dropped_before_it_is_empty() {
+  lab 4 0
+  on n1 'standin fault without emptying; standin fault stuck'
+  belay 5,6 remove-node n4 --yes --set stalled=3s
+  prints active on n4 'systemctl is-active flaredb'
+}
+
+case_stores_do_not_reach_each_other() {
+  start 0
+  fault n2 drop-from n3
+  belay 4 restart-node n1 --yes
+  says 'Repair the network'
+}
+
+case_certificates_and_what_pd_says() {
+  STANDIN_PROFILE=actual-tls start 0
+  mkdir own && echo mine > own/ca.crt
+  belay 4 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/own" --yes
+  prints mine cat own/ca.crt
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  on n3 "mkdir /var/lib/empty && sed -i 's|/var/lib/flaredb|/var/lib/empty|' /etc/centra-cloud/flaredb.toml"
+  belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
+  says /var/lib/empty
+  on n1 'echo wrong >> /etc/centra-cloud/placement-driver.toml; cat /etc/centra-cloud/certs/ca.crt' > ca.crt
+  belay 4 run flaredb/trust --set "authorities=$PWD/ca.crt" --yes
+  says 'has changed since PD started'
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {replicas: 5, |' "$BELAY_INVENTORY"
+  belay 4 restart-node n2 --yes
+  says 'PD keeps 3'
+}

@@ -102,3 +102,32 @@ case_backup_with_other_settings() {
   says 'would start from /var/lib/ledger'
   belay 0 backup n1 --yes
 }
+
+case_voter_without_the_log() {
+  start 1
+  belay 0 replace-node n3 --with n4 --yes
+  on n1 'standin fault stuck n4'
+  belay 4 backup n1 --yes
+  says caught_up
+  belay 0 plan backup n4
+}
+
+case_split_brain_with_moved_data() {
+  start 0
+  on n1 "systemctl stop ledger && cp -a /var/lib/ledger /srv/ledger && sed -i 's|/var/lib/ledger|/srv/ledger|g' /etc/systemd/system/ledger.service &&
+    systemctl daemon-reload && systemctl start ledger"
+  eventually 30 prints 3 member_count
+  on n1 'standin fault two-leaders n1 n3'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would start from /srv/ledger'
+}
+
+case_broken_spare_is_left_out() {
+  start 1
+  on n3 'systemctl stop ledger; standin fault stuck n4'
+  eventually 30 takes_writes
+  belay 7 replace-node n3 --with n4 --yes --set patience=5s
+  belay 0 resume last --skip n4 --because broken
+  prints 2 member_count
+}

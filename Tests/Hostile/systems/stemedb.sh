@@ -101,3 +101,53 @@ case_no_member_lists_the_shards() {
   belay 4 run stemedb/own --yes
   says 'discard all assertions on n3'
 }
+
+case_member_would_start_alone() {
+  start 0
+  on n2 "sed -i 's/^enabled = true/enabled = false/' /etc/stemedb/cluster.toml"
+  belay 4 backup n2 --yes
+  says 'would serve alone'
+  prints 3 member_count
+  on n1 'standin fault answer node1 /cluster/health 500'
+  belay 4,10 status
+  says 'could not check'
+  belay 4,10 diagnose lab
+  never_says 'has no quorum'
+}
+
+case_listed_replicas_without_the_data() {
+  start 0
+  on n1 'standin fault sole-copy node3; standin fault copy-rate 0; sleep 2'
+  ask n1 "18181/cluster/sync -d '{\"target_nodes\": [\"node1\", \"node2\"], \"force\": true}'"
+  belay 4 backup n3 --yes
+  says 'that no other member has'
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {counts: shares, |' "$BELAY_INVENTORY"
+  belay 4 force-remove n3 --yes --confirm 'lose what only n3 holds'
+  prints 3 member_count
+}
+
+case_restore_keeps_new_writes() {
+  lab 1 1
+  belay 0 backup n1 --yes
+  belay 7 restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup' --rehearse-failure start:after
+  prints n1 running
+}
+
+case_broken_spare_is_left_out() {
+  start 1
+  on n1 'standin fault crash node4 0.1'
+  belay 7 replace-node n3 --with n4 --yes --set settle=8s
+  on n1 'standin heal'
+  belay 0,6 resume last --skip n4 --because broken
+  prints disabled on n4 'systemctl is-enabled stemedb-api || true'
+}
+
+case_late_rollback_of_a_bootstrap_without_the_last_writes() {
+  lab 1 3
+  belay 0 bootstrap n1 n2 n3 --yes
+  on n1 'standin fault lose-writes node1'
+  ask n2 "18180/v1/assert -d '{\"concept_path\": \"late\", \"predicate\": \"count\", \"value\": 1}'"
+  belay 6 rollback last --yes --confirm 'roll back across start'
+  says 'every shard and assertion'
+  [[ $(running) = *n[23]* ]]
+}

@@ -80,7 +80,7 @@ enum StemeDBEdgeTable {
       "lose what n1 has written since the backup",
     ],
     prepare: [.belay("backup", "n1"), .run("mv /var/backups/stemedb/*.tar /var/backups/kept.tar", on: "n1")],
-    rollback: .rehearsed("start"),
+    rollback: .rehearsed("unpack"),
     faults: [
       ProcedureFault(
         what: "the backup is cut off",

@@ -159,7 +159,7 @@ enum StemeDBTable {
       ]),
     Procedure(
       runbook: "stemedb/install", command: ["run", "stemedb/install", "--set", "node=n4"],
-      rollback: .rehearsed("boot"),
+      rollback: .rehearsed("configure"),
       faults: [
         ProcedureFault(
           what: "the download is not the members' program",

@@ -1,0 +1,15 @@
+runbook: stemedb/check-start
+summary: Check that a member would join its cluster again. belay runs it before each start, also in a rollback.
+inputs:
+  node: { type: node, help: the member that starts }
+
+steps:
+  joins:
+    diagnose: ${node} has its cluster settings and its data
+    when: $before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name)
+    at: ${node}
+    run: |
+      cluster=$(sed -n '/^ *\[ *cluster *\]/,/^ *\[/p' ${node.config_file}) || exit
+      printf '%s\n' "$cluster" | grep -qE '^ *enabled *= *true' ||
+        { echo "it would serve alone. Write enabled = true under [cluster] in" ${node.config_file} >&2; exit 1; }
+      [ -d ${node.data_dir}/db ] || { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
