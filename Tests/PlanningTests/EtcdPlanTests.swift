@@ -54,7 +54,9 @@ import Testing
       ])
     let join = try #require(plan.step(StepID("join"))?.tasks.first)
     #expect(join.place == .leader(now: NodeName("n1")))
-    #expect(join.undo?.asOfNow == "etcdctl --endpoints=http://10.0.0.1:2379 member remove ${node.member.id}")
+    #expect(
+      join.undo?.asOfNow.contains(
+        "(etcdctl --endpoints=http://10.0.0.1:2379 member remove ${node.member.id} ") == true)
   }
 
   @Test("guarantee 6: every rollback undoes the acts in reverse order")
@@ -99,7 +101,8 @@ import Testing
     #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
-        "join.reach", "join.vacant", "join.quota", "join.paths.data_dir", "join.seeds", "join.configure",
+        "join.reach", "join.vacant", "join.settings.quota", "join.settings.compaction",
+        "join.settings.history", "join.paths.data_dir", "join.seeds", "join.configure",
         "join.join",
         "join.start",
         "join.caught_up",
@@ -115,10 +118,12 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.reach", "trial.empty", "trial.quota", "trial.start", "dead.paths.data_dir", "dead.heir",
+        "trial.reach", "trial.empty", "trial.settings.quota", "trial.settings.compaction",
+        "trial.settings.history", "trial.start", "dead.paths.data_dir", "dead.heir",
         "dead.remove",
         "dead.quiet",
-        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.quota", "join.paths.data_dir",
+        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.settings.quota",
+        "join.settings.compaction", "join.settings.history", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",
       ])

@@ -29,7 +29,8 @@ import Testing
     #expect(
       even.unknown
         == [
-          "reach", "vacant", "quota", "paths.data_dir", "seeds", "configure", "caught_up", "promote",
+          "reach", "vacant", "settings.quota", "settings.compaction", "settings.history", "paths.data_dir",
+          "seeds", "configure", "caught_up", "promote",
           "healthy",
         ].map { StepID($0) })
     #expect(even.text.hasPrefix("about 9 s, judging by 3 earlier runs; never measured: reach, "))

@@ -11,24 +11,16 @@ steps:
     each: { next: "${to}" }
     run: same_users ${node.address}:${node.port} ${next.address}:${next.port}
 
-  settings:                                 # without passwords, places, tuning, what a guard compares, and what only one version has
-    diagnose: It has the same settings and modules
+  settings: { use: common/check-redis-settings, needs: [], with: { node: "${node}", to: "${to}" } }
+
+  keys:
+    diagnose: It has dropped no keys as a replica
     needs: []
-    at: ${node}
-    each: { next: "${to}" }
+    at: ${to}
     run: |
-      settings_of() {
-        pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-        printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name ~ /^(save|unixsocket|tls-port|cluster-announce-hostname)$/ { $0 = $0 != "" && $0 != "0" }
-          name ~ /hostname$/ || name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
-        echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
-      }
-      own=$(settings_of ${node.address}:${node.port}) && theirs=$(settings_of ${next.address}:${next.port}) || exit
-      printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d
-    expect: split("\n") - ($inputs.node.may_differ | [splits("[, ]")]) == []
-    otherwise: |
-      "As the master, \($each.name) would have other settings: \(split("\n") - ($inputs.node.may_differ | [splits("[, ]")]) | join(" ")). "
-      + "Make them equal, or name them in the variable may_differ of the inventory"
+      ignores=$(redis config get replica-ignore-maxmemory) && info=$(redis info stats) || exit
+      [ "$(echo "$ignores" | sed 1d)" != no ] || [ "$(field evicted_keys "$info")" = 0 ] ||
+        fail "with replica-ignore-maxmemory no, it has dropped keys that the master may still have. Remove this node, and add it again"
 
   renamed:                                  # CONFIG GET does not show this setting. The new names are secrets
     diagnose: Read which commands are renamed

@@ -18,11 +18,7 @@ steps:
     at: ${node}
     run: check_spare
 
-  quota:
-    diagnose: It has room for as much data as the members
-    at: ${node}
-    each: { peer: healthy }
-    run: check_quota ${peer.client_url}
+  settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
   paths: { use: etcd/check-data-dir, needs: [] }
 
@@ -35,7 +31,7 @@ steps:
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, quota, paths, seeds]
+    needs: [reach, settings, paths, seeds]
     at: ${node}
     file:                                   # other settings, such as those for TLS, stay as they are
       path: ${node.env_file}
@@ -62,7 +58,12 @@ steps:
     every: 2s
     rollback:
       effect: { remove: "${node}" }
-      run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
+      run: |
+        for try in 1 2 3 4 5; do
+          said=$(etcdctl --endpoints=${leader.client_url} member remove ${node.member.id} 2>&1) && exit
+          case $said in *'unhealthy cluster'*) sleep 2 ;; *) break ;; esac
+        done
+        fail "$(echo "$said" | tail -n 1)"
 
   start:
     act: Start and enable etcd on it

@@ -10,6 +10,10 @@ steps:
     run: |
       check_start
       all=$(settings) || exit
+      has() { printf '%s\n' "$all" | grep -qiE "^[^#]*$1"; }
+      if has "data.dir[=:] *[\"']?[[:alnum:].]" || { has 'config.file[= ].?/' && ! has 'data-dir.?:'; }; then
+        fail "belay cannot tell which data it would start from. Give data-dir as a full path; with a config-file, etcd reads only that file"
+      fi
       data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1)
       [ -n "$data" ] || data=${node.data_dir}
       ls "$${log:-$data/member/wal}"/*.wal >/dev/null 2>&1 ||
@@ -18,3 +22,15 @@ steps:
     parse: keys
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
+    out: { quota: .quota | tonumber }
+
+  behind:
+    diagnose: Its quota is also enough for the data that it has missed
+    when: $before.agreed and ($before.members | all(.name != $inputs.node.name or (.healthy | not)) and all(.alarms // "" | contains("NOSPACE") | not))
+    at: healthy
+    empty: ok
+    run: etcdctl --endpoints=${here.client_url} endpoint status -w json
+    parse: json
+    expect: $steps.check.quota < 0 or $steps.check.quota > (.[0].Status.dbSize | tonumber)
+    otherwise: |
+      "It has \(.[0].Status.dbSize) bytes of data, and \($inputs.node.name) would start with a quota of \($steps.check.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"

@@ -70,8 +70,6 @@ steps:
       if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
       else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. To give it up, move it away there" end
 
-  check_start: { use: etcd/check-start, with: { node: "${keep}" } }   # without a quorum, no guard runs
-
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }
 
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.

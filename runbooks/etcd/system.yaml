@@ -29,7 +29,7 @@ before_run: |
     curl "$@"
   }
   fail() { echo "$*" >&2; exit 1; }
-  contents() { for file; do [ ! -e "$file" ] || cat -- "$file" || return; done; }
+  contents() { for file; do [ ! -e "$file" ] || awk '!/^[ \t]*;/' "$file" || return; done; }   # systemd has two kinds of comments
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
     first=$(printf '%s\n' "$unit"
@@ -62,14 +62,6 @@ before_run: |
       text=$(cat -- "$file") || exit
       case $text in *--initial-cluster=* | *--listen-peer-urls=*) fail "the kubelet can also start etcd from $file. Move that out of $1" ;; esac
     done
-  }
-  check_quota() {             # URL of a member. One member that exceeds its quota blocks the writes on all of them
-    all=$(settings) && theirs=$(metrics "$1") || exit
-    own=$(quota_of "$all")
-    wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
-    [ -n "$wanted" ] || fail "$1 does not tell its quota"
-    [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
-      fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
   }
   check_start() {
     forced=$(forces_new "$@") || exit

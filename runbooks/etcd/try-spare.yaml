@@ -15,11 +15,7 @@ steps:
     at: ${node}
     run: check_spare
 
-  quota:
-    diagnose: It has room for as much data as the members
-    at: ${node}
-    each: { peer: healthy }
-    run: check_quota ${peer.client_url}
+  settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
   start:                                    # in an environment file, the last line for a variable wins
     act: Start etcd on ${node} for a trial, and stop it again

@@ -12,6 +12,13 @@ steps:
 
   restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
 
+  hook:
+    diagnose: The next leader has its pre_promote script
+    at: ${to}
+    run: |
+      script=$(setting ' +pre_promote') || exit
+      case $script in /*) [ -x "$script" ] || fail "it cannot run its pre_promote script $script, so Patroni would not promote it" ;; esac
+
   consumers:                                # PostgreSQL stops only when they have confirmed all changes, and no member takes writes until then
     diagnose: The clients of its logical slots confirm what they get
     at: ${node}
@@ -37,7 +44,7 @@ steps:
     run: |
       sql -c "select name || '=' || left(md5(case when source !~ 'user|database' then setting else   -- a setting of this role hides that of the server
           coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), boot_val, '') end), 8)
-        from pg_settings own where not pending_restart
+        from pg_settings own where (pg_is_in_recovery() or not pending_restart)   -- only the old leader restarts
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)

@@ -17,7 +17,8 @@ steps:
       union all select 'there is no library ' || library
         from (select setting from pg_file_settings where name = 'shared_preload_libraries' order by seqno desc limit 1) next,
           regexp_split_to_table(next.setting, '[", ]+') library, pg_config place
-        where place.name = 'PKGLIBDIR' and library ~ '^[^/.]+$' and current_setting('dynamic_library_path') = '$libdir'
-          and (pg_stat_file(place.setting || '/' || library || '.so', true)).size is null
+        where place.name = 'PKGLIBDIR' and library <> '' and not exists (
+          select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
+          where not (pg_stat_file(replace(case when library ~ '/' then '' else directory || '/' end || library, '$libdir', place.setting) || ending, true)).isdir)
     expect: . == ""
     otherwise: '"PostgreSQL would not start again: \(split("\n") | join("; ")). Correct that first"'

@@ -15,6 +15,18 @@ steps:
     otherwise: |
       "With \($inputs.node.config_file) and the variables of its unit, it does not find the members, so it would start as a second primary. Check scope, namespace and the store there"
 
+  name:                                     # under the name of the leader, it would take the leader's lock for its own
+    diagnose: It would start with its own name and data
+    at: ${node}
+    run: |
+      like_the_unit
+      name=$${PATRONI_NAME:-$(setting name)}
+      [ "$${name:=$(hostname)}" = ${node.member_name} ] ||
+        fail "it would start as $name, not as" ${node.member_name}", and could become a second primary. Correct its name, also PATRONI_NAME in its unit"
+      data=$(setting ' +data_dir') && data=$${PATRONI_POSTGRESQL_DATA_DIR:-$data}
+      [ -z "$data" ] || [ "$(realpath -m -- "$data")" = "$(realpath -m -- ${node.data_dir})" ] ||
+        fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
+
   postgres:
     use: patroni/check-postgres
     when: $inputs.effect | IN("stop", "restart")

@@ -11,6 +11,12 @@ steps:
     expect: $before.members | any(.leader and .running and .name != $inputs.node.name)
     otherwise: '"\($inputs.node.name) is the leader, or the cluster has none"'
 
+  login:
+    for: { source: leader }
+    empty: ok
+    steps:
+      one: { use: patroni/check-login, with: { from: "${node}", to: "${source}" } }
+
   copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline
     act: Discard its data, and copy the leader's
     at: ${node}

@@ -52,13 +52,14 @@ before_run: |
     fail "the next leader does not receive the newest writes from this leader, and they would be lost. Repair it, or choose another one with --to"
   }
   await_replica() {           # URL of its /patroni, on the leader
+    has() { [ "0$(printf '%s\n' "$state" | sed -n "s/.*\"$1_location\": *\\([0-9]*\\).*/\\1/p")" -ge "$goal" ]; }
     goal=$(sql -c checkpoint -c "select pg_current_wal_flush_lsn() - '0/0'") || exit    # the checkpoint also gives it something to receive
     for _ in $(seq 100); do
       state=$(rest --max-time 4 "$1") || exit
-      has=$(printf '%s\n' "$state" | sed -n 's/.*"received_location": *\([0-9][0-9]*\).*/\1/p')
-      [ "$${has:-0}" -lt "$goal" ] || return 0
+      has received && has replayed && return
       sleep 0.2
     done
+    ! has received || fail "the next leader does not apply the newest writes, and no member would take writes until it does. End its long queries, or choose another one with --to"
     fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file

@@ -2,14 +2,20 @@ runbook: rabbitmq/check-start
 summary: Check that a node would join its cluster again, and block no publisher. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, help: what happens to it }
 
 steps:
   data:
     diagnose: ${node} has its data
     at: ${node}
-    run: is_member
+    run: |
+      settings >/dev/null || exit
+      name=$(echo "$variables" | sed -nE 's/^(export +)?(RABBITMQ_)?NODENAME=[^[:alnum:]]?([[:alnum:]_.@-]+).*/\3/p' | head -n 1)
+      case ${node.rabbit_name} in "$name"*) ;; *) echo "it would start as $name, not as" ${node.rabbit_name}". Correct NODENAME" >&2; exit 1 ;; esac
+      data=$(place MNESIA_DIR "$(place MNESIA_BASE '')")
+      if [ -z "$data" ]; then is_member; elif [ -n "$(find -H "$data" -maxdepth 2 -name schema.DAT -o -name coordination 2>/dev/null)" ]; then echo yes; fi
     expect: . == "yes"
-    otherwise: '"\($inputs.node.name) has no data, so it could start a cluster of its own. Mount its disk, or replace it"'
+    otherwise: '"\($inputs.node.name) has no data where it would look, so it could start a cluster of its own. Mount its disk, correct MNESIA_BASE, or replace it"'
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 
@@ -22,6 +28,18 @@ steps:
         $1 == "vm_memory_high_watermark.relative" { relative = sprintf("%.0f", $2 * total * 1024) }
         $1 == "vm_memory_high_watermark.absolute" { unit = tolower($2); sub(/^[0-9]+/, "", unit)
           absolute = sprintf("%.0f", $2 * 1000 ^ index("kmgt", substr(unit " ", 1, 1))) }
-        END { print absolute != "" ? absolute : relative }'
+        END { print relative == "" || absolute != "" && absolute + 0 < relative + 0 ? absolute : relative }'
     expect: . == "" or tonumber >= 100000000
     otherwise: '"Its vm_memory_high_watermark would be \(.) bytes, and its alarm would block the publishers on all members. Raise it in rabbitmq.conf"'
+
+  plugins:                                  # a node that is stopped already loses none
+    diagnose: It would start with the plugins that it runs now
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      systemctl is-active --quiet ${node.service} || { echo '{"lost": []}'; exit; }
+      ask '#{lost => rabbit_plugins:active() -- rabbit_plugins:dependencies(false,
+        rabbit_plugins:read_enabled(rabbit_plugins:enabled_plugins_file()), rabbit_plugins:list(rabbit_plugins:plugins_dir()))}'
+    parse: json
+    expect: .lost | map(select(startswith("rabbitmq_"))) - ["rabbitmq_prelaunch"] == []
+    otherwise: '"It runs \(.lost | join(", ")), but its file enabled_plugins does not have that. Use rabbitmq-plugins enable or disable there first"'

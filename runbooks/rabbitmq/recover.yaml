@@ -91,10 +91,6 @@ steps:
     expect: $steps.survey.found.ram == false
     otherwise: '"\($inputs.keep.name) is a RAM node: if it stops, all users, policies and queues are gone. Keep it running, and save them with rabbitmqctl export_definitions"'
 
-  # Without a majority, no guard runs.
-  check_start: { use: rabbitmq/check-start, with: { node: "${keep}" } }
-  check_definitions: { use: rabbitmq/check-definitions, with: { node: "${keep}" } }
-
   version:
     diagnose: This RabbitMQ can shrink its quorum queues by force
     expect: $steps.survey.found | .can_shrink or .shared == []

@@ -229,6 +229,7 @@ unsupported:
 guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
   definitions: { on: start, use: rabbitmq/check-definitions }
+  auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
 
 guards:
   data_dir:

@@ -101,10 +101,21 @@ steps:
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and (.node | IN($steps.newest.masters | split(",")[])))] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
 
+  users:                                    # Redis does not replicate them
+    diagnose: Read the ACL users of each remaining node
+    at: ${left}
+    max_failures: 100%
+    run: redis acl users
+    out: { names: split("\n") }
+
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
     expect: $steps.newest.slots_without_copy <= $inputs.empty_slots
     otherwise: '"\($steps.newest.slots_without_copy) slots have no copy on the remaining nodes. To give up their keys, add --set empty_slots=\($steps.newest.slots_without_copy)"'
+    out:
+      todo: |
+        ([$steps.users.nodes[]?.names[]] | unique) as $all
+        | [$steps.users.nodes[]? | select($all - .names != []) | "\(.node) lacks the users \($all - .names | join(", ")). Create them there with ACL SETUSER"] | join(". ")
 
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop:                                     # together, the lost masters would be a second cluster

@@ -95,6 +95,8 @@ steps:
       level($inputs.to.member.shard) >= level($inputs.from.member.shard)
     otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
 
+  settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
+
   move:
     act: Move ${slots} slots
     at: ${to}

@@ -55,7 +55,7 @@ before_run: |                 # the password stays on the node
     printf '%s\n' "$users" | while read -r _ user rules; do
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
-      [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
+      [ "$user$line" != default ] || line=" " known="#$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
@@ -63,12 +63,13 @@ before_run: |                 # the password stays on the node
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
         '&*,'*' allchannels '*) ;;
         '&*,'*' resetchannels '*) line= ;;
-        '&*,'*) ;;            # the default before Redis 7
+        '&*,'*) case $(setting ${here.config_file} acl-pubsub-default),$(field redis_version "$1") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
         on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
+    [ -z "$(redis config get cluster-announce-hostname | sed 1d)" ] || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy

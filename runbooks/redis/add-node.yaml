@@ -31,6 +31,8 @@ steps:
 
   sentinel_address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.sentinel_file}" } }
 
+  databases: { use: redis/check-databases, with: { node: "${node}" } }
+
   reach:
     diagnose: It reaches every healthy member
     at: ${node}

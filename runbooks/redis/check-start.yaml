@@ -14,3 +14,5 @@ steps:
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
+
+  databases: { use: redis/check-databases, with: { node: "${node}" } }

@@ -63,7 +63,7 @@ before_run: |                 # passwords stay on the node
     printf '%s\n' "$users" | while read -r _ user rules; do
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
-      [ "$user" != default ] || line="$line " known="$known #$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
+      [ "$user$line" != default ] || line=" " known="#$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
@@ -71,7 +71,7 @@ before_run: |                 # passwords stay on the node
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
         '&*,'*' allchannels '*) ;;
         '&*,'*' resetchannels '*) line= ;;
-        '&*,'*) ;;            # the default before Redis 7
+        '&*,'*) case $(setting ${here.config_file} acl-pubsub-default),$(field redis_version "$1") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
         on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
@@ -175,6 +175,9 @@ before_run: |                 # passwords stay on the node
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
     self=${here.address}:${here.port}
     sentinel_login
+    case $(ask "$sentinel_user" "$sentinel_secret" "$watcher" info sentinel 2>&1) in *sentinel_tilt:1*)
+      fail "the sentinel at $watcher is in TILT mode, and starts no failover for up to 30 s. Try again then" ;;
+    esac
     # A refusal after the failover would leave the clients waiting. Redis checks the right before it sees that the words are wrong.
     for words in 'replicaof no port' 'client kill type none' 'client unpause'; do
       said=$(redis $words 2>&1) || case $said in *NOPERM* | *'unknown command'* | *'nknown subcommand'* | *'no answer') fail "$said" ;; *ERR*) ;; *) fail "$said" ;; esac
@@ -215,8 +218,16 @@ before_run: |                 # passwords stay on the node
         [ -n "$flags" ] || [ "$(at "$1" role | head -n 1)" != master ] || { new=$1; break; }
         # One that only hangs may promote it later, and the writes until then would be lost. So another one finishes the failover.
         [ -z "$flags" ] && [ -n "$peers" ] || {
+          why="Sentinel gave up the failover; its log says why"
+          if [ -z "$flags" ]; then
+            # A replica that is promoted disconnects, and then this server must take no more writes.
+            info=$(redis info replication) && least=$(redis config get min-replicas-to-write) &&
+              redis config set min-replicas-to-write "$(field connected_slaves "$info")" >/dev/null || exit
+            why="No sentinel answers, and one could still promote $1. So this master now takes writes only with all its replicas."
+            why="$why Restart the sentinels, then run here: CONFIG SET $(echo $least)"
+          fi
           redis client unpause >/dev/null
-          fail "Sentinel gave up the failover; its log says why. If a sentinel hangs, restart it now: it could still promote $1"
+          fail "$why"
         }
         watcher=$(echo "$peers" | head -n 1) peers=$(echo "$peers" | sed 1d)
         [ "$(current_master)" != "$self" ] || sentinel failover ${here.master} >/dev/null ;;

@@ -454,3 +454,27 @@ case_recover_with_too_small_a_quota() {
   belay 4 "${words[@]}" --yes
   says ETCD_QUOTA_BACKEND_BYTES
 }
+
+case_settings_that_apply_to_all_members() {
+  start 1
+  on n4 'echo ETCD_AUTO_COMPACTION_RETENTION=2s >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'n4 keeps 2s'
+  on n3 'systemctl stop etcd; echo ETCD_QUOTA_BACKEND_BYTES=4000000 >> /etc/default/etcd'
+  eventually 30 takes_writes
+  local key
+  for key in 1 2 3 4 5 6; do printf %0900000d 0 | etcd n1 put "large$key"; done
+  belay 4 restart-node n3 --yes
+  says 'quota of 4000000'
+  takes_writes
+}
+
+case_settings_that_etcd_ignores() {
+  start 0
+  on n2 "printf '%s\n' ETCD_QUOTA_BACKEND_BYTES=1000 ';ETCD_QUOTA_BACKEND_BYTES=8000000000' >> /etc/default/etcd"
+  belay 4 restart-node n2 --yes
+  says 'quota of 1000.'
+  on n3 'echo "name: n3" > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'cannot tell which data'
+}

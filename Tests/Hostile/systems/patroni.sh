@@ -581,3 +581,40 @@ case_spare_with_an_old_tablespace() {
   belay 4 add-node n4 --yes
   says 'data in the tablespace'
 }
+
+case_next_leader_does_not_apply_the_writes() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  sql "$old" 'create table held ()'
+  sql "$next" 'alter system set max_standby_streaming_delay = -1' && sql "$next" 'select pg_reload_conf()'
+  eventually 20 sql "$next" 'table held'
+  on "$next" "systemd-run --uid postgres psql -c 'select pg_sleep(200), count(*) from held'"
+  eventually 20 prints 1 sql "$next" "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+  sql "$old" 'alter table held add more int'
+  belay 5 move-leader --to "$next" --yes
+  says 'does not apply'
+  prints "$old" leader
+}
+
+case_settings_that_wait_for_a_start() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  on "$next" "echo PATRONI_NAME=$old > /etc/patroni_env.conf"
+  belay 4 restart-node "$next" --yes
+  says 'second primary'
+  on "$next" 'rm /etc/patroni_env.conf'
+  sql "$next" "alter system set shared_preload_libraries = '\\\$libdir/missing'"
+  belay 4 restart-node "$next" --yes
+  says 'libdir/missing'
+  local node
+  for node in "$old" "$next"; do sql "$node" 'alter system set shared_preload_libraries = pg_stat_statements' && sql "$node" 'select pg_reload_conf()'; done
+  on "$old" "patronictl -c $config restart --force orders $old"
+  eventually 60 "$program" status
+  belay 4 move-leader --to "$next" --yes
+  says 'other settings: shared_preload_libraries'
+  sql "$old" "alter role replicator valid until '2020-01-01'"
+  belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
+  says 'could not follow'
+}

@@ -280,7 +280,7 @@ case_closed_to_clients() {
   start 1
   on n4 'echo disk_free_limit.absolute = 500GB >> /etc/rabbitmq/rabbitmq.conf'
   belay 4 add-node n4 --yes
-  says 'less free space'
+  says 'less free disk space'
   for node in n1 n2 n3; do on $node 'echo listeners.tcp.1 = 127.0.0.1:5672 >> /etc/rabbitmq/rabbitmq.conf'; done
   belay 6,7 rolling-restart --yes --set patience=1m
   says 'only on localhost'
@@ -336,4 +336,24 @@ case_recover_restarts_the_last_node() {
   belay 4 "${words[@]}"
   says 'is a RAM node'
   write_invoices n2
+}
+
+case_what_a_restart_would_drop() {
+  start 0
+  on n1 'rabbitmq-plugins -q enable rabbitmq_consistent_hash_exchange'
+  belay 0 plan restart-node n1
+  on n1 'echo "[]." > /etc/rabbitmq/enabled_plugins'
+  belay 4 restart-node n1 --yes
+  says 'It runs rabbitmq_consistent_hash_exchange,'
+  on n2 "sed -i '1i disk_free_limit.relative = 1000.0' /etc/rabbitmq/rabbitmq.conf"
+  belay 4 restart-node n2 --yes
+  says disk_free_limit.relative
+  on n2 'echo MNESIA_BASE=/var/lib/rabbitmq/new >> /etc/rabbitmq/rabbitmq-env.conf'
+  belay 4 restart-node n2 --yes
+  says 'has no data'
+  client n3 "c.queue_declare('mirrored-jobs', durable=True, auto_delete=True); publish('mirrored-jobs', 5)
+c.basic_consume('mirrored-jobs', lambda *_: None); print('consumes'); c.connection.sleep(19)" > consumer &
+  eventually 15 grep -q consumes consumer
+  belay 4 restart-node n3 --yes
+  says 'deletes queue mirrored-jobs'
 }

@@ -346,3 +346,14 @@ case_new_node_while_no_member_is_healthy() {
   belay 4 add-node n7 --yes
   says 'no member is healthy'
 }
+
+case_reshard_to_a_master_without_a_name() {
+  start 0
+  redis n1 config set cluster-announce-hostname n1 appendfsync always
+  belay 4 reshard n4 n5 --set slots=1 --yes
+  says 'other settings: appendfsync cluster-announce-hostname'
+  belay 0 reshard n2 n3 --set slots=1 --yes
+  redis n6 config set cluster-announce-hostname n6
+  belay 4 restart-node n6 --yes
+  says cluster-announce-hostname
+}

@@ -580,3 +580,34 @@ case_sentinel_may_not_rewrite_the_configuration() {
   belay 0 move-leader --to n2 --yes
   prints n2 leader
 }
+
+case_all_sentinels_hang_during_the_failover() {
+  start 0
+  local node pid="\$(systemctl show -P MainPID redis-sentinel)"
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 600000; done
+  {
+    on n1 "pid=$pid; timeout 100 redis-cli -p 26379 subscribe +try-failover | { grep -qx message && kill -STOP \$pid && echo stopped; }" |
+      { read -r _ && on n2 "kill -STOP $pid" && on n3 "kill -STOP $pid"; }
+  } &
+  killed_after 'No sentinel answers' move-leader --to n3 --yes
+  prints OK redis n1 set before 1
+  redis n3 replicaof no one
+  eventually 3 eval 'redis n1 set after 1 2>&1 | grep NOREPLICAS'
+}
+
+case_replicas_that_would_have_other_data() {
+  start 1
+  on n4 'echo databases 2 >> /etc/redis/redis.conf'
+  belay 4 add-node n4 --yes
+  says 'With databases 2'
+  redis n3 acl setuser app on nopass allchannels
+  on n3 'echo user app on nopass >> /etc/redis/redis.conf'
+  belay 4 restart-node n3 --yes
+  says user=app
+  write_data
+  redis n2 config set maxmemory-policy allkeys-lru replica-ignore-maxmemory no maxmemory 1
+  redis n2 dbsize
+  redis n2 config set maxmemory 0
+  belay 4 move-leader --to n2 --yes
+  says 'has dropped keys'
+}

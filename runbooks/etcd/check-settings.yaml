@@ -1,0 +1,32 @@
+runbook: etcd/check-settings
+summary: Check that the settings of a spare would not harm the whole cluster.
+inputs:
+  node: { type: node, help: the spare node that joins }
+
+steps:
+  quota:                                    # one member that exceeds its quota blocks the writes on all of them
+    diagnose: It has room for as much data as the members
+    at: ${node}
+    each: { peer: healthy }
+    run: |
+      all=$(settings) && theirs=$(metrics ${peer.client_url}) || exit
+      own=$(quota_of "$all")
+      wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
+      [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
+      [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
+        fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
+
+  compaction:                               # the leader compacts for all members
+    diagnose: Read how much history it and the members keep
+    at: ["${node}", healthy]
+    run: |
+      all=$(settings) || exit
+      for name in retention mode; do printf '%s\n' "$all" | sed -nE "s/^[^#]*auto.compaction.$name[=: ]+[^[:alnum:]]?([[:alnum:].]*).*/$name=\\1/Ip" | tail -n 1; done
+    parse: keys
+    out: { keeps: 'if .retention | IN(null, "", "0") then "all" else "\(.retention) (\(.mode // "periodic"))" end' }
+
+  history:
+    diagnose: As the leader, it would delete no history that they keep
+    expect: $steps.compaction.nodes | (.[] | select(.node == $inputs.node.name).keeps) as $own | $own == "all" or (map(select(.keeps == $own)) | length > 1)
+    otherwise: |
+      "As the leader, it would compact the history on all members: \([$steps.compaction.nodes[] | "\(.node) keeps \(.keeps)"] | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal"
