@@ -184,10 +184,14 @@ package struct StepChecker: Sendable {
       if let left = step.poll?.progress?.left {
         attempt.left = try Query.compile(left).firstValue(parsed, bindings).numberValue
       }
+      let expect = try step.expect.map(Query.compile)
+      let holds = try expect?.isTrue(parsed, bindings) ?? true
       for (name, query) in step.out {
-        attempt.output.out[name] = try Query.compile(query).firstValue(parsed, bindings)
+        // `out:` may rely on `expect:`. Its error must not hide why the step has failed.
+        let value = Result { try Query.compile(query).firstValue(parsed, bindings) }
+        attempt.output.out[name] = holds ? try value.get() : try? value.get()
       }
-      if let expect = try step.expect.map(Query.compile), !(try expect.isTrue(parsed, bindings)) {
+      if let expect, !holds {
         attempt.isDenied = true
         if let sentence = try? step.otherwise.map(Query.compile)?.firstValue(parsed, bindings).stringValue {
           attempt.outcome = .failed(reason: sentence)

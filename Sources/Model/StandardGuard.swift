@@ -37,11 +37,14 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         #"$effect == "restart" or $target.member.healthy != true or (\#(others) | any(.healthy and (.leader | not)))"#,
         because: "no healthy replica would be left to take over", evidence: unwell)
     case .keepAWriter:
+      let isOpen = ".closed == null and (.trouble == null or $target.member.trouble != null)"
       return rule(
         on: [.stop, .remove, .wipe],
-        #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(.closed == null) or any(.healthy and .closed == null and .arbitrator != true))"#,
+        #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(\#(isOpen)) or any(.healthy and \#(isOpen) and .arbitrator != true))"#,
         because: "${target} is the last member that takes writes",
-        evidence: others + #" | map("\(.name) is \(.closed // .health)") | join(", ")"#)
+        evidence: others
+          + #" | map(.name + if .trouble then ": \(.trouble)" else " is \(.closed // .health)" end) | join(", ")"#
+      )
     case .connected, .restConnected:
       let stays =
         self == .connected ? "" : #" and ($effect == "transfer-leadership" or .name != $target.name)"#

@@ -35,7 +35,7 @@ undo)                                       # without a record the act changed n
   esac
   [ -z "$state" ] || case $was in
     *ActiveState=active*|*ActiveState=activating*|*ActiveState=reloading*) systemctl start -- "$u" ;;
-    *) systemctl stop -- "$u" ;;
+    *) [ "$state" = stopped ] || systemctl stop -- "$u" ;;   # if the act stopped nothing, somebody else has started it
   esac
   rm -f -- "$f" ;;
 stop) systemctl stop -- "$u" ;;

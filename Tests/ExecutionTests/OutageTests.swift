@@ -39,6 +39,18 @@ import Testing
     #expect(cluster["problems"] == .array(outage.map { [.string($0)] } ?? []))
   }
 
+  @Test func aMemberWithATroubleIsNoWriter() async throws {
+    let refusals = try await plan([Self.drained, "", "'own':{'trouble':'it is deaf'}"]).refusals
+    #expect(refusals.first?.reason.hasSuffix("takes writes (n1 is drained, n3: it is deaf)") == true)
+  }
+
+  @Test func anErrorOfOutDoesNotHideWhyACheckFailed() async throws {
+    let bench = try Bench(
+      #"a: { diagnose: x, at: n1, run: echo none, expect: '. != "none"', otherwise: '"no position"', out: { n: tonumber } }"#
+    )
+    #expect(try await bench.survey(bench.transport()).refusals.map(\.reason) == ["n1: no position"])
+  }
+
   @Test("guarantee 4: a run does not succeed if clients could work before it, and cannot now")
   func newOutage() async throws {
     let bench = try Bench(

@@ -5,7 +5,7 @@ inputs:
 
 steps:
   quota:                                    # one member that exceeds its quota blocks the writes on all of them
-    diagnose: It has room for as much data as the members
+    diagnose: Its quota and its TLS match the other nodes
     at: ${node}
     each: { peer: healthy }
     run: |
@@ -15,6 +15,9 @@ steps:
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
         fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
+      [ -z "$ETCDCTL_CERT" ] || (ETCDCTL_CERT=; metrics ${peer.client_url}) >/dev/null 2>&1 ||
+        [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] ||
+        fail "it would accept clients without a certificate. Set ETCD_TRUSTED_CA_FILE and ETCD_CLIENT_CERT_AUTH in" ${here.env_file}
 
   compaction:                               # the leader compacts for all members
     diagnose: Read how much history it and the members keep

@@ -24,13 +24,20 @@ steps:
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
     out: { quota: .quota | tonumber }
 
-  behind:
-    diagnose: Its quota is also enough for the data that it has missed
+  sizes:
+    diagnose: Read how much data the other members have
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name or (.healthy | not)) and all(.alarms // "" | contains("NOSPACE") | not))
     at: healthy
     empty: ok
+    max_failures: 100%                      # a member that has failed since must not keep this one from starting
     run: etcdctl --endpoints=${here.client_url} endpoint status -w json
     parse: json
-    expect: $steps.check.quota < 0 or $steps.check.quota > (.[0].Status.dbSize | tonumber)
+    out: { bytes: '.[0].Status.dbSize | tonumber' }
+
+  behind:
+    diagnose: Its quota is also enough for the data that it has missed
+    when: $before.agreed and ($before.members | any(.healthy) and all(.name != $inputs.node.name or (.healthy | not)) and all(.alarms // "" | contains("NOSPACE") | not))
+    expect: ([$steps.sizes.nodes[]?.bytes] | max) as $size | $steps.check.quota < 0 or $size != null and $steps.check.quota > $size
     otherwise: |
-      "It has \(.[0].Status.dbSize) bytes of data, and \($inputs.node.name) would start with a quota of \($steps.check.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"
+      [$steps.sizes.nodes[]?.bytes] | if . == [] then "No member says how much data it has" else
+      "The members have \(max) bytes of data, and \($inputs.node.name) would start with a quota of \($steps.check.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES" end

@@ -93,7 +93,7 @@ steps:
   copy:
     act: Keep a copy of its data
     at: ${keep}
-    run: |                                  # only a complete copy gets the name that the undo looks for
+    run: |                                  # only a complete copy gets the name that the undo of `start` looks for
       cp -a -- ${keep.data_dir}/member ${keep.data_dir}/member.part-${run.id} &&
         mv -- ${keep.data_dir}/member.part-${run.id} ${keep.data_dir}/member.before-${run.id}
     timeout: 10m
@@ -101,9 +101,6 @@ steps:
       run: |
         # belay: allow rm-of-reference because the name ends with the ID of this run
         rm -rf -- ${keep.data_dir}/member.part-${run.id}
-        [ -e ${keep.data_dir}/member.before-${run.id} ] || exit 0
-        mv -- ${keep.data_dir}/member ${keep.data_dir}/member.made-during-${run.id} &&
-          mv -- ${keep.data_dir}/member.before-${run.id} ${keep.data_dir}/member
 
   alone:                                    # for one start only: the next one would force a new cluster again
     act: Configure it to start as a new cluster of one
@@ -113,8 +110,14 @@ steps:
   start:
     act: Start it as a cluster of its own; etcd drops the last writes unless it has heard that they are committed
     at: ${keep}
-    service: { name: etcd, state: started }
+    run: systemctl start etcd
     timeout: 5m
+    idempotent: true
+    # belay: allow stop-without-effect because belay runs this undo only while no node serves
+    rollback: |
+      systemctl stop etcd && cd ${keep.data_dir} || exit
+      [ -e member.before-${run.id} ] || exit 0
+      { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
     final: true                             # clients write to it from then on, and a rollback would put the old data back
 
   normal:

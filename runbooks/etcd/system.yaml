@@ -29,10 +29,11 @@ before_run: |
     curl "$@"
   }
   fail() { echo "$*" >&2; exit 1; }
-  contents() { for file; do [ ! -e "$file" ] || awk '!/^[ \t]*;/' "$file" || return; done; }   # systemd has two kinds of comments
+  # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
+  contents() { for file; do [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/' "$file" || return; done; }
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
-    first=$(printf '%s\n' "$unit"
+    first=$(printf '%s\n' "$unit" | tr '#' _
       contents ${here.env_file} "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
     printf '%s\n' "$first"
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
@@ -66,10 +67,17 @@ before_run: |
   check_start() {
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
+    line=$(settings "$@" | grep -E '^\s*ETCD_(NAME|DATA_DIR|WAL_DIR)=.*#')
+    [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
   check_env_file() {          # what belay writes there must have an effect
     all=$(settings) || exit
     case $all in *=${here.env_file}" "*) ;; *) fail "the unit etcd does not read" ${here.env_file}": correct env_file in the inventory" ;; esac
+    file=${here.env_file}
+    for later in $(printf '%s\n' "$${all##*EnvironmentFiles=$file }" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p'); do
+      ! grep -qsE '^\s*ETCD_(NAME|DATA_DIR|INITIAL_[A-Z_]+|(LISTEN|ADVERTISE)_(PEER|CLIENT)_URLS|FORCE_NEW_CLUSTER)=' "$later" ||
+        fail "$later overrides what belay writes to $file: correct env_file in the inventory"
+    done
     if printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?[^ "]'; then
       fail "belay does not support a config-file here: with one, etcd ignores what belay writes to" ${here.env_file}". Move the settings there"
     fi

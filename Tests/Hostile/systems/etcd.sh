@@ -478,3 +478,40 @@ case_settings_that_etcd_ignores() {
   belay 4 restart-node n3 --yes
   says 'cannot tell which data'
 }
+
+case_rollback_of_recover_when_the_cluster_is_back() {
+  start 0
+  local node data=/var/lib/etcd/default
+  for node in n2 n3; do on "$node" "systemctl stop etcd && mv $data/member $data/away"; done
+  on n1 "printf '#!/bin/sh\n/bin/cp \"\$@\" && sleep 3\n' > /usr/local/bin/cp && chmod +x /usr/local/bin/cp"
+  recover_all
+  "$program" "${words[@]}" --yes &
+  eventually 120 on n1 "ls -d $data/member.part-*"
+  kill -9 $!
+  eventually 30 on n1 "ls -d $data/member.before-*"
+  on n2 "mv $data/away $data/member && systemctl start --no-block etcd" && on n1 'systemctl start etcd'
+  eventually 30 takes_writes
+  write_data
+  belay 0,6 rollback last --yes
+  prints 2 member_count
+  on n1 "grep -rq data/20 $data/member/wal"
+}
+
+case_settings_as_systemd_reads_them() {
+  start 1
+  local place=/etc/systemd/system/etcd.service.d
+  on n4 "mkdir -p $place && printf '[Service]\nEnvironmentFile=/etc/etcd.env\n' > $place/z.conf && systemctl daemon-reload"
+  belay 0 plan add-node n4
+  on n4 "sed -i -E '/^ETCD_(CLIENT_CERT_AUTH|TRUSTED_CA_FILE)/d' /etc/default/etcd"
+  belay 4 add-node n4 --yes
+  says 'clients without a certificate'
+  on n4 'echo ETCD_INITIAL_CLUSTER_STATE=new > /etc/etcd.env'
+  belay 4 add-node n4 --yes
+  says '/etc/etcd.env overrides'
+  on n1 "mkdir -p $place && printf '[Service]\nEnvironment=A=b#1 ETCD_FORCE_NEW_CLUSTER=true\n' > $place/z.conf && systemctl daemon-reload"
+  belay 4 restart-node n1 --yes
+  says 'would remove all other members'
+  on n2 "echo 'ETCD_DATA_DIR=/var/lib/etcd/default # fast' >> /etc/default/etcd"
+  belay 4 restart-node n2 --yes
+  says 'a comment after a value'
+}
