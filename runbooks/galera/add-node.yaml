@@ -116,4 +116,15 @@ steps:
     every: 1s
     steady: 3
 
+  tables:                                   # Galera calls it synced even without the plugin or the key of a table
+    verify: It can open every table
+    at: ${node}
+    run: |
+      mariadb -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
+        where table_type not like '%VIEW' and table_rows is null limit 5"
+    expect: . == ""
+    otherwise: '"It cannot open \(split("\n") | join(", ")). Give it the plugins and the keys of the members"'
+    within: 10s
+    timeout: 10m
+
   events: { use: galera/check-events }

@@ -12,6 +12,16 @@ steps:
     expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
     otherwise: '"With bind-address=\(.), clients could not connect to it"'
 
+  port:
+    diagnose: It will listen on its port
+    when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | test("skip_networking|port") | not))
+    at: ${node}
+    run: |
+      options=$(my_print_defaults --mysqld) && port=$(setting port) || exit
+      [ "$${port:-3306}" = ${node.port} ] || fail "it would listen on port $${port:-3306}, but port in the inventory is" ${node.port}
+      ! printf '%s\n' "$options" | grep -E '^--(loose.)?skip.networking' | tail -n 1 | grep -qiE '(networking|=1|=on|=true)$' ||
+        fail "with skip-networking, clients could not connect to it"
+
   own_address:
     diagnose: It does not announce the address of another member
     at: ${node}
@@ -22,21 +32,40 @@ steps:
   quorum:
     diagnose: It would refuse writes without a quorum
     at: ${node}
-    run: setting 'wsrep[_-]provider[_-]options'
+    run: setting 'wsrep[_-]provider[_-]options' && setting 'wsrep[_-]cluster[_-]address'
     expect: ascii_downcase | test("pc[.]ignore_(sb|quorum) *= *(true|yes|on|1)") | not
     otherwise: '"With pc.ignore_sb or pc.ignore_quorum, two parts of the cluster can take writes. Switch these options off"'
+    out: { weight: '[scan("pc[.]weight *= *([0-9]+)")[0]] | last // "1"' }
 
-  settings:
-    diagnose: Read the settings that change what a statement means
+  weight:
+    diagnose: A new node has the weight that the plan counts
+    when: $before.agreed and ($inputs.node.name | IN($before.members[].name, $before.missing[]) | not)
+    expect: $steps.quorum.weight == "1" or ($inputs.node.may_differ | contains("pc.weight"))
+    otherwise: '"It has pc.weight=\($steps.quorum.weight), and the plan counts 1. If you accept that, name pc.weight in the variable may_differ of the inventory"'
+
+  settings:                                 # without places, tuning, and what another check compares. A value may be a password
+    diagnose: Read the settings of the servers
     when: $before.agreed
     at: ["${node}", "healthy - ${node}"]
     max_failures: 100%                      # a member that has failed since must not keep this one from starting
     run: |
       options=$(my_print_defaults --mysqld) || exit
-      printf '%s\n' "$options" | tr 'A-Z-' 'a-z_' |
-        sed -nE 's/^__(loose_)?(lower_case_table_names|innodb_page_size|sql_mode|character_set_server|collation_server|default_time_zone)=/\2=/p'
+      keys=$(setting '.*file.key.management.filename') && zone=$(date -d 2030-01-01 +%z && date -d 2030-07-01 +%z) || exit
+      [ -z "$keys" ] || keys=--encryption-keys=$(sha256sum < "$keys") || exit
+      printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$options" | tr 'A-Z-' 'a-z_' |
+        awk -F = 'sub(/^__(loose_)?/, "") { value = NF == 1 || $2 ~ /^(on|true)$/ ? 1 : $2 ~ /^(off|false)$/ ? 0 : substr($0, length($1) + 2)
+          if ($1 ~ /^plugin_load/) { sub(/[.]so$/, "", value); gsub(/[^a-z0-9]/, "_", value); all["plugin_" value] = 1 } else if (value != "system") all[$1] = value }
+          END { for (name in all) print name "=" all[name] }' |
+        grep -vE '^((wsrep_(node|cluster|sst|provider)|ssl|log|slow|long|report|relay|expire|skip_networking)[^=]*|[^=]*(dir|file|filename|socket|address|port|_id|cache|cache_size|buffer_size|pool_size|file_size|threads|capacity|read_only|scheduler|offset))=' |
+        while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
     parse: keys
-    out: { values: '{lower_case_table_names: "0"} + .' }
+    out: { values: . }
+
+  known:
+    diagnose: Another member has answered
+    when: $before.agreed and ($before.members | any(.healthy and .arbitrator != true and .name != $inputs.node.name))
+    expect: any($steps.settings.nodes[]?; .node != $inputs.node.name)
+    otherwise: '"belay could not read the settings of any other member"'
 
   compare:                                  # a restart is how a member gets new settings. It must only keep those that its data needs
     diagnose: Compare them
@@ -44,7 +73,8 @@ steps:
     out:
       names: |
         ($steps.settings.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.settings.nodes[] | select(.node != $inputs.node.name).values] as $others
-        | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] else [$own, $others[] | keys[]] | unique end
+        | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + (["encryption_keys", "plugin_file_key_management"] - ($own | keys))
+          else [$own, $others[] | keys[]] | unique end
         | map(select(. as $name | $others != [] and ($others | all(.[$name] != $own[$name])))) - ($inputs.node.may_differ | [splits("[, ]")])
 
   same:

@@ -13,19 +13,18 @@ steps:
         fail "MariaDB runs, but does not say whether it uses Galera: $answer"
       case $answer in
         *WSREP_ON=OFF* | *WSREP_PROVIDER=none*) fail "it runs without Galera, and may have rows of its own. $remedy" ;;
+        *STATE_COMMENT=Inconsistent*) fail "the others have voted it out, and a full copy would replace a write that only it has. $remedy" ;;
         *WSREP_CLUSTER_STATUS=Primary*)
           printf '%s\n' "$answer" | grep -qx WSREP_CLUSTER_SIZE=1 || exit 0
           fail "it serves as a cluster of one, so only it may have the newest rows. Let another member join it first" ;;
       esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
-      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '' | *' -1'*) exit 0 ;; esac
-      case $answer in *WSREP_ON=ON*) exit 0 ;; esac
-      # Galera has written a position when it stopped. A later start with Galera would have changed this file.
-      started=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) && stopped=$(stat -c %Y ${node.data_dir}/grastate.dat) || exit
-      # After a reboot, only the journal of systemd knows it.
-      [ -n "$${started#n/a}" ] || started=$(journalctl -q -n 1 -o short-iso UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=start JOB_RESULT=done | cut -d ' ' -f 1)
-      [ -z "$started" ] || [ "$(date -d "$started" +%s)" -le "$stopped" ] ||
-        fail "it has run without Galera since $started, and may have rows of its own. $remedy"
+      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '') exit 0 ;; esac
+      case $state in *00000000-0000-0000-0000-000000000000*)    # a change of the schema writes zeros too
+        [ -e ${node.data_dir}/gvwstate.dat ] || fail "the others have voted it out, or a copy has failed. It may have rows of its own. $remedy" ;;
+      esac
+      alone=$(run_without_galera) || exit
+      [ -z "$alone" ] || fail "$alone, so it may have rows of its own. $remedy"
 
   cluster:
     diagnose: Its data is from this cluster
@@ -34,6 +33,15 @@ steps:
     run: "[ ! -e ${node.data_dir}/grastate.dat ] || sed -n 's/^uuid: *//p' ${node.data_dir}/grastate.dat"
     expect: (test("[1-9a-f]") | not) or . == $before.id
     otherwise: '"Its data is from the cluster \(.), and a full copy would replace it. Save its data, move it away, and add the node again"'
+
+  witness:                                  # otherwise somebody may have started the cluster from older data
+    diagnose: One of the members has run since ${node} served with it
+    when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
+    at: ${node}
+    run: last_view
+    parse: keys
+    expect: .view == null or (.view | split(" ") | any(IN($before.members[].process)))
+    otherwise: '"No member has run since it served with this node, so the node may have rows that they lack. Save its data, move it away, and add the node again"'
 
   rows:                                     # the guards `local_tables` and `filters` see only a member that runs
     diagnose: A full copy would replace no rows of its own
@@ -49,7 +57,19 @@ steps:
     at: ${node}
     run: |
       options=$(my_print_defaults --mysqld) || exit
-      ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || ! galera | grep -q '^SLAVES_RUNNING=[1-9]' ||
+      printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
+      answer=$(galera) || { [ "$(systemctl show -P MainPID ${node.service})" = 0 ]; exit; }
+      printf '%s\n' "$answer" | grep -qx SLAVES_RUNNING=0 ||
         fail "with skip-slave-start, a restart ends its replication from another server. Run STOP SLAVE there first, and START SLAVE afterwards"
+
+  stopped_feed:
+    diagnose: It would not resume a replication that somebody has stopped
+    when: $before.members | any(.name == $inputs.node.name and .peers != null)
+    at: ${node}
+    run: |
+      options=$(my_print_defaults --mysqld) || exit
+      ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
+      feeds=$(mariadb -Ee 'show all slaves status') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      case $feeds in *'_Running: No'*) fail "a restart would resume its replication from another server. Run RESET SLAVE ALL there, or set skip-slave-start" ;; esac
 
   strangers: { use: galera/check-addresses, with: { node: "${node}" } }

@@ -63,13 +63,12 @@ steps:
     at: ${nodes}
     run: |
       check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
-      view=${here.data_dir}/gvwstate.dat
-      [ -e "$view" ] || view=$(kept_view)
-      [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
+      alone=$(run_without_galera) && echo "alone: $alone" && last_view
     parse: keys
     out:
       cluster: .uuid
       self: .my_uuid
+      ran_alone: .alone != ""
       view: .view // "" | split(" ") - [""]
       was_last: .safe_to_bootstrap == "1"
       # How its cluster ended: with this node as the last one, or in a crash. Null if it left a cluster that went on.
@@ -107,7 +106,7 @@ steps:
     at: ${nodes}
     run: |                                  # the acts above may take long
       if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
-      # A clean stop deletes the only evidence of a fork, and a second `recover` needs it.
+      # A clean stop deletes this evidence of a fork, and a second `recover` needs it.
       cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop ${here.service} || exit
       [ ! -e gvwstate.kept ] || mv gvwstate.kept "$(kept_view)"
     timeout: 10m
@@ -134,17 +133,34 @@ steps:
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
   # After an operator has forced a start, two Primary components may have taken writes. The first node has only those of its own.
+  last_members:                             # a clean stop deletes gvwstate.dat, but the data has the same list
+    diagnose: Read with which members each node has served last
+    at: ${nodes}
+    run: |
+      place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
+      echo "select node_incoming_address from mysql.wsrep_cluster_members into outfile '$place/list';" |
+        runuser -u mysql -- mariadbd --bootstrap --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
+      runuser -u mysql -- cut -d : -f 1 "$place/list" || echo unknown
+    out: { addresses: split("\n") }
+    timeout: 10m
+
+  forks:
+    diagnose: Find the nodes that have served without the newest one
+    out:
+      names: |
+        [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
+        | ($inputs.nodes[] | select(.name == $first.node).address) as $address
+        | [$steps.last_members.nodes[] | select(.addresses | any(. == $address)).node] as $together
+        | [$steps.check_data.nodes[] | select(.node != $first.node)
+          | select(.was_last or .ran_alone or if .view == [] then .node | IN($together[]) | not else .view | length < $all and all(. != $first.self) end).node]
+
   no_fork:
     diagnose: It has all that the others have
-    expect: |
-      [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
-      | [$steps.check_data.nodes[] | select(.node != $first.node and (.was_last or .view != [] and (.view | length < $all and all(. != $first.self)))).node]
-      - [$inputs.overwrite[]?.name] == []
+    expect: $steps.forks.names - [$inputs.overwrite[]?.name] == []
     otherwise: |
-      [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
-      | [$steps.check_data.nodes[] | select(.node != $first.node and (.was_last or .view != [] and (.view | length < $all and all(. != $first.self)))).node]
-      | "\($first.node) has the highest position, but \(join(",")) may have taken writes without it. A full copy would replace them. "
-      + "Save that data, and recover again with --set overwrite=\(join(",")). To keep it instead, move the data of \($first.node) away, and name it as lost"
+      ($steps.forks.names | join(",")) as $names
+      | "\($steps.first.name) has the highest position, but \($names) may have taken writes without it. A full copy would replace them. "
+      + "Save that data, and recover again with --set overwrite=\($names). To keep it instead, move the data of \($steps.first.name) away, and name it as lost"
 
   # Lost nodes that return together can restore a Primary component of their own.
   # belay: allow stop-without-effect because it stops no member of the new cluster
@@ -171,7 +187,7 @@ steps:
     act: Give the cluster a new identifier, so that every other node needs a full copy
     when: |
       ($inputs.lost // [] | length > 0) or ($steps.check_peers.nodes | any(.has_others))
-      or ($steps.check_data.nodes | any(.was_last and .node != $steps.first.name))
+      or $steps.forks.names != [] or ($steps.check_data.nodes | any(.ran_alone))
       or ([$steps.check_data.nodes[].ending | values] | unique | length > 1)
     at: ${nodes}
     # belay: allow text-may-run because sed gets no value

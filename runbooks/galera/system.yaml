@@ -37,6 +37,24 @@ before_run: |
     fail "belay could not check whether Galera runs on $1: $why"
   }
   kept_view() { echo ${here.data_dir}/gvwstate.kept-$(cksum < ${here.data_dir}/grastate.dat | cut -d ' ' -f 1); }   # valid until the node is a member again
+  last_view() {               # the Primary component that a crash or a partition has ended
+    view=${here.data_dir}/gvwstate.dat
+    [ -e "$view" ] || [ ! -e ${here.data_dir}/grastate.dat ] || view=$(kept_view)
+    [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
+  }
+  run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
+    since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
+    written=$(stat -c %Y ${here.data_dir}/grastate.dat) && began=$(since ExecMainStart) && ready=$(since ActiveEnter) || return
+    if [ "$began" = 0 ] || [ "$began" -gt "$ready" ]; then    # after a reboot or a failed start
+      starts=$(journalctl -q -n 200 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=start) || return
+      began=$(printf '%s\n' "$starts" | awk -F . '/: Starting / { last = $1 } /: Started / { good = last } END { print good }')
+    fi
+    if [ -n "$began" ]; then
+      [ "$began" -le "$written" ] || echo "it has run without Galera since $(date -d "@$began")"
+    elif ! grep -q ' -1$' ${here.data_dir}/grastate.dat; then  # InnoDB still writes for a moment after Galera has stopped
+      find -H ${here.data_dir} -name '*.ibd' -newermt "@$((written + 5))" -printf '%p has changed after Galera stopped' -quit
+    fi
+  }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
@@ -156,7 +174,7 @@ observe:
           filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
-          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, unseen: (.UNSEEN // "" | split(" ")),
+          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID, unseen: (.UNSEEN // "" | split(" ")),
           events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,

@@ -355,7 +355,7 @@ case_event_that_a_recovery_doubles() {
   on n2 'rm /var/lib/mysql/grastate.dat'
   recover n1,n3 n2
   belay 7 "${words[@]}" --yes
-  says 'scheduled events run twice'
+  says 'scheduled events may run twice'
   belay 4 diagnose lab
   says events_twice
   as_root n3 'set wsrep_on = off; alter event lab.tick disable on slave'
@@ -440,6 +440,8 @@ case_next_start_without_galera_or_clients() {
 case_replacement_that_clients_cannot_use() {
   start 1
   on n4 "printf '[mysqld]\nport=3307\n' >> $config"
+  belay 4 replace-node n1 --with n4 --yes
+  on n4 "sed -i /^port=/d $config && systemctl set-environment MYSQLD_OPTS=--port=3307"
   belay 5 replace-node n1 --with n4 --yes
   says 'belay keeps n1'
   sql n1 'replace into writes values (0)'
@@ -547,4 +549,106 @@ case_settings_that_the_server_reads_differently() {
   belay 4 restart-node n3 --yes
   says 'reads other settings than root'
   belay 0 restart-node n2 --yes
+}
+
+case_fork_that_was_stopped_cleanly() {
+  start 0
+  fault n1 drop-from n2 && fault n1 drop-from n3 && fault n2 drop-from n1 && fault n3 drop-from n1
+  eventually 60 prints 2 wsrep n2 cluster_size
+  eventually 30 prints non-Primary wsrep n1 cluster_status
+  write_data n2
+  as_root n1 "set global wsrep_provider_options = 'pc.bootstrap=1'"
+  for _ in $(seq 8); do eventually 20 sql n1 'replace into writes values (0); delete from writes'; done
+  fault n2 drop-from n3 && fault n3 drop-from n2
+  eventually 60 prints n1 serving
+  for node in n1 n2 n3; do on "$node" 'systemctl stop mariadb'; done
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says '--set overwrite=n2,n3'
+  prints '' running
+}
+
+case_run_without_galera_that_systemd_forgot() {
+  start 0
+  on n2 "systemctl disable --now mariadb && sleep 7 && systemd-run -u alone mariadbd --user=mysql --wsrep-on=OFF"
+  eventually 30 sql n2 'insert into writes values (-1)'
+  on n2 'systemctl stop alone && journalctl --rotate && rm -rf /var/log/journal'
+  fault n2 stop-host && fault n2 start-host
+  eventually 30 on n2 'systemctl enable mariadb'
+  belay 4 restart-node n2 --yes
+  says 'has changed after Galera stopped'
+}
+
+case_run_without_galera_after_a_crash() {
+  start 0
+  crash n3
+  on n3 "cp $config /tmp/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config && sleep 1 && systemctl start mariadb"
+  write_data n3
+  on n3 "systemctl stop mariadb && cp /tmp/kept $config"
+  eventually 60 prints 2 wsrep n1 cluster_size
+  belay 4 restart-node n3 --yes
+  says 'has run without Galera'
+  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says '--set overwrite=n3.'
+  belay 0 "${words[@]}" --yes --set overwrite=n3
+  prints 0 sql n3 'select count(*) from writes'
+}
+
+case_crashed_member_of_a_forced_cluster() {
+  start 0
+  crash n2
+  eventually 60 prints 2 wsrep n1 cluster_size
+  belay 0 restart-node n2 --yes
+  on n3 'systemctl stop mariadb'
+  write_data
+  on n2 'systemctl kill -s STOP mariadb' && crash n1 && crash n2
+  on n3 "sed -i 's/bootstrap: 0/bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  belay 4 restart-node n2 --yes
+  says 'No member has run since'
+}
+
+case_spare_without_the_keys() {
+  start 1
+  local node lines='[mysqld]\nplugin_load_add=file_key_management\nfile_key_management_filename=/etc/mysql/keys\nwsrep_mode=REPLICATE_MYISAM\n'
+  for node in n1 n2 n3; do on "$node" "printf '1;%064d\n' 7 > /etc/mysql/keys && printf '$lines' >> $config && systemctl restart mariadb"; done
+  as_root n1 'create table lab.secret (id int primary key) encrypted=yes; insert into lab.secret values (1)'
+  on n4 'ln -sf /usr/share/zoneinfo/Asia/Tokyo /etc/localtime'
+  belay 4 add-node n4 --yes
+  says 'default_time_zone, encryption_keys, plugin_file_key_management, wsrep_mode'
+  sed -i '/^ *n4: /s|vars: {|vars: {may_differ: "default_time_zone,encryption_keys,plugin_file_key_management,wsrep_mode", |' "$BELAY_INVENTORY"
+  belay 5 add-node n4 --yes
+  says 'cannot open lab.secret'
+}
+
+case_other_writer_has_no_network() {
+  start 0
+  as_root n1 'set global read_only = 1'
+  on n2 "printf '[mysqld]\nskip-networking\n' >> $config"
+  belay 4 restart-node n2 --yes
+  says 'with skip-networking'
+  on n2 'systemctl restart mariadb'
+  belay 4 remove-node n3 --yes
+  says keep_a_writer
+}
+
+case_stopped_after_a_vote() {
+  start 1
+  on n4 "printf '[mysqld]\nwsrep_osu_method=RSU\n' >> $config"
+  belay 4 add-node n4 --yes
+  says wsrep_osu_method
+  on n4 "echo wsrep_provider_options=pc.weight=3 >> $config"
+  belay 4 add-node n4 --yes
+  says 'the plan counts 1'
+  as_root n2 "change master to master_host = '$(address n4)'"
+  belay 4 restart-node n2 --yes
+  says 'would resume its replication'
+  as_root n3 'use lab; set wsrep_on = off; insert into writes values (1); set wsrep_on = on; update writes set number = 2'
+  eventually 30 prints 2 wsrep n1 cluster_size
+  belay 4 restart-node n3 --yes
+  says 'voted it out'
+  on n3 'systemctl stop mariadb'
+  belay 4 restart-node n3 --yes
+  says 'voted it out'
 }
