@@ -19,22 +19,33 @@ steps:
     at: ${to}
     run: |
       ignores=$(redis config get replica-ignore-maxmemory) && info=$(redis info stats) || exit
+      [ "$(field unexpected_error_replies "$info")" = 0 ] ||
+        fail "it could not apply some writes of its master: see unexpected_error_replies in its INFO. Remove this node, and add it again"
       [ "$(echo "$ignores" | sed 1d)" != no ] || [ "$(field evicted_keys "$info")" = 0 ] ||
         fail "with replica-ignore-maxmemory no, it has dropped keys that the master may still have. Remove this node, and add it again"
 
-  renamed:                                  # CONFIG GET does not show this setting. The new names are secrets
-    diagnose: Read which commands are renamed
-    needs: []
-    at: ["${node}", "${to}"]
+  count:                                    # settings say nothing about the past. Under load, the master's count moves between two readings
+    diagnose: It has as many keys as the master
+    needs: [keys]
+    at: ${node}
+    each: { next: "${to}" }
     run: |
-      lines=$(values ${here.config_file} rename-command) || exit
-      printf '%s\n' "$lines" | tr -d "\"' " | tr A-Z a-z | sort -u | sha256sum
-    out: { digest: . }
+      keys() { printf '%s\n' "$1" | awk -F '[=,]' '/^db[0-9]+:keys/ { sum += $2 } END { printf "%.0f\n", sum }'; }
+      first=$(redis info) || exit
+      for try in $(seq 50); do
+        its=$(at ${next.address}:${next.port} info) || exit
+        [ "$(field master_replid "$its")" = "$(field master_replid "$first")" ] || exit 0     # it follows another master
+        [ "$(field master_repl_offset "$its")" -lt "$(field master_repl_offset "$first")" ] || break
+        [ "$try" != 50 ] || fail ${next.name} "does not have all data. Wait until it has caught up"
+        sleep 0.1
+      done
+      last=$(redis info) || exit
+      [ "$(keys "$its")" -ge "$(keys "$first")" ] || [ "$(keys "$its")" -ge "$(keys "$last")" ] ||
+        fail ${next.name} "has $(keys "$its") keys, and the master has $(keys "$last"). Remove that replica, and add it again"
+    within: 12s
+    every: 500ms
 
-  commands:
-    diagnose: It has the same commands
-    expect: ($steps.renamed.nodes | map(.digest) | unique | length == 1) or ($inputs.node.may_differ | contains("rename-command"))
-    otherwise: '"The next master has other rename-command lines. Make them equal, or name rename-command in the variable may_differ of the inventory"'
+  commands: { use: common/check-redis-commands, needs: [], with: { nodes: "${to}", like: "${node}" } }
 
   login:                                    # an open link outlives a changed password, and a master has never used its own
     diagnose: The old master and its replicas could follow it

@@ -18,6 +18,8 @@ steps:
       cd ${node.data_dir} && files=$(data_files) || exit
       [ -z "$files" ] || fail "set these files in" ${node.data_dir} "aside first:" $files
 
+  commands: { use: common/check-redis-commands, with: { nodes: "${node}" } }
+
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 
   reach:

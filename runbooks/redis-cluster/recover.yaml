@@ -13,12 +13,12 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
-  listed:
+  listed:                                   # a member has no address (:0) once an empty server has started in its place
     diagnose: Read the member list of each remaining node
     at: ${left}
     run: redis cluster nodes
     parse: { lines: '^\w+ (?<name>[^@ ]+)@' }
-    out: { unnamed: '[.[].name] - [($inputs.left + $inputs.lost)[] | "\(.address):\(.port)"]' }
+    out: { unnamed: '[.[].name] - [":0"] - [($inputs.left + $inputs.lost)[] | "\(.address):\(.port)"]' }
 
   named:
     diagnose: You named each member, as left or as lost
@@ -152,7 +152,9 @@ steps:
     each: { gone: "${lost}" }
     run: |
       nodes=$(redis cluster nodes) || exit
-      for id in $(echo "$nodes" | grep -F " "${gone.address}:${gone.port}@ | cut -d ' ' -f 1); do redis cluster forget "$id" || exit; done
+      for id in $(echo "$nodes" | grep -F -e " "${gone.address}:${gone.port}@ -e ' :0@' | cut -d ' ' -f 1); do
+        said=$(redis cluster forget "$id" 2>&1) || case $said in *'Unknown node'*) ;; *) fail "$said" ;; esac
+      done
     idempotent: true
     retries: 3
     rollback: none

@@ -77,22 +77,39 @@ steps:
     # belay: allow text-may-run because the values are addresses from the observation
     run: |
       same_users ${steps.masters.from} ${steps.masters.to}
-      theirs=$(at ${steps.masters.from} function list withcode) && own=$(at ${steps.masters.to} function list withcode) || exit
-      if printf '%s\n' "$theirs" | grep -v '^$' | grep -qvxF -e "$own"; then
-        fail "its functions differ from those of" ${from.name}". Load them on its master with FUNCTION LOAD"
-      fi
+      code() { listed=$(at "$1" function list libraryname "$2" withcode) && printf '%s\n' "$listed" | sed '1,/^library_code$/d'; }
+      all=$(at ${steps.masters.from} function list) || exit
+      for name in $(printf '%s\n' "$all" | sed -n '/^library_name$/ { n; p; }'); do
+        theirs=$(code ${steps.masters.from} "$name") && own=$(code ${steps.masters.to} "$name") || exit
+        [ "$theirs" = "$own" ] || fail "its functions differ from those of" ${from.name}". Load $name on its master with FUNCTION LOAD"
+      done
+
+  hidden:                                   # an interrupted move leaves them. Clients would see them again, even if they were deleted since
+    diagnose: The second shard has no old keys in the slots of the first
+    at: ${to}
+    # belay: allow text-may-run because the values are numbers and an address from the observation
+    run: |
+      secret=$(password) || exit
+      for range in $(echo ${from.member.shard_slots} | tr -c 0-9- ' '); do seq -f 'cluster countkeysinslot %g' "$${range%-*}" "$${range#*-}"; done |
+        client 50 ${to.user} "$secret" ${steps.masters.to} | awk '/^[0-9]+$/ { slots++; keys += $1 } END { print "[" slots + 0 "," keys + 0 "]" }'
+    parse: json
+    expect: . == [$steps.shards.owned, 0]
+    otherwise: |
+      if .[1] == 0 then "belay could not count the keys in each slot" else
+      "Its master has \(.[1]) hidden keys in slots of \($inputs.from.name). Find them with CLUSTER GETKEYSINSLOT, and delete or move them first" end
 
   saving:
     diagnose: Read how each node saves its data
     at: members
     run: redis config get appendonly && redis config get save
-    out: { level: 'if contains("yes") then 2 elif test("[0-9]") then 1 else 0 end' }
+    out: { aof: 'contains("yes")', points: '[scan("([0-9]+) ([0-9]+)") | map(tonumber)]' }
 
   durable:
     diagnose: The second shard saves its data at least as well as the first
     expect: |
-      def level($shard): [$before.members[] | select(.id == $shard).name][0] as $name | [$steps.saving.nodes[] | select(.node == $name).level][0];
-      level($inputs.to.member.shard) >= level($inputs.from.member.shard)
+      def saving($shard): [$before.members[] | select(.id == $shard).name][0] as $name | [$steps.saving.nodes[] | select(.node == $name)][0];
+      saving($inputs.to.member.shard) as $next | saving($inputs.from.member.shard)
+      | $next.aof or (.aof | not) and (.points | all(. as [$seconds, $changes] | $next.points | any(.[0] <= $seconds and .[1] <= $changes)))
     otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }

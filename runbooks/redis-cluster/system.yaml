@@ -69,7 +69,8 @@ before_run: |                 # the password stays on the node
       [ -n "$line" ] || echo "user=$user"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
-    [ -z "$(redis config get cluster-announce-hostname | sed 1d)" ] || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
+    nodes=$(redis cluster nodes) || exit
+    ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
@@ -79,14 +80,19 @@ before_run: |                 # the password stays on the node
     echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
       printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
   }
-  is_paused() {               # a script waits during CLIENT PAUSE, even if it writes nothing
+  is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
     secret=$(password) || exit
-    client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
-    [ $? = 124 ]
+    for words in 'eval return 0' 'publish belay probe'; do
+      said=$(client 3 ${here.user} "$secret" ${here.address}:${here.port} $words 2>&1)
+      case $?,$said in 124,*) return 0 ;; *NOPERM* | *'unknown command'*) ;; *) return 1 ;; esac
+    done
+    fail "belay needs EVAL or PUBLISH to check whether writes are paused: $said"
   }
   can_follow() {              # USER PASSWORD SERVER
     said=$(client 5 "$@" ping 2>&1)
     case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
+    said=$(client 5 "$@" replconf capa eof 2>&1; at "$3" acl dryrun "$${1:-default}" psync none 0 2>&1)   # Redis 6 has no DRYRUN
+    case $said in *"run the 'replconf'"* | *"run the 'psync'"*) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -269,7 +275,8 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | [$cluster.members[] | select(.healthy and (.joining or .shard == $target.member.shard))] as $all | $old.leads != true or $old.as_master == null
-      or ($all | all(.as_master == null or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
+      or ($all | all(.as_master == null or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and .needs >= $old.as_master.needs
+        and (.aof or ($old.as_master.aof | not))
         and (.policy == null or .policy == ($old.as_master.policy // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
     because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
     evidence: |

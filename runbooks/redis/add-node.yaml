@@ -27,6 +27,8 @@ steps:
       systemctl show -P ActiveState ${node.sentinel_service}
     out: { has_sentinel: '. == "active"' }    # it watches another cluster on this node
 
+  commands: { use: common/check-redis-commands, with: { nodes: "${node}" } }
+
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 
   sentinel_address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.sentinel_file}" } }
@@ -182,6 +184,16 @@ steps:
     verify: It has every ACL user of the master
     at: ${node}
     run: same_users ${leader.address}:${leader.port}
+    within: 20s
+
+  sentinel_users:
+    verify: Its sentinel has every ACL user of the other sentinels
+    at: ${node}
+    # belay: allow text-may-run because the value is an address from the observation
+    run: |
+      sentinel_login
+      at() { ask "$sentinel_user" "$sentinel_secret" "$@"; }
+      same_users ${steps.whole.sentinel}:${node.sentinel_port} "$watcher"
     within: 20s
 
   healthy:

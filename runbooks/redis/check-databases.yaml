@@ -8,10 +8,18 @@ steps:
     diagnose: Read how many databases the other members have
     when: $before.leader != null
     at: healthy - ${node}
-    max_failures: 100%                      # a member that has stopped since must not keep this one from starting
+    max_failures: 100%                      # a member that has failed since must not keep this one from starting
     empty: ok
-    run: lines=$(redis config get databases) && echo "$lines" | sed 1d
+    run: |
+      if lines=$(redis config get databases); then echo "$lines" | sed 1d; exit; fi
+      count=$(setting ${here.config_file} databases) && echo "$${count:-16}"
     out: { count: tonumber }
+
+  known:
+    diagnose: Another member has answered
+    when: $before.leader != null and ($before.members | any(.healthy and .name != $inputs.node.name))
+    expect: any($steps.wanted.nodes[]?; .node != $inputs.node.name)
+    otherwise: '"belay could not read the settings of any other member"'
 
   enough:
     diagnose: ${node} will have as many

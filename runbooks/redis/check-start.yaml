@@ -10,6 +10,17 @@ steps:
     run: |
       master=$(follows) || exit
       [ -n "$master" ] || redis ping >/dev/null 2>&1 || fail "it would start as a second master. Write replicaof into" ${node.config_file}
+      set -- $master
+      [ $# != 0 ] || exit 0
+      case $(client 3 "" "" "$1:$2" ping 2>&1) in 'Could not connect'* | '') exit 0 ;; esac   # Sentinel gives it another master then
+      echo "$1:$2" && getent ahosts "$1" | awk -v port="$2" '$2 == "STREAM" { print $1 ":" port }'
+    out: { follows: split("\n") }
+
+  master:                                   # the run may have added the master
+    diagnose: It will follow a member
+    when: $before.agreed and $before.leader != $inputs.node.name and ($steps.replica.follows // [] | . != [] and . - [$before.members[].id] == .)
+    expect: $steps.replica.follows | . - [$cluster.members[].id] != .
+    otherwise: '"It would replace its data with that of \($steps.replica.follows[0]), which is not a member. Correct replicaof in \($inputs.node.config_file)"'
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 

@@ -36,6 +36,13 @@ steps:
       [$steps.replicas.nodes[].addresses[]] - [$inputs.left[], $inputs.lost[] | .address] | unique
       | "\(join(", ")) is a replica too, and may have newer data. Name it as left or as lost"
 
+  writable:
+    diagnose: Enough replicas are left for min-replicas-to-write
+    at: ${left}
+    run: lines=$(redis config get min-replicas-to-write) && echo "$lines" | sed 1d
+    expect: tonumber < ($inputs.left | length)
+    otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
+
   others:                                   # they may have a majority that the remaining nodes cannot reach
     diagnose: Check whether Redis or a sentinel runs on a lost node
     at: ${lost}

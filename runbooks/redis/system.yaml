@@ -86,14 +86,19 @@ before_run: |                 # passwords stay on the node
     echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
       printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
   }
-  is_paused() {               # a script waits during CLIENT PAUSE, even if it writes nothing
+  is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
     secret=$(password) || exit
-    client 3 ${here.user} "$secret" ${here.address}:${here.port} eval 'return 1' 0 >/dev/null 2>&1
-    [ $? = 124 ]
+    for words in 'eval return 0' 'publish belay probe'; do
+      said=$(client 3 ${here.user} "$secret" ${here.address}:${here.port} $words 2>&1)
+      case $?,$said in 124,*) return 0 ;; *NOPERM* | *'unknown command'*) ;; *) return 1 ;; esac
+    done
+    fail "belay needs EVAL or PUBLISH to check whether writes are paused: $said"
   }
   can_follow() {              # USER PASSWORD SERVER
     said=$(client 5 "$@" ping 2>&1)
     case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
+    said=$(client 5 "$@" replconf capa eof 2>&1; at "$3" acl dryrun "$${1:-default}" psync none 0 2>&1)   # Redis 6 has no DRYRUN
+    case $said in *"run the 'replconf'"* | *"run the 'psync'"*) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -135,14 +140,23 @@ before_run: |                 # passwords stay on the node
   )
   current_master() ( lines=$(sentinel get-master-addr-by-name ${here.master}) && echo "$lines" | paste -sd : - )
   # Sentinel elects the replica with the lowest priority above 0. So belay changes priorities for the time of a failover.
-  changed=
+  changed= hurried=
   set_priority() {            # HOST:PORT OLD NEW
     changed="$changed $1,$2,$3"
-    trap 'restore_priorities' EXIT; trap 'exit 1' HUP INT TERM
+    trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
     at "$1" config set replica-priority "$3" >/dev/null
   }
-  restore_priorities() {      # Sentinel has saved the changed priority in the configuration file
-    status=$?
+  hurry() {                   # if the next master hangs, the writes wait until Sentinel gives up
+    usual=$(table failover-timeout master ${here.master}) || exit
+    [ "$usual" -gt 15000 ] || return 0
+    hurried=$watcher
+    trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
+    sentinel set ${here.master} failover-timeout 15000 >/dev/null
+  }
+  restore_settings() {        # Sentinel has saved the changed priority in the configuration file
+    status=$? watcher=$hurried
+    [ -z "$hurried" ] || sentinel set ${here.master} failover-timeout "$usual" >/dev/null ||
+      { echo "set failover-timeout on the sentinel at $watcher back to $usual" >&2; status=1; }
     for one in $changed; do
       place=$${one%%,*} old=$(echo "$one" | cut -d , -f 2)
       at "$place" config set replica-priority "$old" >/dev/null || { echo "set replica-priority on $place back to $old" >&2; status=1; continue; }
@@ -172,10 +186,18 @@ before_run: |                 # passwords stay on the node
       done
     done
   )
+  insist() {                  # WORDS…: waits for a server that stalls
+    for _ in $(seq 12); do
+      said=$(redis "$@" 2>&1) && return
+      case $said in *'no answer') ;; *) break ;; esac
+    done
+    fail "$said"
+  }
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
     self=${here.address}:${here.port}
     sentinel_login
-    case $(ask "$sentinel_user" "$sentinel_secret" "$watcher" info sentinel 2>&1) in *sentinel_tilt:1*)
+    said=$(ask "$sentinel_user" "$sentinel_secret" "$watcher" info sentinel 2>&1) || fail "the sentinel at $watcher does not say whether it can start a failover: $said"
+    case $said in *sentinel_tilt:1*)
       fail "the sentinel at $watcher is in TILT mode, and starts no failover for up to 30 s. Try again then" ;;
     esac
     # A refusal after the failover would leave the clients waiting. Redis checks the right before it sees that the words are wrong.
@@ -207,10 +229,11 @@ before_run: |                 # passwords stay on the node
       [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit
       case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
     done
-    await_sentinel "$1" && caught_up 10 $electable || exit
+    await_sentinel "$1" && hurry && caught_up 10 $electable || exit
     # The pause also blocks the sentinels. It must be short, or they start a failover of their own.
     redis client pause 30000 write >/dev/null || exit
-    caught_up 1 $electable && sentinel failover ${here.master} >/dev/null || { redis client unpause >/dev/null; exit 1; }
+    # From here on it must outlast a stall of this server, which would wake up as a second master.
+    caught_up 1 $electable && redis client pause 300000 write >/dev/null && sentinel failover ${here.master} >/dev/null || { insist client unpause; exit 1; }
     # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
     while flags=$(table flags master ${here.master}) && new=$(current_master) || { flags= new=$self; }; [ "$new" = "$self" ]; do
       case $flags in *failover_in_progress*) ;; *)
@@ -220,24 +243,29 @@ before_run: |                 # passwords stay on the node
         [ -z "$flags" ] && [ -n "$peers" ] || {
           why="Sentinel gave up the failover; its log says why"
           if [ -z "$flags" ]; then
-            # A replica that is promoted disconnects, and then this server must take no more writes.
-            info=$(redis info replication) && least=$(redis config get min-replicas-to-write) &&
-              redis config set min-replicas-to-write "$(field connected_slaves "$info")" >/dev/null || exit
-            why="No sentinel answers, and one could still promote $1. So this master now takes writes only with all its replicas."
+            least=$(redis config get min-replicas-to-write) && redis config set min-replicas-to-write 999 >/dev/null || exit
+            why="No sentinel answers, and one could still promote $1. New writes would be lost then, so this master refuses them."
             why="$why Restart the sentinels, then run here: CONFIG SET $(echo $least)"
           fi
-          redis client unpause >/dev/null
+          insist client unpause
           fail "$why"
         }
         watcher=$(echo "$peers" | head -n 1) peers=$(echo "$peers" | sed 1d)
         [ "$(current_master)" != "$self" ] || sentinel failover ${here.master} >/dev/null ;;
       esac
-      redis client pause 30000 write >/dev/null || exit
       sleep 0.1
     done
+    # CONFIG REWRITE would erase the edits for which the operator restarts this server. If this fails, a guard refuses the restart.
+    owner=$(systemctl show -P User ${here.service})
+    printf '\nreplicaof %s %s\n' "$${new%:*}" "$${new##*:}" | runuser -u "$${owner:-root}" -- tee -a ${here.config_file} >/dev/null
     # Sentinel would leave this server a master for some seconds more.
-    redis replicaof "$${new%:*}" "$${new##*:}" >/dev/null && redis client kill type normal >/dev/null && redis client unpause >/dev/null || exit
-    redis config rewrite >/dev/null || true
+    if ! (insist replicaof "$${new%:*}" "$${new##*:}"); then
+      # belay: allow write-in-check because only acts call this function
+      # belay: allow kill-hard because the server hangs, and its replicas have all data
+      systemctl stop --no-block ${here.service} && systemctl kill -s KILL ${here.service} || fail "it may be a second master. Stop it now"
+      fail "$new is the master, and has all data. belay has stopped the old one, which would be a second master"
+    fi
+    insist client kill type normal && insist client unpause
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
@@ -461,7 +489,8 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | [$cluster.members[] | select(.healthy)] as $all | $old.leads != true or $old.as_master == null
-      or ($all | all(.as_master == null or .priority == 0 or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and (.aof or ($old.as_master.aof | not))
+      or ($all | all(.as_master == null or .priority == 0 or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and .needs >= $old.as_master.needs
+        and (.aof or ($old.as_master.aof | not))
         and (.policy == null or .policy == ($old.as_master.policy // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
     because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
     evidence: |

@@ -357,3 +357,22 @@ case_reshard_to_a_master_without_a_name() {
   belay 4 restart-node n6 --yes
   says cluster-announce-hostname
 }
+
+case_next_master_with_other_rights_keys_or_saves() {
+  start 0
+  local node
+  redis n2 "config set appendonly no save '1 1'" && redis n3 "config set appendonly no save '86400 1000'"
+  belay 4 reshard n2 n3 --set slots=1 --yes
+  says 'saves less'
+  belay 0 plan reshard n3 n2 --set slots=1
+  redis n2 cluster setslot 0 importing "$(redis n1 cluster myid)"
+  on n2 "printf 'asking\nset {06S}gone old\ncluster setslot 0 stable\n' | REDISCLI_AUTH=lab redis-cli"
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says '1 hidden keys'
+  for node in n1 n4; do redis "$node" acl setuser default -psync; done
+  belay 4 move-leader n1 --yes
+  says 'may not replicate'
+  redis n2 acl setuser default -@scripting && redis n2 client pause 20000 write
+  belay 4,10 status
+  says 'CLIENT PAUSE'
+}

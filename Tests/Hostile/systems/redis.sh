@@ -590,8 +590,6 @@ case_all_sentinels_hang_during_the_failover() {
       { read -r _ && on n2 "kill -STOP $pid" && on n3 "kill -STOP $pid"; }
   } &
   killed_after 'No sentinel answers' move-leader --to n3 --yes
-  prints OK redis n1 set before 1
-  redis n3 replicaof no one
   eventually 3 eval 'redis n1 set after 1 2>&1 | grep NOREPLICAS'
 }
 
@@ -610,4 +608,83 @@ case_replicas_that_would_have_other_data() {
   redis n2 config set maxmemory 0
   belay 4 move-leader --to n2 --yes
   says 'has dropped keys'
+  redis n2 config set maxmemory-policy noeviction replica-ignore-maxmemory yes
+  belay 4 move-leader --to n2 --yes
+  says 'n2 has 0 keys'
+}
+
+# stall NODE SECONDS: from the moment in which a sentinel begins the failover.
+stall() {
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 60000 failover-timeout 180000; done
+  on "$1" "pid=\$(systemctl show -P MainPID $service); timeout 100 redis-cli -h $(address n1) -p 26379 subscribe +selected-slave |
+    { grep -qx message && kill -STOP \$pid && touch /tmp/stalled && sleep $2; kill -CONT \$pid; }" &
+}
+
+case_old_master_stalls_during_the_failover() {
+  start 0
+  stall n1 12
+  belay 0 move-leader --to n2 --yes
+  on n1 'test -e /tmp/stalled'
+  prints slave role n1
+  prints 180000 watched n1 orders failover-timeout
+}
+
+case_old_master_hangs_after_the_failover() {
+  start 0
+  write_data
+  stall n1 100
+  killed_after 'has stopped the old one' move-leader --to n2 --yes
+  prints 0 on n1 "systemctl show -P MainPID $service"
+  on n1 "systemctl start $service"
+  prints slave role n1
+  data_is_whole
+}
+
+case_next_master_stalls_during_the_failover() {
+  start 0
+  stall n2 90
+  killed_after 'gave up the failover' move-leader --to n2 --yes
+  prints OK redis n1 set after 1
+  prints 180000 watched n1 orders failover-timeout
+}
+
+case_restart_loads_the_edits() {
+  start 1
+  local node
+  on n4 "systemctl start $service"
+  on n3 "echo replicaof $(address n4) 6379 >> /etc/redis/redis.conf"
+  belay 4 restart-node n3 --yes
+  says 'which is not a member'
+  on n4 "systemctl stop $service" && on n3 "sed -i /$(address n4)/d /etc/redis/redis.conf"
+  redis n2 config set maxmemory-clients 1mb && redis n1 config set min-replicas-to-write 1
+  belay 4 move-leader --to n2 --yes
+  says maxmemory-clients && says like_the_master
+  redis n1 config set min-replicas-to-write 0
+  for node in n1 n2 n3; do on "$node" 'echo hz 17 >> /etc/redis/redis.conf'; done
+  redis n2 config set maxmemory-clients 0
+  belay 0 rolling-restart --yes
+  for node in n1 n2 n3; do redis "$node" config get hz | grep -x 17; done
+}
+
+case_new_sentinel_without_the_users() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on "$node" "redis-cli -p 26379 acl setuser app on '>pw' +@all"; done
+  belay 5 add-node n4 --yes
+  says ':26379 lacks ACL users'
+}
+
+case_replica_that_skips_writes() {
+  start 1
+  local node
+  for node in n4 n3; do
+    on "$node" "echo rename-command RENAME HIDDEN >> /etc/redis/redis.conf"
+    [ "$node" = n3 ] || { belay 4 add-node n4 --yes && says rename-command; }
+  done
+  on n3 "systemctl restart $service && sed -i /^rename-command/d /etc/redis/redis.conf"
+  eventually 30 "$program" status
+  redis n1 set draft 1 && redis n1 rename draft final
+  belay 4 move-leader --to n3 --yes
+  says 'could not apply some writes'
 }

@@ -1,0 +1,22 @@
+runbook: common/check-redis-commands
+summary: Check that Redis servers know the commands of a master. A replica skips each write that it does not know.
+inputs:
+  nodes: { type: nodes, help: the servers that follow it or take over }
+  like: { type: nodes, default: none, help: the server to compare with; otherwise one healthy member must match }
+
+steps:
+  renamed:                                  # CONFIG GET does not show this setting. The new names are secrets
+    diagnose: Read which commands are renamed
+    at: ["${nodes}", "healthy - ${nodes}", "${like}"]
+    run: |
+      lines=$(values ${here.config_file} rename-command) || exit
+      printf '%s\n' "$lines" | tr -d "\"' " | tr A-Z a-z | sort -u | sha256sum
+    out: { digest: . }
+
+  same:
+    diagnose: It has the same commands
+    expect: |
+      [$steps.renamed.nodes[] | select(.node | if $inputs.like[0] then IN($inputs.like[].name) else IN($inputs.nodes[].name) | not end).digest] as $known
+      | ($steps.renamed.nodes | map(select(.node | IN($inputs.nodes[].name))) | all(.digest | IN($known[])))
+      or any($inputs.nodes[], $inputs.like[]?; .may_differ | contains("rename-command"))
+    otherwise: '"It has other rename-command lines. Make them equal before its next start, or name rename-command in the variable may_differ of the inventory"'
