@@ -114,6 +114,8 @@ steps:
     every: 2s
     steady: 5
 
+  databases: { use: patroni/check-databases, with: { nodes: "${node}" } }
+
   follow:
     for: { member: healthy }
     steps:

@@ -12,12 +12,23 @@ steps:
 
   restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
 
+  databases: { use: patroni/check-databases, with: { nodes: "${to}" } }
+
   hook:
     diagnose: The next leader has its pre_promote script
     at: ${to}
     run: |
-      script=$(setting ' +pre_promote') || exit
-      case $script in /*) [ -x "$script" ] || fail "it cannot run its pre_promote script $script, so Patroni would not promote it" ;; esac
+      script=$(setting ' +pre_promote') && user=$(systemctl show -P User ${here.service}) || exit
+      case $script in /*) runuser -u "$${user:-root}" -- test -x "$script" || fail "it cannot run its pre_promote script $script, so Patroni would not promote it" ;; esac
+
+  loaded:                                   # the guard `same_access` can only compare the files
+    diagnose: The old and the next leader have loaded their rules for clients
+    at: ["${node}", "${to}"]
+    run: |
+      sql -c "select file from unnest(array[current_setting('hba_file'), current_setting('ident_file')]) file
+        where (pg_stat_file(file, true)).modification > pg_conf_load_time()"
+    expect: . == ""
+    otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in. Reload PostgreSQL there"'
 
   consumers:                                # PostgreSQL stops only when they have confirmed all changes, and no member takes writes until then
     diagnose: The clients of its logical slots confirm what they get

@@ -16,10 +16,13 @@ steps:
       program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
       said=$(runuser -u postgres -- $python - ${here.config_file} 2>&1) || fail "it could not follow" ${next.name}": $said"
     stdin: |
-      import os, sys
+      import os, subprocess, sys
       from patroni.config import Config
       config = Config(sys.argv[1], validator=None)
-      if not (config.get("tags") or {}).get("replicatefrom"):
-          login = config["postgresql"]["authentication"]["replication"]
-          names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
-          os.execvpe("psql", ["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"], {**os.environ, **names})
+      login = config["postgresql"]["authentication"]["replication"]
+      names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
+      result = subprocess.run(["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"],
+                              env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
+      # A cascading replica may have no way to the leader. But all members have the same passwords.
+      if result.returncode and ("password" in result.stderr or not (config.get("tags") or {}).get("replicatefrom")):
+          sys.exit(result.stderr)

@@ -51,6 +51,17 @@ steps:
     every: 2s
     steady: 8
 
+  plain:                                    # the guards for unsupported features need a leader
+    diagnose: It is neither a standby cluster, nor does it use Citus or Patroni's own Raft
+    at: ${left}
+    run: |
+      sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) || exit
+      [ -z "$sections" ] || fail "belay cannot recover a cluster with $sections. Use patronictl for it"
+      rest --max-time 5 ${here.api}/config
+    parse: json
+    expect: .standby_cluster // {} | [.host, .port, .restore_command] | all(. == null)
+    otherwise: '"belay cannot recover a standby cluster. Use patronictl for it"'
+
   position:
     diagnose: Read the log position of each node
     at: ${left}

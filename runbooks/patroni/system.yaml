@@ -37,7 +37,8 @@ before_run: |
     # `back` takes the values out of the file again. They stay in effect until the next reload.
     back=$(sql -c "select coalesce((select format('alter system set %s = %L;', name, setting) from pg_file_settings where name = own.name
       and sourcefile like '%/postgresql.auto.conf' order by seqno desc limit 1), 'alter system reset ' || name || ';') from pg_settings own
-      where (name, setting) in (('synchronous_standby_names', ''), ('synchronous_commit', 'local'), ('synchronous_commit', 'off'))") || exit
+      where (name, setting) in (('synchronous_standby_names', ''), ('synchronous_commit', 'local'), ('synchronous_commit', 'off'))
+        or name = 'synchronous_commit' and source ~ 'user|database|client'") || exit    # such a value hides that of the server
     [ -n "$back" ] || return 0
     trap 'echo "$back select pg_reload_conf()" | sql >/dev/null' EXIT; trap 'exit 1' HUP INT TERM
     { case $back in *_names*) echo "alter system set synchronous_standby_names = :'name';" ;; esac
@@ -130,7 +131,8 @@ observe:
         facts=$(sql -c "
           select 'recovery=' || pg_is_in_recovery()
           union all select 'read_only=' || current_setting('default_transaction_read_only')
-          union all select 'receiver=' || coalesce((select status from pg_stat_wal_receiver), 'none')
+          union all select 'receiver=' || coalesce((select case when now() - last_msg_receipt_time > nullif(current_setting('wal_receiver_timeout'), '0')::interval
+            then 'silent' else status end from pg_stat_wal_receiver), 'none')
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
@@ -239,6 +241,7 @@ guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
+  caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }
 
 guards:                       # `stop` includes `restart`
   store:
@@ -272,6 +275,11 @@ guards:                       # `stop` includes `restart`
     because: no other replica can take over
     evidence: |
       [$cluster.members[] | select(.barred != null or .synchronous_mode and .can_be_synchronous == false) | "\(.name) \(.barred // "cannot be synchronous")"] | join(", ")
+  upstream:
+    on: remove
+    require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
+    because: another replica gets its changes from ${target}, and may not reach the leader. Change its tag replicatefrom first
+    evidence: '[$cluster.members[] | select(.tags.replicatefrom == $target.member.id).name] | join(", ")'
   short_of_replicas:
     on: restart
     severity: warning

@@ -10,15 +10,23 @@ steps:
     max_failures: 100%                      # a member that has failed since must not keep this one from starting
     run: |
       own=$(cat -- ${here.config_file}) && unit=$(systemctl cat ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
-      for file in environment java.env zookeeper-env.sh /etc/default/zookeeper $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
+      by_script='environment java.env zookeeper-env.sh /etc/default/zookeeper'
+      case $(systemctl show -P ExecStart ${here.service}) in *'/java ; argv'*) by_script= ;; esac
+      for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
         [ ! -e "$file" ] || unit=$(printf '%s\n' "$unit" && cat -- "$file") || exit
       done
       { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute)[.][^ \"']+"; printf '%s\n' "$own"; } |
-        sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g' | grep -E '^[[:alnum:]_.]+=' |
+        sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^extendedTypesEnabled=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_.]+=' |
         grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
         while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
     parse: keys
     out: { values: . }
+
+  known:
+    diagnose: Another member has answered
+    when: $before.agreed and ($before.members | any(.healthy and .name != $inputs.node.name))
+    expect: any($steps.read.nodes[]?; .node != $inputs.node.name)
+    otherwise: '"belay could not read the settings of any other member"'
 
   compare:                                  # a restart is how a member gets new settings. It must only keep those that its data needs
     diagnose: Compare them

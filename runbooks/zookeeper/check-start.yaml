@@ -2,6 +2,7 @@ runbook: zookeeper/check-start
 summary: Check that a member would find its ensemble again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, help: what happens to it }
 
 steps:
   id:
@@ -30,3 +31,5 @@ steps:
     otherwise: '"Its configuration lists only \(.) of the voters, so it could serve without a majority. Correct its `server` lines"'
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
+
+  ttl: { use: zookeeper/check-ttl, with: { node: "${node}", effect: "${effect}" } }

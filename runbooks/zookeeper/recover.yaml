@@ -116,6 +116,7 @@ steps:
     rollback:
       run: |
         set -e
+        [ "$(systemctl show -P MainPID ${keep.service})" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first, or keep it"
         [ ! -e ${keep.members_file}.before-${run.id} ] || mv -- ${keep.members_file}.before-${run.id} ${keep.members_file}
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}
@@ -127,7 +128,11 @@ steps:
       directories && cd "$snapshots" && old=$(cat acceptedEpoch) && cp -p acceptedEpoch acceptedEpoch.before-${run.id} &&
         printf %s $((old + 100000)) > acceptedEpoch
     rollback:
-      run: directories && cd "$snapshots" && { [ ! -e acceptedEpoch.before-${run.id} ] || mv acceptedEpoch.before-${run.id} acceptedEpoch; }
+      run: |
+        directories && cd "$snapshots" || exit
+        [ -e acceptedEpoch.before-${run.id} ] || exit 0
+        [ "$(cat currentEpoch)" -le "$(cat acceptedEpoch.before-${run.id})" ] || fail "ZooKeeper has served in the new epoch, and would not start with the old one"
+        mv acceptedEpoch.before-${run.id} acceptedEpoch
 
   start:
     act: Start it as an ensemble of its own

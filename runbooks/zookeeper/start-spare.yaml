@@ -40,6 +40,8 @@ steps:
 
   settings: { use: zookeeper/check-settings, with: { node: "${node}" } }
 
+  ttl: { use: zookeeper/check-ttl, with: { node: "${node}" } }
+
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
   seeds:
     diagnose: Build the member list, with the new node as an observer
@@ -51,7 +53,7 @@ steps:
 
   configure:                                # ZooKeeper itself changes both files as soon as it runs
     act: Write the member list to its configuration
-    needs: [allowed, reach, settings, seeds]
+    needs: [allowed, reach, ttl, seeds]
     at: ${node}
     run: |
       cat > ${node.members_file} && chown zookeeper: ${node.members_file} || exit

@@ -618,3 +618,59 @@ case_settings_that_wait_for_a_start() {
   belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
   says 'could not follow'
 }
+
+case_what_the_server_has_loaded() {
+  start 0
+  local next other
+  next=$(follower) other=$(followers | tail -n 1)
+  on "$next" "sleep 1; touch $(sql "$next" 'show hba_file')"
+  belay 4 move-leader --to "$next" --yes
+  says 'has changed since PostgreSQL read it'
+  on "$next" "install -m 744 /bin/true /usr/local/bin/fence && sed -i '/^postgresql:/a\\  pre_promote: /usr/local/bin/fence' $config"
+  belay 4 move-leader --to "$next" --yes
+  says 'cannot run its pre_promote'
+  tag "$other" replicatefrom "\"$next\""
+  on "$other" "sed -i -E 's/password: [a-z]+/password: outdated/' $config"
+  belay 4 restart-node "$other" --yes
+  says 'password authentication failed'
+}
+
+case_other_replica_hangs() {
+  start 0
+  hold_back "$(follower)"
+  takes_writes
+  belay 4 remove-node "$(followers | tail -n 1)" --yes
+  says 'No other replica receives'
+  sleep 45
+  belay 4,10 status
+  says 'gets no changes'
+}
+
+case_next_leader_without_a_locale_or_library() {
+  start 0
+  local node next other
+  next=$(follower) other=$(followers | tail -n 1)
+  for node in "$(leader)" "$other"; do on "$node" 'cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/de_DE.utf8'; done
+  sql "$(leader)" "create database shop template template0 encoding 'utf8' locale 'de_DE.utf8'"
+  sql "$(leader)" 'create extension pg_trgm'
+  on "$next" 'rm /usr/lib/postgresql/*/lib/pg_trgm.so'
+  eventually 20 "$program" status
+  belay 4 move-leader --to "$next" --yes
+  says 'cannot open the database shop' && says libdir/pg_trgm
+  tag "$next" replicatefrom "\"$other\""
+  eventually 30 "$program" status
+  belay 4 remove-node "$other" --yes
+  says 'Change its tag replicatefrom'
+}
+
+case_role_setting_hides_local_commits() {
+  start 0
+  local old
+  old=$(leader)
+  configure '{"postgresql": {"parameters": {"synchronous_commit": "local"}}}'
+  for node in $(members); do eventually 30 prints local sql "$node" 'show synchronous_commit'; done
+  sql "$old" 'alter role postgres set synchronous_commit = on'
+  sleep 3
+  belay 0 move-leader --yes
+  on "$old" 'journalctl -u patroni' | grep '"synchronous_commit" changed to "on"'
+}

@@ -385,3 +385,29 @@ case_member_starts_with_a_weight() {
   on "$node" "printf '\ngroup.1=1:2:3\nweight.${node#n}=3\n' >> \$(sed -n s/^dynamicConfigFile=//p $config)"
   strays "$node"
 }
+
+case_all_files_lose_the_ttl_setting() {
+  start 1
+  reboot_with "echo extendedTypesEnabled=true >> $config"
+  for node in n1 n2 n3 n4; do on "$node" "sed -i /^extendedTypes/s/true/false/ $config"; done
+  belay 4 rolling-restart --yes
+  says 'would drop the TTL nodes'
+  on n4 'echo SERVER_JVMFLAGS=-Dzookeeper.extendedTypesEnabled=true > /etc/zookeeper/conf/java.env'
+  belay 4 add-node n4 --yes
+  says 'would drop the TTL nodes'
+  on n1 '/usr/share/zookeeper/bin/zkCli.sh create -t 86400000 /lease x'
+  fault n2 stop-host && fault n3 stop-host
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'it would drop the TTL nodes'
+}
+
+case_follower_cannot_save_an_epoch() {
+  start 0
+  write_data
+  on "$(follower)" 'chmod a-w /var/lib/zookeeper/version-2'
+  belay 4 remove-node "$(leader)" --yes
+  says 'would fail in the next election'
+  on "$(follower)" 'chmod u+w /var/lib/zookeeper/version-2'
+  belay 0 restart-node "$(leader)" --yes
+}
