@@ -71,7 +71,9 @@ steps:
     rollback:
       run: |
         systemctl disable --now ${node.service} || exit
-        [ ! -e ${node.data_dir}/mnesia ] || mv -T -- ${node.data_dir}/mnesia ${node.data_dir}/mnesia.set-aside-${run.id}
+        data=${node.data_dir}/mnesia aside=${node.data_dir}/mnesia.set-aside-${run.id}
+        if mountpoint -q "$data"; then mkdir -p -- "$aside" && find -H "$data" -mindepth 1 -maxdepth 1 -exec mv -t "$aside" -- {} +
+        elif [ -e "$data" ]; then mv -T -- "$data" "$aside"; fi
       timeout: 5m
 
   # With peer discovery, the start itself joins. `join_cluster` deletes the data of the node, so the checks come first.
@@ -100,7 +102,7 @@ steps:
     rollback:
       effect: { remove: "${node}" }
       at: any(members - ${node})
-      run: leave ${node.rabbit_name} 0
+      run: leave ${node.rabbit_name} 0 && close_gap ${node.rabbit_name}
       timeout: ${patience}
 
   grow:                                     # RabbitMQ adds no copy to a stream while another copy is down
@@ -132,6 +134,8 @@ steps:
     within: ${patience}
     every: 2s
     steady: 2
+
+  ports: { use: rabbitmq/check-ports, with: { node: "${node}" } }
 
   copied:
     verify: It has copied the messages

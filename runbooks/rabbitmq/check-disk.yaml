@@ -4,12 +4,13 @@ inputs:
   node: { type: node, help: the node that starts }
 
 steps:
-  disk:                                     # versions differ in which of the two settings wins
+  disk:                                     # if both limits are set, both must hold
     diagnose: Its disk has the free space that its configuration asks for
     when: $before.members | any(.name == $inputs.node.name and (.alarms // [] | any(. == "disk"))) | not
     at: ${node}
     run: |
-      free=$(df -B1 --output=avail -- ${here.data_dir}) && settings=$(cat /proc/meminfo && settings) || exit
+      for data in ${here.data_dir}/mnesia/${here.rabbit_name} ${here.data_dir}/mnesia ${here.data_dir}; do [ ! -e "$data" ] || break; done
+      free=$(df -B1 --output=avail -- "$data") && settings=$(cat /proc/meminfo && settings) || exit
       echo "$settings" | awk -F ' *= *' -v free="$${free##*[!0-9]}" '
         /^MemTotal/ { split($0, words, " "); memory = words[2] * 1024 }
         $1 == "disk_free_limit.relative" { lines[$1] = $0; limits[$1] = $2 * memory }

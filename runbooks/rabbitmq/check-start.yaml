@@ -25,12 +25,26 @@ steps:
     run: |
       all=$(settings) && total=$(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo) || exit
       printf '%s\n' "$all" | awk -F ' *= *' -v total="$total" '
-        $1 == "vm_memory_high_watermark.relative" { relative = sprintf("%.0f", $2 * total * 1024) }
-        $1 == "vm_memory_high_watermark.absolute" { unit = tolower($2); sub(/^[0-9]+/, "", unit)
-          absolute = sprintf("%.0f", $2 * 1000 ^ index("kmgt", substr(unit " ", 1, 1))) }
-        END { print relative == "" || absolute != "" && absolute + 0 < relative + 0 ? absolute : relative }'
+        function bytes(  unit) { unit = tolower($2); sub(/^[0-9]+/, "", unit); return $2 * 1000 ^ index("kmgt", substr(unit " ", 1, 1)) }
+        $1 == "total_memory_available_override_value" { total = bytes() / 1024; usual = 0.4 }
+        $1 == "vm_memory_high_watermark.relative" { share = $2 }
+        $1 == "vm_memory_high_watermark.absolute" { limit = bytes() }
+        END { if (share == "") share = limit == "" ? usual : 1
+          if (share != "") printf "%.0f\n", limit != "" && limit < share * total * 1024 ? limit : share * total * 1024 }'
     expect: . == "" or tonumber >= 100000000
     otherwise: '"Its vm_memory_high_watermark would be \(.) bytes, and its alarm would block the publishers on all members. Raise it in rabbitmq.conf"'
+    out: { limit: 'if . == "" then null else tonumber end' }
+
+  in_use:
+    diagnose: A lower memory limit is above what it uses now
+    when: $steps.memory.limit != null and $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      systemctl is-active --quiet ${node.service} || { echo '{"used": 0, "limit": 0}'; exit; }
+      ask '#{used => vm_memory_monitor:get_process_memory(), limit => vm_memory_monitor:get_memory_limit()}'
+    parse: json
+    expect: $steps.memory.limit >= ([.used * 1.1, .limit * 0.9] | min)
+    otherwise: '"It uses \(.used) bytes, and its vm_memory_high_watermark would be \($steps.memory.limit). Its alarm would block the publishers on all members"'
 
   plugins:                                  # a node that is stopped already loses none
     diagnose: It would start with the plugins that it runs now

@@ -26,6 +26,17 @@ steps:
     rollback: none
     because: a removed node has to join again with `belay add-node`
 
+  refill:
+    act: Take it out of the stream coordinator, and fill new mirrors
+    at: any(members - ${node})
+    run: close_gap ${node.rabbit_name}
+    timeout: ${patience}
+    idempotent: true
+    retries: 2
+    every: 2s
+    rollback: none
+    because: a removed node has to join again with `belay add-node`
+
   stop:
     act: Stop and disable RabbitMQ on it
     at: ${node}

@@ -35,3 +35,5 @@ steps:
     within: ${patience}
     every: 2s
     steady: 2
+
+  ports: { use: rabbitmq/check-ports, with: { node: "${node}" } }

@@ -50,3 +50,4 @@ rolling:
       verify: Its copies have caught up
       run: rabbit 'CatchUp(5, none)'
       within: ${patience}
+    ports: { use: rabbitmq/check-ports, with: { node: "${member}" } }

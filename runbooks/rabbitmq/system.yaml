@@ -7,6 +7,7 @@ standard_guards: [same_node, one_at_a_time, keep_a_writer, connected]
 node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
   peer_port: 25672
+  may_close: ""               # ports for clients that a node may lack, with commas between them
   service: rabbitmq-server
   data_dir: /var/lib/rabbitmq # holds `.erlang.cookie` and `mnesia`
 
@@ -66,7 +67,8 @@ before_run: |
         [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind"] || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
       end || {Q, Kind, Nodes, Down} <- Now(), Kind == quorum orelse Kind == stream], ok end,
     Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
-      [begin catch rabbit_mirror_queue_misc:sync_queue(amqqueue:get_name(Q)), ["the mirrors of ", Name(Q), " are not in sync"] end
+      [begin [throw("an alarm keeps the mirrors from filling. End it first") || {{resource_limit, _, _}, _} <- rabbit_alarm:get_alarms()],
+        catch rabbit_mirror_queue_misc:sync_queue(amqqueue:get_name(Q)), ["the mirrors of ", Name(Q), " are not in sync"] end
         || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down] end) end,
     Resize = fun(Done) -> Until(90, fun() -> [["the stream coordinator has not changed its members"] || [Id | _] <- [Coordinators(Raft())],
       case ra:members(Id, 5000) of
@@ -128,8 +130,8 @@ before_run: |
       [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return
     case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
-    rabbit 'Resize(fun(Nodes) -> not lists:member(binary_to_atom(_1, utf8), Nodes) end), Sync()' "$1"
   }
+  close_gap() { rabbit 'Resize(fun(Nodes) -> not lists:member(binary_to_atom(_1, utf8), Nodes) end), Sync()' "$1"; }   # after `leave`
 
 observe:
   timeout: 20s
@@ -164,6 +166,7 @@ observe:
                 Share -> Share * vm_memory_monitor:get_total_memory() end}], Differs /= false],
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
+            ports => lists:usort([element(6, L) || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All]),
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             local => [true] == lists:usort([lists:member(element(5, L), [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}])
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
@@ -195,7 +198,7 @@ observe:
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               unsaved: (.unsaved // []),
+               unsaved: (.unsaved // []), ports, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -204,7 +207,7 @@ observe:
       } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
-  compare: '{version, drained}'
+  compare: '{version, drained, ports}'
 
 unsupported:
   queue_type:
@@ -237,6 +240,17 @@ guards:
     require: $cluster.members | all(.wrong_directory != true)
     because: RabbitMQ does not keep its data in `mnesia` under the `data_dir` of the inventory
     evidence: '[$cluster.members[] | select(.wrong_directory) | "\(.name) uses \(.directory)"] | join(", ")'
+    overridable: false
+  alarms:                                   # consumers end an alarm, and a queue serves none while it waits to fill a mirror
+    on: [join, remove]
+    require: $cluster.members | all(.name == $target.name or (.alarms // [] | all(IN("memory", "disk") | not))) or all(.kinds // [] | all(. != "mirrored"))
+    because: during an alarm, filling a new mirror would block the consumers of its queue. End the alarm first
+    evidence: '[$cluster.members[] | "\(.name) has a \(.alarms[]?) alarm"] | join(", ")'
+  coordinator:
+    on: remove
+    require: $target.member == null or ($after.members | length > 1) or ($cluster.members | all(.kinds // [] | all(. != "coordinator")))
+    because: the stream coordinator cannot go from two members to one, so all streams would stop
+    evidence: '"\($cluster.members | length) members"'
     overridable: false
   saved:
     on: stop

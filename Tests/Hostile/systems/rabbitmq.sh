@@ -357,3 +357,53 @@ c.basic_consume('mirrored-jobs', lambda *_: None); print('consumes'); c.connecti
   belay 4 restart-node n3 --yes
   says 'deletes queue mirrored-jobs'
 }
+
+case_lower_memory_limit_and_a_transient_mirror() {
+  start 0
+  on n2 'sed -i s/200MB/100MB/ /etc/rabbitmq/rabbitmq.conf'
+  belay 4 restart-node n2 --yes
+  says 'It uses'
+  client n3 "c.queue_declare('mirrored-jobs', auto_delete=True); publish('mirrored-jobs', 5)
+c.basic_consume('mirrored-jobs', lambda *_: None); print('consumes'); c.connection.sleep(19)" > consumer &
+  eventually 15 grep -q consumes consumer
+  belay 4 restart-node n3 --yes
+  says 'deletes queue mirrored-jobs'
+}
+
+case_alarm_ports_and_the_last_two() {
+  start 1
+  on n2 "$ctl set_vm_memory_high_watermark absolute 50MB"
+  belay 4 add-node n4 --yes
+  says 'would block the consumers'
+  on n2 "$ctl set_vm_memory_high_watermark absolute 200MB"
+  eventually 30 takes_writes
+  on n3 'echo listeners.tcp.default = 5673 >> /etc/rabbitmq/rabbitmq.conf'
+  belay 6 restart-node n3 --yes
+  says 'does not listen on port 5672'
+  belay 0 remove-node n3 --yes
+  belay 4 remove-node n2 --yes
+  says 'all streams would stop'
+}
+
+case_new_node_with_its_own_disk_and_port() {
+  start 1
+  local data=/var/lib/rabbitmq/mnesia file=/etc/rabbitmq/rabbitmq.conf
+  on n4 "mkdir -p $data && mount -t tmpfs -o size=300m data $data && chown rabbitmq: $data && echo disk_free_limit.absolute = 500MB >> $file"
+  belay 4 add-node n4 --yes
+  says 'less free disk space'
+  on n4 "sed -i 's/.*500MB/listeners.tcp.default = 5673/' $file"
+  belay 5 add-node n4 --yes
+  says 'does not listen on port 5672'
+}
+
+case_rolling_restart_that_closes_the_port() {
+  start 0
+  local node file=/etc/rabbitmq/rabbitmq.conf
+  on n1 "echo total_memory_available_override_value = 90MB >> $file"
+  belay 4 rolling-restart --yes
+  says 'would be 90000000 bytes'
+  for node in n1 n2 n3; do on "$node" "sed -i /^total_memory/d $file; echo listeners.tcp.default = 5680 >> $file"; done
+  belay 6 rolling-restart --yes
+  says 'does not listen on port 5672'
+  takes_writes
+}

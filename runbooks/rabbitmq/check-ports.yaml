@@ -1,0 +1,16 @@
+runbook: rabbitmq/check-ports
+summary: Check that a node has the ports for clients that it had before the run. A new node needs those of a member.
+inputs:
+  node: { type: node, help: the node that has started }
+
+steps:
+  same:
+    verify: Clients find ${node} on the usual ports
+    expect: |
+      ([$cluster.members[] | select(.name == $inputs.node.name).ports[]? | tostring] + ("\($inputs.node.may_close)" | [splits("[, ]")])) as $own
+      | [$before.members[] | select(.ports[0] != null and .closed == null)] | (map(select(.name == $inputs.node.name)) | select(. != [])) // .
+      | . == [] or any([.ports[] | tostring] - $own == [])
+    otherwise: |
+      [$before.members[].ports[]?] - [$cluster.members[] | select(.name == $inputs.node.name).ports[]?] | unique | map(tostring)
+      | "\($inputs.node.name) does not listen on port \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
+    within: 10s
