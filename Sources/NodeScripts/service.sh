@@ -35,7 +35,7 @@ undo)                                       # without a record the act changed n
   esac
   [ -z "$state" ] || case $was in
     *ActiveState=active*|*ActiveState=activating*|*ActiveState=reloading*) systemctl start -- "$u" ;;
-    *) [ "$state" = stopped ] || systemctl stop -- "$u" ;;   # if the act stopped nothing, somebody else has started it
+    *) [ "$state" = stopped ] || systemctl stop -- "$u" ;;   # the act stopped nothing, and an operator may have started it since
   esac
   rm -f -- "$f" ;;
 stop) systemctl stop -- "$u" ;;

@@ -34,7 +34,7 @@ steps:
     expect: (test("[1-9a-f]") | not) or . == $before.id
     otherwise: '"Its data is from the cluster \(.), and a full copy would replace it. Save its data, move it away, and add the node again"'
 
-  witness:                                  # otherwise somebody may have started the cluster from older data
+  witness:                                  # otherwise an operator may have started the cluster from older data
     diagnose: One of the members has run since ${node} served with it
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
     at: ${node}

@@ -447,8 +447,8 @@ case_replacement_that_clients_cannot_use() {
   sql n1 'replace into writes values (0)'
 }
 
-case_second_recover_after_a_fork() {
-  start 0
+# n1 ends with the highest position, and only n2 and n3 have the rows.
+fork_the_cluster() {
   fault n1 drop-from n2 && fault n1 drop-from n3 && fault n2 drop-from n1 && fault n3 drop-from n1
   eventually 60 prints 2 wsrep n2 cluster_size
   eventually 30 prints non-Primary wsrep n1 cluster_status
@@ -456,6 +456,11 @@ case_second_recover_after_a_fork() {
   as_root n1 "set global wsrep_provider_options = 'pc.bootstrap=1'"
   for _ in $(seq 8); do eventually 20 sql n1 'replace into writes values (0); delete from writes'; done
   fault n2 drop-from n3 && fault n3 drop-from n2
+}
+
+case_second_recover_after_a_fork() {
+  start 0
+  fork_the_cluster
   on n1 'systemctl stop mariadb'
   eventually 60 prints '' serving
   recover_all
@@ -553,13 +558,7 @@ case_settings_that_the_server_reads_differently() {
 
 case_fork_that_was_stopped_cleanly() {
   start 0
-  fault n1 drop-from n2 && fault n1 drop-from n3 && fault n2 drop-from n1 && fault n3 drop-from n1
-  eventually 60 prints 2 wsrep n2 cluster_size
-  eventually 30 prints non-Primary wsrep n1 cluster_status
-  write_data n2
-  as_root n1 "set global wsrep_provider_options = 'pc.bootstrap=1'"
-  for _ in $(seq 8); do eventually 20 sql n1 'replace into writes values (0); delete from writes'; done
-  fault n2 drop-from n3 && fault n3 drop-from n2
+  fork_the_cluster
   eventually 60 prints n1 serving
   for node in n1 n2 n3; do on "$node" 'systemctl stop mariadb'; done
   recover_all
