@@ -104,7 +104,7 @@ import Testing
 
   @Test(
     arguments: [
-      ("systemctl start mini", true), ("sudo /bin/systemctl --no-block restart other mini.service", true),
+      ("systemctl start mini", true), ("sudo /bin/systemctl --no-block start other mini.service", true),
       ("systemctl enable --now 'mini'", true), ("said=$(service mini start)", true),
       ("systemctl enable mini", false), ("systemctl start mini-backup", false),
       ("echo 'systemctl start mini'", false),

@@ -4,7 +4,7 @@ import Testing
 extension ContractTests {
   /// Fields of the observation, of parsed metrics and of `to_entries`, and what a question prints itself.
   private static let ownFields: Set = [
-    "members", "name", "id", "labels", "key", "value", "serves", "now", "hangs",
+    "members", "name", "id", "labels", "key", "value", "serves", "now", "hangs", "silent",
   ]
 
   /// A field that a server does not send is null in a query, and can pass unseen in a test with a stand-in.

@@ -214,6 +214,7 @@ import Testing
       return diagnostics(ofRunbook: lintedRunbook(steps: step)).map(\.code)
     }
     #expect(codes("") == ["stop-without-effect"])
+    #expect(codes(", effect: { start: \"${node}\" }").contains("stop-without-effect"))
     #expect(codes(", effect: { stop: \"${node}\" }") == [])
   }
 

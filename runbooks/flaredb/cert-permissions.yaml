@@ -26,12 +26,11 @@ steps:
     for: { store: members - healthy }
     empty: ok
     steps:
-      # belay: allow all-at-once because these stores do not serve
       start:
         act: Start FlareDB on ${store}
         at: ${store}
         effect: { start: "${store}" }
-        service: { name: flaredb, state: restarted }
+        service: { name: flaredb, state: started }
 
   whole:
     verify: Every store is healthy, and all replicas are complete

@@ -4,20 +4,22 @@ import Model
 
 extension LintRule {
   static let stopWithoutEffect = LintRule(
-    "stop-without-effect",
+    "stop-without-effect", severity: .error,
     help: "add `effect: { stop: \"${node}\" }` with the node that stops: belay then checks the quorum first",
     check: .runbook(findStopWithoutEffect))
 
   static let removeWithoutEffect = LintRule(
-    "remove-without-effect", help: "add `effect: { remove: \"${node}\" }` with the node that leaves",
+    "remove-without-effect", severity: .error,
+    help: "add `effect: { remove: \"${node}\" }` with the node that leaves",
     check: .command(findRemoveWithoutEffect))
 
   static let addWithoutEffect = LintRule(
-    "add-without-effect", help: "add `effect: { add-learner: \"${node}\" }`, or add-voter or promote",
+    "add-without-effect", severity: .error,
+    help: "add `effect: { add-learner: \"${node}\" }`, or add-voter or promote",
     check: .command(findAddWithoutEffect))
 
   static let scaleWithoutEffect = LintRule(
-    "scale-without-effect",
+    "scale-without-effect", severity: .error,
     help:
       "first remove the member (effect: remove), then declare what the scaling does (effect: start or stop)",
     check: .command(findScaleWithoutEffect))
@@ -99,14 +101,14 @@ private func findStopWithoutEffect(_ runbook: LintRunbook) -> [LintFinding] {
   // Nodes that an earlier act has already stopped or removed.
   var gone: Set<Selector> = []
   let services = runbook.serviceStops.filter { stop in
-    stop.isOwn && stop.step.effect == nil && !runbook.isSpare(stop.step.at?.value)
+    stop.isOwn && [nil, .start].contains(stop.step.effect?.kind) && !runbook.isSpare(stop.step.at?.value)
       && !runbook.isGone(stop.step.at?.value, before: stop.step)
   }.map { LintFinding("this stops a member, but no guard checks it", at: $0.unit.location) }
   return services
     + runbook.scripts.flatMap { script -> [LintFinding] in
       guard script.changes else { return [] }
       let isDeclared =
-        script.effect.map { [.stop, .start, .restart, .wipe, .remove].contains($0.kind) } ?? false
+        script.effect.map { [.stop, .restart, .wipe, .remove].contains($0.kind) } ?? false
       let isGone = script.at.map(gone.contains) ?? false
       if script.part == .act, let effect = script.effect, [.stop, .remove].contains(effect.kind) {
         gone.insert(effect.target.value)

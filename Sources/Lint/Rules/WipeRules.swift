@@ -3,7 +3,8 @@ import Model
 
 extension LintRule {
   static let wipeWithoutEffect = LintRule(
-    "wipe-without-effect", help: "add `effect: { wipe: \"${node}\" }` with the node whose data is deleted",
+    "wipe-without-effect", severity: .error,
+    help: "add `effect: { wipe: \"${node}\" }` with the node whose data is deleted",
     check: .runbook(findWipeWithoutEffect))
 
   static let wipeBeforeCopy = LintRule(
