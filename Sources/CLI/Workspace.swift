@@ -37,6 +37,11 @@ struct Workspace: Sendable {
     let loaded = try Workspace.runbook(request, cluster: cluster, session)
     let runbook = try loaded.get(session)
     guard runbook.system == nil || cluster != nil || !runbook.runbook.needsCluster else {
+      guard inventory == nil else {
+        throw Stop(
+          .invalid, "\(runbook.runbook.name) needs a cluster, and belay cannot tell which one",
+          help: "name one with --limit CLUSTER")
+      }
       throw Stop(
         .invalid, "\(runbook.runbook.name) needs a cluster, and no inventory was found",
         help: "name one with -i FILE, or try `belay lab up` and use the inventory it writes")

@@ -138,8 +138,10 @@ extension RunMachine {
         : nil
     }
     // If the cluster's list omits dead members, the node may have come back by itself. Then the act is still wanted,
-    // unless another run may have added it.
-    guard membership.listsDead == true || deferred.hadOtherRuns,
+    // unless another run may have added it, or it has undone a removal that was complete.
+    let wasRemoved =
+      changes.gone.contains(node) && !deferred.tasks.contains { step($0.step)?.effect?.kind == .remove }
+    guard membership.listsDead == true || deferred.hadOtherRuns || wasRemoved,
       let now = membership.member(of: node), membershipAtStop?.member(of: node)?.id != now.id
     else { return nil }
     return

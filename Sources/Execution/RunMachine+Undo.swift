@@ -1,5 +1,5 @@
 package import Model
-import Planning
+package import Planning
 
 extension RunMachine {
   /// Whether the act has changed something, or may have.
@@ -50,11 +50,11 @@ extension RunMachine {
   }
 
   /// The undo that must succeed before this one.
-  package func undoBefore(_ task: TaskKey) -> TaskKey? {
+  package func undoBefore(_ task: TaskKey, on membership: Membership?) -> TaskKey? {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
       guard let later = self.step(other.step) else { return false }
-      return step.undoWaits(on: node, for: later, on: sentTo[other], in: lastMembership)
+      return step.undoWaits(on: node, for: later, on: sentTo[other], in: membership)
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
   }

@@ -28,7 +28,14 @@ extension Runner {
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
     if await holdsBackAStray(key, step) { return }
     if await wasUndone(step, key) { return await finishUndo(key, step, .undone) }
-    if let first = machine.undoBefore(key) {
+    var first = machine.undoBefore(key, on: machine.lastMembership)
+    // An old observation must not keep a member from starting.
+    if first != nil, step.undo.effect?.kind == .start {
+      let now = await observe(purpose: "before undoing \(step.id)").membership
+      guard machine.actions.contains(.undo(key)) else { return }
+      first = machine.undoBefore(key, on: now)
+    }
+    if let first {
       return leavePending(key, "the undo of \(first.step) must succeed first")
     }
     var context = unobserved

@@ -1,3 +1,4 @@
+import Acts
 package import Model
 
 extension Plan {
@@ -65,12 +66,33 @@ extension PlannedStep {
     {
       return true
     }
+    if waitsForAHelper(step, isOnSameNode: node == other, in: membership) { return true }
     let later = step.undo.effect
     if let later, later.kind.addsAMember, let effect, effect.node != later.node {
       return undo.effect?.endsTheMember == true || effect.kind == .start
     }
     guard let own = undo.effect else { return later?.endsTheMember == true && later?.node == node }
+    // The start would do nothing now, and would be missing when a second rollback stops the member.
+    if own.kind == .start, later?.kind == .stop, later?.node == own.node,
+      membership?.member(of: own.node)?.health == .healthy
+    {
+      return true
+    }
     return [.start, .stop].contains(own.kind) && undoCheck != nil && (later?.node ?? other) == own.node
+  }
+
+  /// A helper is a unit that the members need and no guard knows, such as FlareDB's placement driver. While a member runs on
+  /// with its new files, so do the helpers that were restarted before it, and the members before those.
+  private func waitsForAHelper(_ step: PlannedStep, isOnSameNode: Bool, in membership: Membership?) -> Bool {
+    if step.undoStopsAHelper {
+      return undoStopsAHelper || undo.effect?.kind == .stop || isOnSameNode && effect == nil
+    }
+    guard undoStopsAHelper, let later = step.undo.effect, later.kind == .stop else { return false }
+    return membership?.member(of: later.node)?.health != .unhealthy
+  }
+
+  private var undoStopsAHelper: Bool {
+    effect == nil && tasks.contains { $0.act?.unitStoppedByUndo != nil && $0.act?.before?.isForecast == true }
   }
 
   /// Whether a failure leaves the step done. A loop that pauses is the last step, so everything outside of it came first.

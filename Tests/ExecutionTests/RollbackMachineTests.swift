@@ -149,7 +149,9 @@ extension RunMachine {
     let refused = RunEvent.undoFinished(
       task: key("start"), outcome: .stillToUndo(reason: "quorum"), output: TaskOutput())
     try run.apply(refused)
-    #expect(run.undoBefore(key("write")) == key("start") && run.undoBefore(key("join")) == nil)
+    #expect(
+      run.undoBefore(key("write"), on: run.lastMembership) == key("start")
+        && run.undoBefore(key("join"), on: run.lastMembership) == nil)
     try run.undo(("join", .undone))
     #expect(run.actions == [.undo(key("start"))], "before the file")
     try run.apply(refused)

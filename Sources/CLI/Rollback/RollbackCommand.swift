@@ -84,7 +84,7 @@ extension Workspace {
     plan.note(laterRuns: later)
     let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
-    try plan.refuseHiddenStops()
+    try plan.refuseUnsafeUndos(of: replay.machine)
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
@@ -202,13 +202,14 @@ extension RollbackPlan {
   }
 
   /// Refuses the whole rollback, because the other undos would change the files of a member that keeps running.
-  fileprivate func refuseHiddenStops() throws {
-    guard !hasRecovered, let undo = undos.first(where: { $0.hasHiddenEffect && $0.obstacle != nil }) else {
-      return
-    }
+  /// Nor may it take a finished change apart across its line, if a guard would end that half way.
+  fileprivate func refuseUnsafeUndos(of machine: RunMachine) throws {
+    let mustFinish = machine.hasEndedWell && line != nil
+    let blocked = undos.first { $0.hasHiddenEffect && $0.obstacle != nil || mustFinish && $0.isRefused }
+    guard !hasRecovered, let undo = blocked else { return }
     throw Stop(
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
-      help: "repair the cluster first; `belay status` shows it")
+      help: "repair the cluster first, or reverse the change with a new run")
   }
 
   /// The undos on a spare have no effects, so no guard judges them. But an operator may have finished the join by hand.

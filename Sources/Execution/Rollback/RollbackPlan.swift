@@ -18,7 +18,7 @@ package struct RollbackPlan: Sendable {
     /// Why the undo cannot be done now. It will stay pending.
     package var obstacle: String?
     /// Whether a guard is the only obstacle.
-    var isRefused = false
+    package var isRefused = false
     /// Whether the runbook gives this undo no effect, although it stops a member that serves.
     package var hasHiddenEffect = false
     /// Why an earlier rollback did not do it, or what belay asks the node first.
