@@ -8,10 +8,16 @@ steps:
   renamed:                                  # CONFIG GET does not show this setting. The new names are secrets
     diagnose: Read which commands are renamed
     at: ["${nodes}", "healthy - ${nodes}", "${like}"]
+    max_failures: 100%
     run: |
       lines=$(values ${here.config_file} rename-command) || exit
       printf '%s\n' "$lines" | tr -d "\"' " | tr A-Z a-z | sort -u | sha256sum
     out: { digest: . }
+
+  known:                                    # other members need not answer
+    diagnose: belay could read them
+    expect: '[$inputs.nodes[].name, $inputs.like[]?.name] - [$steps.renamed.nodes[]?.node] == []'
+    otherwise: '"belay could not read the configuration of \([$inputs.nodes[].name, $inputs.like[]?.name] - [$steps.renamed.nodes[]?.node] | join(", "))"'
 
   same:
     diagnose: It has the same commands

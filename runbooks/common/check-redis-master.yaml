@@ -13,16 +13,7 @@ steps:
 
   settings: { use: common/check-redis-settings, needs: [], with: { node: "${node}", to: "${to}" } }
 
-  keys:
-    diagnose: It has dropped no keys as a replica
-    needs: []
-    at: ${to}
-    run: |
-      ignores=$(redis config get replica-ignore-maxmemory) && info=$(redis info stats) || exit
-      [ "$(field unexpected_error_replies "$info")" = 0 ] ||
-        fail "it could not apply some writes of its master: see unexpected_error_replies in its INFO. Remove this node, and add it again"
-      [ "$(echo "$ignores" | sed 1d)" != no ] || [ "$(field evicted_keys "$info")" = 0 ] ||
-        fail "with replica-ignore-maxmemory no, it has dropped keys that the master may still have. Remove this node, and add it again"
+  keys: { use: common/check-redis-keys, needs: [], with: { nodes: "${to}" } }
 
   count:                                    # settings say nothing about the past. Under load, the master's count moves between two readings
     diagnose: It has as many keys as the master

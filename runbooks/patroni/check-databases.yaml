@@ -7,26 +7,21 @@ steps:
   open:
     diagnose: Open each database on the members
     at: ["${nodes}", "healthy - ${nodes}"]
-    run: |
-      query=$(cat) && names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
-      printf '%s\n' "$names" | while read -r name; do
-        (cd / && PGDATABASE=$name runuser -u postgres -- psql -XAtqw -p ${here.port} -c "$query" </dev/null) || echo "cannot open the database $name"
-      done
-    stdin: |
-      select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin ~ '^([$]libdir)?/') used, pg_config place
-        where place.name = 'PKGLIBDIR' and not exists (select from unnest(array['', '.so']) ending
-          where not (pg_stat_file(replace(probin, '$libdir', place.setting) || ending, true)).isdir)
+    max_failures: 100%
+    run: unusable
     out: { problems: split("\n") | unique }
     timeout: 5m
 
-  compare:
+  compare:                                  # a library that all other members lack too is not in use
     diagnose: Compare the results
     out:
       problems: |
-        $steps.open.nodes as $all | [$all[] | select(.node | IN($inputs.nodes[].name)) | .node as $name
-          | .problems[] | select(. as $problem | $all | all(.problems | any(. == $problem)) | not) | "\($name) \(.)"]
+        [$steps.open.nodes[]?] as $all | [$all[] | select(.node | IN($inputs.nodes[].name) | not).problems] as $others
+        | [$others[0][]? | select(. as $problem | startswith("lacks") and ($others | all(any(. == $problem))))] as $unused
+        | [$all[] | select(.node | IN($inputs.nodes[].name)) | "\(.node) \((.problems - $unused)[])"]
+        + ([$inputs.nodes[].name] - [$all[].node] | map("\(.) does not list its databases"))
 
   usable:
-    diagnose: ${nodes} can use all that the others can
+    diagnose: ${nodes} can use each database
     expect: $steps.compare.problems == []
-    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the locales and the extensions of the other members there"'
+    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales and extensions, and let the user postgres log in to each database"'

@@ -20,28 +20,24 @@ steps:
     run: |
       script=$(setting ' +pre_promote') && user=$(systemctl show -P User ${here.service}) || exit
       case $script in /*) runuser -u "$${user:-root}" -- test -x "$script" || fail "it cannot run its pre_promote script $script, so Patroni would not promote it" ;; esac
+      script=$(sed -nE 's,^ +pre_promote: *[^ ]*(sh|python3?|perl|sudo) +(/[[:alnum:]_./-]+).*,\2,p' ${here.config_file}) || exit
+      [ -z "$script" ] || [ -e "$script" ] || fail "its pre_promote script $script is missing, so Patroni would not promote it"
 
   loaded:                                   # the guard `same_access` can only compare the files
-    diagnose: The old and the next leader have loaded their rules for clients
+    diagnose: The old and the next leader have loaded their files
     at: ["${node}", "${to}"]
     run: |
-      sql -c "select file from unnest(array[current_setting('hba_file'), current_setting('ident_file')]) file
+      sql -c "select file from unnest(array[current_setting('hba_file'), current_setting('ident_file')] || array(
+          select unnest(array[sourcefile, 'postgresql.auto.conf']) from pg_file_settings
+          where pg_is_in_recovery() and sourcefile <> current_setting('config_file'))) file   -- a promotion may reload them
         where (pg_stat_file(file, true)).modification > pg_conf_load_time()"
     expect: . == ""
-    otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in. Reload PostgreSQL there"'
+    otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in, or which settings hold. Reload PostgreSQL there"'
 
   consumers:                                # PostgreSQL stops only when they have confirmed all changes, and no member takes writes until then
     diagnose: The clients of its logical slots confirm what they get
     at: ${node}
-    run: |
-      goal=$(sql -c 'select max(sent_lsn) from pg_stat_replication') || exit
-      for _ in $(seq 25); do
-        late=$(echo "select slot_name from pg_replication_slots join pg_stat_replication on pid = active_pid
-          where slot_type = 'logical' and coalesce(flush_lsn, write_lsn, '0/0') < :'goal'" | sql -v ON_ERROR_STOP=1 -v goal="$${goal:-0/0}") || exit
-        [ -n "$late" ] || exit 0
-        sleep 1
-      done
-      fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
+    run: await_consumers
 
   follow:
     for: { member: healthy }

@@ -99,3 +99,12 @@ steps:
     within: 5m
     every: 1s
     steady: 3
+
+  databases:                                # last, so that the other databases serve meanwhile
+    verify: They can open each database
+    at: ${left}
+    run: unusable
+    expect: contains("cannot open") | not
+    otherwise: '"It \(split("\n") | unique | .[:5] | join("; ")). Install the missing locales, and let the user postgres log in to each database"'
+    out: { todo: 'if . == "" then "" else "\($here.name) \(split("\n") | unique | join("; ")). Install these extensions there" end' }
+    timeout: 5m

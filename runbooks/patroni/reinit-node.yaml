@@ -17,6 +17,14 @@ steps:
     steps:
       one: { use: patroni/check-login, with: { from: "${node}", to: "${source}" } }
 
+  readable:                                 # pg_basebackup fails at the first file that it cannot read
+    diagnose: PostgreSQL can read all files in the data of the leader
+    at: leader
+    run: cd / && runuser -u postgres -- find -H ${here.data_dir} -ignore_readdir_race -name pg_wal -prune -o ! -type l ! -user postgres ! -readable -print -quit
+    expect: . == ""
+    otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
+    timeout: 5m
+
   copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline
     act: Discard its data, and copy the leader's
     at: ${node}

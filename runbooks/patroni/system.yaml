@@ -63,6 +63,26 @@ before_run: |
     ! has received || fail "the next leader does not apply the newest writes, and no member would take writes until it does. End its long queries, or choose another one with --to"
     fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
   }
+  await_consumers() {         # of logical slots, on the leader
+    goal=$(sql -c 'select max(sent_lsn) from pg_stat_replication') || exit
+    for _ in $(seq 25); do
+      late=$(echo "select slot_name from pg_replication_slots join pg_stat_replication on pid = active_pid
+        where slot_type = 'logical' and coalesce(flush_lsn, write_lsn, '0/0') < :'goal'" | sql -v ON_ERROR_STOP=1 -v goal="$${goal:-0/0}") || exit
+      [ -n "$late" ] || return 0
+      sleep 1
+    done
+    fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
+  }
+  unusable() {                # prints each database that this member cannot open, and each library that it lacks
+    query="select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> '') used, pg_config place
+      where place.name = 'PKGLIBDIR' and not exists (
+        select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
+        where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)"
+    names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
+    printf '%s\n' "$names" | while read -r name; do
+      (cd / && PGDATABASE=$name runuser -u postgres -- psql -XAtqw -p ${here.port} -c "$query" </dev/null) || echo "cannot open the database $name"
+    done
+  }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
     command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ ]+[.]ya?ml'); do

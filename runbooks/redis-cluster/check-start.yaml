@@ -2,6 +2,7 @@ runbook: redis-cluster/check-start
 summary: Check that a server would join its cluster again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, help: what happens to it }
 
 steps:
   member:
@@ -12,7 +13,25 @@ steps:
       [ "$enabled" = yes ] || fail "it would start outside the cluster. Write cluster-enabled yes into" ${node.config_file}
       directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
+      # A master that starts from an old snapshot makes its replicas copy that.
+      id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")
+      [ -n "$id" ] && ! redis ping >/dev/null 2>&1 || exit 0
+      log=$(setting ${node.config_file} appenddirname)
+      [ "$(setting ${node.config_file} appendonly)" != yes ] || [ ! -d "$${log:-appendonlydir}" ] || exit 0
+      replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}")
+      for replica in $replicas; do [ "$(at "$replica" role 2>/dev/null | head -n 1)" != master ] || exit 0; done
+      [ -z "$replicas" ] || fail "it is a master without an append-only file, and could replace newer data on" $replicas". First run CLUSTER FAILOVER FORCE on that replica"
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
+
+  keys:                                     # a restart would erase the evidence
+    use: common/check-redis-keys
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .role == "slave"))
+    with: { nodes: "${node}" }
+
+  commands:
+    use: common/check-redis-commands
+    when: $inputs.effect != "start" and ($before.members | any(.healthy and .name != $inputs.node.name))
+    with: { nodes: "${node}" }

@@ -43,7 +43,7 @@ steps:
     diagnose: Read the shard and replication offset of each remaining node
     at: ${left}
     run: |
-      nodes=$(redis cluster nodes) && redis info replication keyspace memory || exit
+      nodes=$(redis cluster nodes) && redis info replication keyspace memory stats || exit
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
@@ -58,6 +58,8 @@ steps:
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       histories: '[.master_replid, .master_replid2 | select(test("[^0]"))]'
       restarted: .master_link_down_since_seconds == "-1" and .db0 != null
+      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
+      keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
 
   own_keys:                                 # a replica that has changed its master keeps the old data and offset until it has a full copy
@@ -95,6 +97,15 @@ steps:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
+
+  complete:                                 # an offset also counts the writes that a replica has skipped or evicted
+    diagnose: No new master has dropped keys that another node still has
+    expect: |
+      $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and (.node | IN($steps.newest.masters | split(",")[]))
+        and ($all | any(.shard == $new.shard and .keys > $new.keys and (.incomplete | not))) | not)
+    otherwise: |
+      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys"] | join(", ")). "
+      + "Stop Redis on the nodes whose data you give up, and name them as lost"
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
     diagnose: No new master has more data than its maxmemory
@@ -222,7 +233,7 @@ steps:
       secret=$(password) || exit
       cluster() { client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster "$1" ${here.address}:${here.port} --cluster-yes 2>&1; }
       if cluster check >/dev/null; then echo "not needed: each key is on the master of its slot"; exit; fi
-      said=$(cluster fix) && said=$(cluster check) || fail "$(echo "$said" | grep . | tail -n 3)"
+      said=$(cluster fix) && said=$(cluster check) || fail "$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 3)"
     timeout: 2h
     idempotent: true
     retries: 2

@@ -114,14 +114,39 @@ steps:
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
 
+  commands: { use: common/check-redis-commands, with: { nodes: "${to}", like: "${from}" } }
+
+  # Both masters are blocked while a key moves, at about 50 MB a second. A failover in the middle of a slot would hide its keys.
+  sizes:
+    diagnose: The first shard has MIGRATE, and no key is so large that its move could cause a failover
+    at: ${from}
+    # belay: allow text-may-run because the value is an address from the observation
+    run: |
+      master=${steps.masters.from}
+      said=$(at "$master" migrate 2>&1) || case $said in *'wrong number'*) ;; *) fail "belay needs the command MIGRATE: $said" ;; esac
+      limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
+      sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
+        fail "belay could not read the sizes of the keys: $(printf '%s\n' "$sizes" | tail -n 1)"
+      largest=$(printf '%s\n' "$sizes" | sed -nE 's/^Biggest .* has ([0-9]+) bytes$/\1/p' | sort -n | tail -n 1)
+      printf '{"largest": %s, "limit": %s0000}\n' "$${largest:-1}" "$(echo "$limit" | sed 1d)"
+    parse: json
+    expect: .largest <= .limit
+    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys. Split that key, or raise cluster-node-timeout to \(.largest / 10000 | ceil) on all nodes"'
+    out: { batch: if .largest * 10 > .limit then 1 else 10 end }
+    timeout: ${patience}
+
   move:
     act: Move ${slots} slots
     at: ${to}
+    # belay: allow text-may-run because the values are a number and an address from the observation
     run: |
       secret=$(password) || exit
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${from.member.shard} --cluster-to ${to.member.shard} --cluster-slots ${slots} 2>&1) && exit
-      fail "$(echo "$said" | grep . | tail -n 2) A slot may be half moved: remove the cause, then run redis-cli --cluster fix" ${to.address}:${to.port}
+        --cluster-from ${from.member.shard} --cluster-to ${to.member.shard} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) && exit
+      said=$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 2)    # they have the password
+      [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
+        fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
+      fail "$said A slot may be half moved: remove the cause, then run redis-cli --cluster fix" ${to.address}:${to.port}
     timeout: ${patience}
     rollback: none
     because: moved slots serve from their new shard; another `belay reshard` moves slots back

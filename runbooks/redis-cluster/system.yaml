@@ -42,7 +42,7 @@ before_run: |                 # the password stays on the node
     answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
     case $answer in
       *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file in the inventory, or set user and password_file" ;;
-      *) fail "$3: $${answer:-no answer}" ;;
+      *) answer=$${answer%%, with args*}; fail "$3: $${answer:-no answer}" ;;    # they may have a password
     esac
   )
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
@@ -91,8 +91,10 @@ before_run: |                 # the password stays on the node
   can_follow() {              # USER PASSWORD SERVER
     said=$(client 5 "$@" ping 2>&1)
     case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
-    said=$(client 5 "$@" replconf capa eof 2>&1; at "$3" acl dryrun "$${1:-default}" psync none 0 2>&1)   # Redis 6 has no DRYRUN
-    case $said in *"run the 'replconf'"* | *"run the 'psync'"*) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
+    said=$(client 5 "$@" replconf capa eof 2>&1)
+    users=$(at "$3" acl list) || exit       # Redis 6 has no ACL DRYRUN. The last rule for a command wins
+    rule=$(printf '%s\n' "$users" | grep -F "user $${1:-default} " | sed 's/ (.*//' | grep -oE ' [+-](@all|@admin|@slow|@dangerous|psync)' | tail -n 1)
+    case $said$rule in 'OK +'*) ;; *) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -221,6 +223,9 @@ observe:
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
             then "clients cannot find it: it has no cluster-announce-hostname"
+            elif $info.role != "master" and ($info.unexpected_error_replies // "0") != "0" then "it has skipped writes of its master. Remove it, and add it again"
+            elif [$self.slots | scan("-<-([0-9a-f]+)")[0]] - [$masters[].id] != []
+            then "clients do not find the keys that it has imported, because their master has changed. On the new one, run CLUSTER SETSLOT … MIGRATING \($self.id)"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),

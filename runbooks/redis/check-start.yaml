@@ -2,6 +2,7 @@ runbook: redis/check-start
 summary: Check that a server would follow the master again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, help: what happens to it }
 
 steps:
   replica:                                  # the guard `stays_a_replica` judges a server that runs: it may be the master now
@@ -27,3 +28,13 @@ steps:
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 
   databases: { use: redis/check-databases, with: { node: "${node}" } }
+
+  keys:                                     # a restart would erase the evidence
+    use: common/check-redis-keys
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .role == "slave"))
+    with: { nodes: "${node}" }
+
+  commands:
+    use: common/check-redis-commands
+    when: $inputs.effect != "start" and ($before.members | any(.healthy and .name != $inputs.node.name))
+    with: { nodes: "${node}" }

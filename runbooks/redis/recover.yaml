@@ -79,6 +79,8 @@ steps:
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       master: .role == "master"
       has_keys: keys | any(test("^db[0-9]"))
+      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
+      keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
 
   data:                                     # a lost node that returns would copy the empty master
@@ -99,6 +101,15 @@ steps:
         $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all((.has_keys | not)
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
         | max_by([.has_keys, .master, .offset]).node
+
+  complete:                                 # an offset also counts the writes that a replica has skipped or evicted
+    diagnose: No new master has dropped keys that another node still has
+    expect: |
+      $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and .node == $steps.newest.name
+        and ($all | any(.keys > $new.keys and (.incomplete | not))) | not)
+    otherwise: |
+      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys"] | join(", ")). "
+      + "Stop Redis and the sentinel on the nodes whose data you give up, and name them as lost"
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
     diagnose: No new master has more data than its maxmemory

@@ -50,7 +50,7 @@ before_run: |                 # passwords stay on the node
     answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
     case $answer in
       *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file and sentinel_file in the inventory, or set user and password_file" ;;
-      *) fail "$3: $${answer:-no answer}" ;;
+      *) answer=$${answer%%, with args*}; fail "$3: $${answer:-no answer}" ;;    # they may have a password
     esac
   )
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
@@ -97,8 +97,10 @@ before_run: |                 # passwords stay on the node
   can_follow() {              # USER PASSWORD SERVER
     said=$(client 5 "$@" ping 2>&1)
     case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
-    said=$(client 5 "$@" replconf capa eof 2>&1; at "$3" acl dryrun "$${1:-default}" psync none 0 2>&1)   # Redis 6 has no DRYRUN
-    case $said in *"run the 'replconf'"* | *"run the 'psync'"*) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
+    said=$(client 5 "$@" replconf capa eof 2>&1)
+    users=$(at "$3" acl list) || exit       # Redis 6 has no ACL DRYRUN. The last rule for a command wins
+    rule=$(printf '%s\n' "$users" | grep -F "user $${1:-default} " | sed 's/ (.*//' | grep -oE ' [+-](@all|@admin|@slow|@dangerous|psync)' | tail -n 1)
+    case $said$rule in 'OK +'*) ;; *) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
@@ -193,6 +195,18 @@ before_run: |                 # passwords stay on the node
     done
     fail "$said"
   }
+  has_history() (             # SERVER INFO: it has become a master with all that this server had in that INFO
+    for _ in $(seq 10); do its=$(at "$1" info replication) && break; sleep 0.3; done
+    [ "$(field master_replid2 "$its")" = "$(field master_replid "$2")" ] && [ "$(field second_repl_offset "$its")" -gt "$(field master_repl_offset "$2")" ]
+  )
+  keep_data() {               # REASON. As a replica, this server would drop what only it has
+    secret=$(password) && file=$(redis config get dir | sed 1d)/$(redis config get dbfilename | sed 1d) copy=$file.before-failover-$(date +%s)
+    redis client pause 300000 write >/dev/null
+    # belay: allow write-in-check because only acts call this function
+    client 200 ${here.user} "$secret" "$self" save >/dev/null && ln -- "$file" "$copy" && systemctl stop ${here.service} ||
+      fail "$1. belay could not save the data of the old master and stop it. Do that now"
+    fail "$1. belay has stopped the old master, and kept its data in $copy. Restore what is missing before you start it again"
+  }
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
     self=${here.address}:${here.port}
     sentinel_login
@@ -233,7 +247,8 @@ before_run: |                 # passwords stay on the node
     # The pause also blocks the sentinels. It must be short, or they start a failover of their own.
     redis client pause 30000 write >/dev/null || exit
     # From here on it must outlast a stall of this server, which would wake up as a second master.
-    caught_up 1 $electable && redis client pause 300000 write >/dev/null && sentinel failover ${here.master} >/dev/null || { insist client unpause; exit 1; }
+    paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null &&
+      sentinel failover ${here.master} >/dev/null || { insist client unpause; exit 1; }
     # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
     while flags=$(table flags master ${here.master}) && new=$(current_master) || { flags= new=$self; }; [ "$new" = "$self" ]; do
       case $flags in *failover_in_progress*) ;; *)
@@ -258,12 +273,16 @@ before_run: |                 # passwords stay on the node
     # CONFIG REWRITE would erase the edits for which the operator restarts this server. If this fails, a guard refuses the restart.
     owner=$(systemctl show -P User ${here.service})
     printf '\nreplicaof %s %s\n' "$${new%:*}" "$${new##*:}" | runuser -u "$${owner:-root}" -- tee -a ${here.config_file} >/dev/null
+    if own=$(insist info server && echo "$said"); then
+      [ "$(field run_id "$own")" = "$(field run_id "$paused")" ] || keep_data "the old master has restarted during the failover, and may have taken writes that $new lacks"
+      has_history "$new" "$paused" || keep_data "the new master $new may lack writes: it has restarted, or does not answer"
+    fi
     # Sentinel would leave this server a master for some seconds more.
-    if ! (insist replicaof "$${new%:*}" "$${new##*:}"); then
+    if [ -z "$own" ] || ! (insist replicaof "$${new%:*}" "$${new##*:}"); then
       # belay: allow write-in-check because only acts call this function
       # belay: allow kill-hard because the server hangs, and its replicas have all data
       systemctl stop --no-block ${here.service} && systemctl kill -s KILL ${here.service} || fail "it may be a second master. Stop it now"
-      fail "$new is the master, and has all data. belay has stopped the old one, which would be a second master"
+      fail "$new is the master. belay has stopped the old one, which would be a second master"
     fi
     insist client kill type normal && insist client unpause
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
@@ -409,6 +428,7 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif $info.role != "master" and ($info.unexpected_error_replies // "0") != "0" then "it has skipped writes of its master. Remove it, and add it again"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
             else null end),
           sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],

@@ -674,3 +674,34 @@ case_role_setting_hides_local_commits() {
   belay 0 move-leader --yes
   on "$old" 'journalctl -u patroni' | grep '"synchronous_commit" changed to "on"'
 }
+
+# The leader's psql writes a row that the next leader cannot receive, just before that one becomes synchronous.
+case_link_breaks_before_the_replica_is_synchronous() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  sql "$old" 'create table late ()'
+  on "$old" 'cat > /usr/local/bin/psql && chmod +x /usr/local/bin/psql' <<END
+#!/bin/sh
+case "\$*" in *'alter system set %s'*) touch /tmp/cut; sleep 2; /usr/bin/psql -qc 'insert into late default values' ;; esac
+exec /usr/bin/psql "\$@"
+END
+  on "$old" "timeout 100 sh -c 'until [ -e /tmp/cut ]; do sleep 0.2; done'
+    iptables -I OUTPUT -p tcp --sport 5432 -d $(address "$next") -j DROP; sleep 15; iptables -F OUTPUT" &
+  belay 0,5 move-leader --to "$next" --yes
+  prints 1 sql "$(leader)" 'select count(*) from late'
+}
+
+case_files_that_a_promotion_or_a_copy_would_read() {
+  start 0
+  local next
+  next=$(follower)
+  sleep 1
+  sql "$next" 'alter system set default_transaction_read_only = on'
+  belay 4 move-leader --to "$next" --yes
+  says 'postgresql.auto.conf has changed'
+  belay 0 plan reinit-node "$next"
+  on "$(leader)" "install -m 600 /dev/null $(sql "$(leader)" 'show data_directory')/notes"
+  belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
+  says 'cannot read'
+}

@@ -376,3 +376,38 @@ case_next_master_with_other_rights_keys_or_saves() {
   belay 4,10 status
   says 'CLIENT PAUSE'
 }
+
+case_reshard_that_could_not_finish() {
+  lab 3 0
+  redis n1 setrange '{06S}large' 60000000 x
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'raise cluster-node-timeout'
+  redis n1 set '{06S}large' x
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  on n3 "echo 'rename-command MIGRATE \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  eventually 30 "$program" status
+  belay 4 reshard n1 n3 --set slots=1 --yes
+  says rename-command
+  on n3 'sed -i /MIGRATE/d /etc/redis/redis.conf'
+  belay 4 reshard n3 n1 --set slots=1 --yes
+  says 'needs the command MIGRATE'
+}
+
+case_start_of_a_master_without_its_data() {
+  start 0
+  redis n4 config set cluster-replica-no-failover yes
+  redis n1 "config set appendonly no save ''" && redis n1 config rewrite
+  write_data
+  on n1 "systemctl stop $service"
+  cat > start.yaml <<END
+runbook: redis-cluster/start
+summary: Start a server.
+steps:
+  start: { act: Start it, at: n1, effect: { start: n1 }, service: { name: $service, state: started } }
+END
+  belay 3 run start.yaml --yes
+  says --limit
+  belay 4 run start.yaml --limit lab --yes
+  says 'could replace newer data'
+  prints 1 redis n4 dbsize
+}

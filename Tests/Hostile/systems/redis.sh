@@ -688,3 +688,54 @@ case_replica_that_skips_writes() {
   belay 4 move-leader --to n3 --yes
   says 'could not apply some writes'
 }
+
+case_recover_with_a_replica_that_has_evicted() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  write_data
+  redis n4 config set replica-ignore-maxmemory no maxmemory-policy allkeys-lru maxmemory 1
+  eventually 20 prints 0 redis n4 exists orders
+  redis n4 config set maxmemory 0
+  takes_writes && sleep 1
+  lose_quorum
+  recover_words n3,n4 n1,n2
+  belay 4 "${words[@]}" --yes
+  says 'has evicted keys or skipped writes'
+  prints 1000 redis n3 scard orders
+}
+
+# crash NODE: when Sentinel has chosen the next master. systemd starts Redis again.
+crash() {
+  on "$1" "pid=\$(systemctl show -P MainPID $service); timeout 100 redis-cli -h $(address n1) -p 26379 subscribe +selected-slave |
+    { grep -qx message && kill -KILL \$pid; }" &
+}
+
+case_next_master_crashes_during_the_failover() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis $node config set appendonly no repl-diskless-sync-delay 5 && redis $node config rewrite && redis $node save; done
+  write_data
+  redis n1 "eval \"for i = 1, 3000 do redis.call('set', 'pad', string.rep('x', 1000)) end\" 0"
+  crash n2
+  belay 0,5,6 move-leader --to n2 --yes
+  # The crash may come so early that Sentinel gives up.
+  ! data_is_whole || return 0
+  [ "$code" = 6 ]
+  says 'kept its data in'
+  on n1 'grep -c orders /var/lib/redis/*.before-failover-*'
+}
+
+case_restart_of_a_replica_that_skips_writes() {
+  start 0
+  on n2 "echo 'rename-command INCRBY \"\"' >> /etc/redis/redis.conf"
+  belay 4 restart-node n2 --yes
+  says rename-command
+  on n2 "systemctl restart $service && sed -i /INCRBY/d /etc/redis/redis.conf"
+  eventually 30 "$program" status
+  redis n1 incrby stock 100
+  belay 4 status
+  says 'skipped writes'
+  belay 4 restart-node n2 --yes
+  says 'could not apply some writes'
+}
