@@ -25,6 +25,7 @@ steps:
     at: ${node}
     run: |
       method=$(setting 'wsrep[_-]sst[_-]method') && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      [ "$method" != skip ] || fail "with wsrep_sst_method=skip, it would not copy the data"
       printf 'method=%s\ndonors=%s\n' "$method" "$donors"
     parse: keys
     expect: |
@@ -115,6 +116,14 @@ steps:
     within: 5m
     every: 1s
     steady: 3
+
+  votes:                                    # the checks before the start could only read its files
+    verify: It has the weight that the plan counts, and would refuse writes without a quorum
+    expect: |
+      $cluster.members | any(.name == $inputs.node.name and .ignores_quorum == false
+        and (.weight == 1 or ($inputs.node | (.may_differ | contains("pc.weight")) or (.name | IN($before.missing[])))))
+    otherwise: '"It runs with pc.ignore_sb, pc.ignore_quorum, or another pc.weight than 1"'
+    within: 20s
 
   tables:                                   # Galera calls it synced even without the plugin or the key of a table
     verify: It can open every table

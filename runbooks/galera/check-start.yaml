@@ -13,17 +13,13 @@ steps:
         fail "MariaDB runs, but does not say whether it uses Galera: $answer"
       case $answer in
         *WSREP_ON=OFF* | *WSREP_PROVIDER=none*) fail "it runs without Galera, and may have rows of its own. $remedy" ;;
-        *STATE_COMMENT=Inconsistent*) fail "the others have voted it out, and a full copy would replace a write that only it has. $remedy" ;;
         *WSREP_CLUSTER_STATUS=Primary*)
           printf '%s\n' "$answer" | grep -qx WSREP_CLUSTER_SIZE=1 || exit 0
           fail "it serves as a cluster of one, so only it may have the newest rows. Let another member join it first" ;;
       esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
       case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '') exit 0 ;; esac
-      case $state in *00000000-0000-0000-0000-000000000000*)    # a change of the schema writes zeros too
-        [ -e ${node.data_dir}/gvwstate.dat ] || fail "the others have voted it out, or a copy has failed. It may have rows of its own. $remedy" ;;
-      esac
-      alone=$(run_without_galera) || exit
+      alone=$(voted_out && run_without_galera) || exit
       [ -z "$alone" ] || fail "$alone, so it may have rows of its own. $remedy"
 
   cluster:
@@ -50,6 +46,14 @@ steps:
     run: |
       own=$(own_rows) || exit
       [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
+
+  scheduler:
+    diagnose: Its scheduled events would go on
+    when: $before.members | any(.name == $inputs.node.name and .events > 0 and .runs_events)
+    at: ${node}
+    run: options=$(my_print_defaults --mysqld) && printf '%s\n' "$options" | sed -nE '/^--(loose.)?(skip.)?event.scheduler/p' | tail -n 1
+    expect: test("(?i)^--(loose.)?event.scheduler(=(1|on|true))?$")
+    otherwise: '"Its scheduled events would stop. Write event_scheduler=ON into its configuration"'
 
   feed:
     diagnose: It would go on replicating from a server outside the cluster

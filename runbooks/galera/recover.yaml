@@ -63,12 +63,13 @@ steps:
     at: ${nodes}
     run: |
       check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
-      alone=$(run_without_galera) && echo "alone: $alone" && last_view
+      alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && last_view
     parse: keys
     out:
       cluster: .uuid
       self: .my_uuid
       ran_alone: .alone != ""
+      voted_out: .out != ""
       view: .view // "" | split(" ") - [""]
       was_last: .safe_to_bootstrap == "1"
       # How its cluster ended: with this node as the last one, or in a crash. Null if it left a cluster that went on.
@@ -122,7 +123,7 @@ steps:
       runuser -u mysql -- galera_recovery
     parse: { lines: '--wsrep_start_position=(?<cluster>[0-9a-f-]+):(?<position>-?\d+)' }
     expect: length == 1 and (.[0].position | tonumber) >= 0
-    otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, move its data away and name it as lost"'
+    otherwise: '"MariaDB finds no position in the data of \($here.name). If a copy to it was interrupted, or the others have voted it out, move its data away and name it as lost"'
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
@@ -152,7 +153,8 @@ steps:
         | ($inputs.nodes[] | select(.name == $first.node).address) as $address
         | [$steps.last_members.nodes[] | select(.addresses | any(. == $address)).node] as $together
         | [$steps.check_data.nodes[] | select(.node != $first.node)
-          | select(.was_last or .ran_alone or if .view == [] then .node | IN($together[]) | not else .view | length < $all and all(. != $first.self) end).node]
+          | select(.was_last or .ran_alone or .voted_out or $first.voted_out
+            or if .view == [] then .node | IN($together[]) | not else .view | length < $all and all(. != $first.self) end).node]
 
   no_fork:
     diagnose: It has all that the others have

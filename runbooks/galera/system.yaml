@@ -17,7 +17,7 @@ before_run: |
   fail() { echo "$*" >&2; exit 1; }
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
-    printf '%s\n' "$options" | sed -n "s/^--$1=//p" | tail -n 1
+    printf '%s\n' "$options" | sed -n "s/^--loose[_-]/--/; s/^--$1=//Ip" | tail -n 1
   }
   check_data_dir() {
     configured=$(setting datadir) || exit
@@ -41,6 +41,11 @@ before_run: |
     view=${here.data_dir}/gvwstate.dat
     [ -e "$view" ] || [ ! -e ${here.data_dir}/grastate.dat ] || view=$(kept_view)
     [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
+  }
+  voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
+    if galera 2>/dev/null | grep -q STATE_COMMENT=Inconsistent; then echo "the others have voted it out"; return; fi
+    state=$(cat -- ${here.data_dir}/grastate.dat) && members=$(last_view) || return
+    case $state in *00000000-0000-0000-0000-000000000000*) [ -n "$members" ] || echo "the others have voted it out, or a copy has failed" ;; esac
   }
   run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
     since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
@@ -96,11 +101,11 @@ before_run: |
   }
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
     filters && cd ${here.data_dir} || return
-    find . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+    find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -131,7 +136,7 @@ observe:
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         list=$(filters) || exit
         echo FILTERS=$list
-        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 -name '*.isl') || exit
+        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l -name '*.M[AY][DI]' \)) || exit
         echo OUTSIDE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
@@ -175,7 +180,7 @@ observe:
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
           outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID, unseen: (.UNSEEN // "" | split(" ")),
-          events: (.EVENTS // "0" | tonumber), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
+          events: (.EVENTS // "0" | tonumber), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),

@@ -9,6 +9,12 @@ steps:
   join: { use: zookeeper/check-paths, when: $inputs.effect == "join", with: { new: "${node}" } }
   remove: { use: zookeeper/check-paths, when: $inputs.effect == "remove", with: { without: "${node}" } }
 
+  saves:                                    # only now does it run with the restrictions of its unit
+    diagnose: A new member can save the list of members
+    when: $inputs.effect == "join"
+    at: ${node}
+    run: can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}". Check its owner, and ProtectSystem in the unit"
+
   disks:                                    # the log may be on another disk, so a member serves until the next election
     diagnose: The other members can save a new epoch
     when: $before.members | any(.name == $inputs.node.name and .healthy)

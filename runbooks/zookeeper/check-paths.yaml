@@ -7,7 +7,7 @@ inputs:
 steps:
   reach:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
     diagnose: The members reach each other
-    at: healthy - ${without}
+    at: ["healthy - ${without}", "${new}"]
     each: { peer: ["healthy - ${without}", "${new}"] }
     run: |
       nc -z -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}

@@ -15,7 +15,7 @@ steps:
       for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
         [ ! -e "$file" ] || unit=$(printf '%s\n' "$unit" && cat -- "$file") || exit
       done
-      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute)[.][^ \"']+"; printf '%s\n' "$own"; } |
+      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute)[.][^ \"']+"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
         sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^extendedTypesEnabled=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_.]+=' |
         grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
         while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
@@ -42,4 +42,5 @@ steps:
     expect: $steps.compare.names == []
     otherwise: |
       if $steps.compare.names == null then "belay could not read the settings of \($inputs.node.name)" else
-      "\($inputs.node.name) has other settings than the members: \($steps.compare.names | join(", ")). Make them equal, or name them in the variable may_differ of the inventory" end
+      "\($inputs.node.name) has other settings than the members: \($steps.compare.names | join(", ")). Make them equal, or name them in the variable may_differ of the inventory"
+      + if $steps.compare.names | any(startswith("jute")) then ". jute.maxbuffer works only as a Java property (-D)" else "" end end

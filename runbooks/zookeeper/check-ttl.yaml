@@ -32,15 +32,18 @@ steps:
     at: ${node}
     run: |
       directories
-      . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
-      has() { java -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | grep -aiE -m 1 "$3"; }
+      has() { dump "$1" "$2" 2>&1 | grep -aiE -m 1 "$3"; }
       found() { fail "it would drop the TTL nodes. Write extendedTypesEnabled=true into" ${node.config_file}; }
       for snapshot in $(ls -t "$snapshots"/snapshot.*) ''; do    # ZooKeeper too skips one that is damaged
         [ -n "$snapshot" ] || fail "belay can read no snapshot in $snapshots"
         case $(has SnapshotFormatter "$snapshot" 'ephemeralOwner = 0xff0000|^Session Details') in *0xff*) found ;; Session*) break ;; esac
       done
       for log in $(ls -t "$logs"/log.* 2>/dev/null); do
-        ! has persistence.TxnLogToolkit "$log" 'createTTL[ :]' >/dev/null || found
+        case $(has persistence.TxnLogToolkit "$log" 'createTTL[ :]|^EOF reached') in
+          EOF*) ;;
+          '') [ ! -s "$log" ] || fail "belay cannot read $log to its end, so it may have TTL nodes. Write extendedTypesEnabled=true into" ${node.config_file} ;;
+          *) found ;;
+        esac
         [ ! "$log" -ot "$snapshot" ] || break
       done
     timeout: 10m

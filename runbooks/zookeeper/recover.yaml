@@ -51,12 +51,11 @@ steps:
       epoch=$(cat "$snapshots/currentEpoch") && files=$(ls "$snapshots" "$logs") || exit
       echo "epoch $epoch"
       echo "$files" | sed -n 's/^snapshot[.]\([0-9a-f]*\).*/zxid \1/p'
-      . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
       # The names end in hexadecimal numbers, which `ls -v` sorts wrongly. The newest log may be empty, or end in half a record.
       for log in $(echo "$files" | awk '/^log[.]/ { print length, $0 }' | LC_ALL=C sort -u -k 1,1nr -k 2r | cut -d ' ' -f 2); do
         [ -s "$logs/$log" ] || continue
-        last=$({ java -cp "$CLASSPATH" org.apache.zookeeper.server.persistence.TxnLogToolkit "$logs/$log" || echo unreadable; } |
-          awk '/ session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x/ { sub(/^[^z]*zxid 0x/, ""); zxid = $1 } END { print zxid ? zxid : $0 }')
+        last=$(dump persistence.TxnLogToolkit "$logs/$log" |
+          awk '/ session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x/ { sub(/^[^z]*zxid 0x/, ""); zxid = $1 } END { if (/^EOF reached/) print zxid ? zxid : $0 }')
         case $last in 'EOF reached'*) ;; '' | *[!0-9a-f]*) fail "cannot read $logs/$log" ;; *) echo "zxid $last"; break ;; esac
       done
     parse: { lines: '^(?<key>\w+) (?<value>\w+)$' }

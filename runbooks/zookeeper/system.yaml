@@ -49,8 +49,14 @@ before_run: |
   is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
   can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
     user=$(systemctl show -P User ${here.service}) || return
-    setpriv --reuid "$${user:-root}" --regid "$(id -g "$${user:-root}")" --init-groups test -w "$(dirname -- ${here.config_file})"
+    process=$(systemctl show -P MainPID ${here.service}) || return
+    if [ "$process" = 0 ]; then set --; else set -- nsenter --target "$process" --mount; fi    # its unit may make /etc read-only
+    "$@" setpriv --reuid "$${user:-root}" --regid "$(id -g "$${user:-root}")" --init-groups test -w "$(dirname -- ${here.config_file})"
   }
+  dump() (                    # TOOL FILE. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
+    . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
+    java -Djute.maxbuffer=1000000000 -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
+  )
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
     moved='not needed: there is no data'

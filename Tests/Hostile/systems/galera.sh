@@ -650,4 +650,27 @@ case_stopped_after_a_vote() {
   on n3 'systemctl stop mariadb'
   belay 4 restart-node n3 --yes
   says 'voted it out'
+  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  prints '' running
+}
+
+case_settings_and_tables_that_a_pattern_would_miss() {
+  start 1
+  on n4 "printf '[mysqld]\nloose-wsrep_provider_options=pc.ignore_sb=true\n' >> $config"
+  belay 4 add-node n4 --yes
+  says pc.ignore_sb
+  on n3 "printf '[mysqld]\nevent_scheduler=ON\n' >> $config && systemctl restart mariadb"
+  as_root n3 'create event lab.tick on schedule every 1 hour do do 1'
+  belay 0 plan restart-node n3
+  on n3 "sed -i /event_scheduler/d $config"
+  belay 4 restart-node n3 --yes
+  says 'events would stop'
+  for node in n1 n2 n3; do on $node 'install -d -o mysql /srv/large'; done
+  as_root n2 "create table lab.own (number int) engine = MyISAM data directory = '/srv/large'; insert into lab.own values (1)"
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says own.MYD
 }

@@ -400,6 +400,9 @@ case_all_files_lose_the_ttl_setting() {
   recover_all
   belay 4 "${words[@]}" --yes
   says 'it would drop the TTL nodes'
+  on n1 'find /var/lib/zookeeper -name "log.*" -exec dd if=/dev/zero of={} bs=4 count=1 conv=notrunc ";"'
+  belay 4 "${words[@]}" --yes
+  says 'could not read the data of n1'
 }
 
 case_follower_cannot_save_an_epoch() {
@@ -410,4 +413,31 @@ case_follower_cannot_save_an_epoch() {
   says 'would fail in the next election'
   on "$(follower)" 'chmod u+w /var/lib/zookeeper/version-2'
   belay 0 restart-node "$(leader)" --yes
+}
+
+case_recover_behind_a_large_node() {
+  lab 4 0
+  reboot_with "mkdir -p /etc/systemd/system/$service.service.d && cd /etc/systemd/system/$service.service.d && echo extendedTypesEnabled=true >> $config &&
+    printf '[Service]\nEnvironment=JAVA_TOOL_OPTIONS=-Djute.maxbuffer=8000000\n' > large.conf && systemctl daemon-reload"
+  takes_writes
+  client "z.create('/large', b'x' * 3000000)"
+  on n1 "systemctl stop $service"
+  eventually 30 write_data
+  fault n3 stop-host && fault n4 stop-host && on n2 "systemctl stop $service"
+  recover_words n1 n2,n3,n4
+  belay 4 "${words[@]}" --yes
+  says 'n2 has newer data'
+}
+
+case_firewall_and_sandbox_of_a_join() {
+  start 1
+  local node
+  node=$(follower)
+  on "$node" "iptables -A INPUT -s $(address n4) -p tcp --dport 2888 -j REJECT"
+  belay 5 add-node n4 --yes
+  says 'a firewall rejects'
+  restart_with "$node" "mkdir -p /etc/systemd/system/$service.service.d &&
+    printf '[Service]\nProtectSystem=full\n' > /etc/systemd/system/$service.service.d/box.conf && systemctl daemon-reload"
+  belay 4 add-node n4 --yes
+  says can_save
 }
