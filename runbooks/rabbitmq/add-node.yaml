@@ -77,13 +77,17 @@ steps:
       timeout: 5m
 
   # With peer discovery, the start itself joins. `join_cluster` deletes the data of the node, so the checks come first.
+  # Until it joins, it would confirm messages and drop them. So it starts with a virtual host that no client asks for.
   join:
     act: Start it, and let it join the cluster
     at: ${node}
     effect: { join: "${node}", like: "${like}" }
     # belay: allow text-may-run because belay refuses a name with special characters
     run: |
-      systemctl start ${node.service} && rabbitmqctl -q start_app || exit
+      unit=$(systemctl show -P Id ${node.service}) && mkdir -p "/run/systemd/system/$unit.d" || exit
+      trap 'rm -f "/run/systemd/system/$unit.d/belay-join.conf"; systemctl daemon-reload' EXIT; trap 'exit 1' HUP INT TERM
+      printf '[Service]\nEnvironment=RABBITMQ_DEFAULT_VHOST=belay-joining\n' > "/run/systemd/system/$unit.d/belay-join.conf" &&
+        systemctl daemon-reload && systemctl start ${node.service} && rabbitmqctl -q start_app || exit
       joined=$(rabbit '
         Self = atom_to_binary(node(), utf8),
         Self == _1 orelse throw(["its name is ", Self, ": correct rabbit_name in the inventory"]),
@@ -95,7 +99,9 @@ steps:
           {_, [_], []} -> ok;
           _ -> throw("it has queues, or is a member of another cluster")
         end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir}) || exit
-      [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; }
+      [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit
+      ask 'os:unsetenv("RABBITMQ_DEFAULT_VHOST"), {ok, Host} = rpc:call(hd(nodes()), application, get_env, [rabbit, default_vhost]),
+        #{done => application:set_env(rabbit, default_vhost, Host, [{persistent, true}])}' >/dev/null
     timeout: 5m
     idempotent: true
     landed: $cluster.members | any(.name == $inputs.node.name)

@@ -2,11 +2,12 @@ runbook: rabbitmq/check-consumers
 summary: Check that no durable or mirrored queue with messages is deleted when a node closes its connections.
 inputs:
   node: { type: node, help: the member that stops or leaves }
+  effect: { type: string, help: "what happens to it; `recover` if it runs without a quorum" }
 
 steps:
   auto_delete:                              # a running queue that does not answer counts as one with consumers and messages
     diagnose: No durable or mirrored auto-delete queue with messages has a consumer on ${node}
-    when: $before.members | any(.name == $inputs.node.name and .answered)
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
       ask '#{names => [Name(Q) || Q <- rabbit_amqqueue:list(), amqqueue:is_auto_delete(Q), amqqueue:get_exclusive_owner(Q) == none,
@@ -17,3 +18,17 @@ steps:
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ deletes \(.names[:5] | join(", ")) with all messages when the last consumer disconnects. Wait until it is empty"'
+
+  limits:                                   # a consumer may lose its connection once for each member
+    diagnose: No queue with a consumer on ${node} has a small delivery-limit, or expires within a minute
+    when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      ask 'Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
+        #{names => [Name(Q) || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q), amqqueue:get_exclusive_owner(Q) == none,
+        Setting("expires", Q) =< 60000 orelse (amqqueue:get_type(Q) == rabbit_quorum_queue
+          andalso lists:member(Setting("delivery-limit", Q), lists:seq(0, length(Members()))) andalso Setting("dead-letter-exchange", Q) == undefined),
+        rabbit_channel:list_local() /= [], false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)]))]}'
+    parse: json
+    expect: .names == []
+    otherwise: '"RabbitMQ may drop messages of \(.names[:5] | join(", ")) when a consumer loses its connection. Raise its delivery-limit or expires, or move the consumers to a node that stays"'

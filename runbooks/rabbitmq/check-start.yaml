@@ -46,6 +46,15 @@ steps:
     expect: $steps.memory.limit >= ([.used * 1.1, .limit * 0.9] | min)
     otherwise: '"It uses \(.used) bytes, and its vm_memory_high_watermark would be \($steps.memory.limit). Its alarm would block the publishers on all members"'
 
+  like_the_others:
+    diagnose: If it is down, a lower memory limit is above what a member uses
+    when: $steps.memory.limit != null and ($before.members | any(.healthy) and all(.name != $inputs.node.name or (.answered | not)))
+    at: any(healthy)
+    run: ask '#{used => vm_memory_monitor:get_process_memory(), limit => vm_memory_monitor:get_memory_limit()}'
+    parse: json
+    expect: $steps.memory.limit >= ([.used * 1.1, .limit * 0.9] | min)
+    otherwise: '"It uses \(.used) bytes, and \($inputs.node.name) would have a limit of \($steps.memory.limit). Its alarm would block the publishers on all members"'
+
   plugins:                                  # a node that is stopped already loses none
     diagnose: It would start with the plugins that it runs now
     when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))

@@ -108,6 +108,8 @@ steps:
     otherwise: |
       $steps.survey.found.gone | "Queues without a copy on \($inputs.keep.name): \(if . == [] then "none" else join(", ") end). To delete them, add --set discard=\(length)"
 
+  consumers: { use: rabbitmq/check-consumers, with: { node: "${keep}", effect: recover } }
+
   room:                                     # twice, because RabbitMQ takes no messages on a full disk
     use: common/check-room
     with: { node: "${keep}", data: "${keep.data_dir}/mnesia", to: "${keep.data_dir}", copies: "2" }

@@ -96,7 +96,7 @@ before_run: |
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
   settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config
-    contents() { for file; do [ ! -f "$file" ] || { sed 's/^\s*//' "$file" && echo; } || return; done; }
+    contents() { for file; do [ ! -f "$file" ] || { sed 's/\s/ /g; s/^ *//; s/ *$//' "$file" && echo; } || return; done; }
     unit=$(systemctl show -P Environment ${here.service}) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)

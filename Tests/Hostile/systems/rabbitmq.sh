@@ -407,3 +407,28 @@ case_rolling_restart_that_closes_the_port() {
   says 'does not listen on port 5672'
   takes_writes
 }
+
+case_client_reaches_the_spare_before_it_joins() {
+  start 1
+  eventually 200 client n4 "c.queue_declare('orders', durable=True, arguments={'x-queue-type': 'quorum'}); publish('orders', 100)" 2>/dev/null &
+  belay 0 add-node n4 --yes
+  wait $!
+  prints 100 client n1 "print(count('orders'))"
+  prints / on n4 "$ctl -s list_vhosts"
+  prints '{ok,<<"/">>}' on n4 "$ctl eval 'application:get_env(rabbit, default_vhost).'"
+}
+
+case_limits_that_a_restart_would_hit() {
+  start 0
+  on n2 "printf 'disk_free_limit.absolute\t= 9000GB\n' >> /etc/rabbitmq/rabbitmq.conf"
+  belay 4 restart-node n2 --yes
+  says 9000GB
+  client n3 "c.queue_declare('jobs', durable=True, arguments={'x-queue-type': 'quorum', 'x-delivery-limit': 1}); publish('jobs', 5)
+c.basic_consume('jobs', lambda *_: None); print('consumes'); c.connection.sleep(19)" > consumer &
+  eventually 15 grep -q consumes consumer
+  belay 4 restart-node n3 --yes
+  says 'drop messages of queue jobs'
+  on n3 "systemctl stop $service && sed -i s/200MB/101MB/ /etc/rabbitmq/rabbitmq.conf"
+  belay 4 restart-node n3 --yes
+  says 'n3 would have a limit'
+}
