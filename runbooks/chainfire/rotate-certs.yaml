@@ -9,6 +9,7 @@ inputs:
     choices: [same, new]
     default: same
     help: whether the certificates are signed by the current CA or a new one
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
   patience: { type: duration, default: 2m, help: how long each member may take to serve again }
 
 # With a new CA, all members first trust both CAs, and then get their new certificates. So they can always connect to each
@@ -26,6 +27,13 @@ steps:
       new:
         use: common/check-certificate
         with: { certs: "${certs}", name: "chainfire-node-${member.node_id}", address: "${member.address}", seconds: "2592000" }
+      names:
+        use: common/check-names
+        with:
+          node: ${member}
+          old: ${member.certs}/chainfire-node-${member.node_id}.crt
+          new: ${certs}/chainfire-node-${member.node_id}.crt
+          drop: ${drop_names}
 
   authority:
     diagnose: Read which CA the members trust

@@ -18,6 +18,11 @@ steps:
     expect: $before.agreed | not
     otherwise: '"the members agree, and only lack a leader: belay start-members"'
 
+  sound:
+    diagnose: ${keep} has logged no corruption
+    at: ${keep}
+    run: '! is_damaged all || { echo "its data is damaged, so it could not lead. Keep another member" >&2; exit 1; }'
+
   ahead:
     diagnose: No other member has a higher raft_index
     needs: []
@@ -54,7 +59,7 @@ steps:
   # belay: allow all-at-once, stop-without-effect because no quorum can be counted while two leaders write
   stop:
     act: Stop all members at once, without a quorum check, to end the conflicting writes
-    needs: [split, ahead, everybody, able]
+    needs: [sound, ahead, everybody, able]
     at: ["${keep}", "${losers}"]
     service: { name: "${here.unit}", state: stopped }
 
@@ -106,6 +111,7 @@ steps:
     run: status ${keep.client_url}
     parse: { lines: '^\s*(?<key>leader|raft_index): (?<value>[0-9]+)\b' }
     expect: from_entries | .leader == ($inputs.keep.node_id | tostring) and .raft_index != null
+    otherwise: '"\($inputs.keep.name) has not become the leader. See its log"'
     within: 1m
     every: 500ms
     steady: 2

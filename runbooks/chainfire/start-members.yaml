@@ -76,3 +76,24 @@ steps:
     within: ${patience}
     every: 500ms
     steady: 2
+
+  # belay: allow stop-without-effect because such a node is no part of the quorum
+  strays:
+    act: Stop each member that serves as a cluster of its own
+    when: '[$before.members[].name, $inputs.nodes[].name] | unique | length > 1'
+    at: ${nodes}
+    run: |
+      members=$(client ${here.client_url} member-list) || exit
+      [ "$(echo "$members" | grep -c PeerURLs)" = 1 ] || { echo "not needed: it lists other members"; exit; }
+      systemctl stop ${here.unit} || exit
+      echo "it has served as a cluster of its own, so belay has stopped it. Save what clients wrote there, then: belay rejoin" ${here.name} >&2
+      exit 1
+    idempotent: true
+    rollback: none
+    because: there would be two clusters
+
+  together:
+    verify: The members agree on one cluster
+    expect: $cluster.agreed
+    otherwise: $cluster.problems | join("; ")
+    within: ${patience}

@@ -13,7 +13,8 @@ steps:
     at: ${node}
     timeout: 2h
     run: |
-      [ -n "$(ls -A -I lost+found -- ${data})" ] || { echo "there is no data in" ${data}". Correct data_dir in the inventory" >&2; exit 1; }
+      [ -n "$(cd -- ${data} && find -L $(echo ${only} | tr , ' ') -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
+        { echo "there is no data in" ${data}". Correct data_dir in the inventory" >&2; exit 1; }
       umask 077 && mkdir -p -- ${to} &&
         echo ${only} | tr , '\n' | tar -C ${data} --dereference --exclude=./${without} -cf ${to}/data-${run.id}.part -T - &&
         sync ${to}/data-${run.id}.part && tar -C ${data} --dereference --compare -f ${to}/data-${run.id}.part >&2 &&

@@ -25,11 +25,21 @@ steps:
     run: |
       all=$(settings) || exit
       for name in retention mode; do printf '%s\n' "$all" | sed -nE "s/^[^#]*auto.compaction.$name[=: ]+[^[:alnum:]]?([[:alnum:].]*).*/$name=\\1/Ip" | tail -n 1; done
+      for name in max-request-bytes max-txn-ops; do
+        printf '%s\n' "$all" | tr _ - | sed -nE "s/^[^#]*$name[=: ]+[^0-9]?([0-9]+).*/$name=\\1/Ip" | tail -n 1
+      done
     parse: keys
-    out: { keeps: 'if .retention | IN(null, "", "0") then "all" else "\(.retention) (\(.mode // "periodic"))" end' }
+    out:
+      bytes: '.["max-request-bytes"] // 1572864 | tonumber'
+      operations: '.["max-txn-ops"] // 128 | tonumber'
+      keeps: 'if .retention | IN(null, "", "0") then "all" else "\(.retention) (\(.mode // "periodic"))" end'
 
   history:
     diagnose: As the leader, it would delete no history that they keep
-    expect: $steps.compaction.nodes | (.[] | select(.node == $inputs.node.name).keeps) as $own | $own == "all" or (map(select(.keeps == $own)) | length > 1)
+    expect: |
+      [$steps.compaction.nodes[]?] | map(select(.node == $inputs.node.name))[0] as $own
+      | any(.node != $own.node and ($own.keeps == "all" or .keeps == $own.keeps) and .bytes <= $own.bytes and .operations <= $own.operations)
     otherwise: |
-      "As the leader, it would compact the history on all members: \([$steps.compaction.nodes[] | "\(.node) keeps \(.keeps)"] | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal"
+      [$steps.compaction.nodes[]?] | if length < 2 then "No healthy member tells its settings" elif map([.bytes, .operations]) | unique | length > 1
+      then "It could refuse large requests: \(map("\(.node) takes \(.bytes) bytes and \(.operations) operations") | join(", ")). Make ETCD_MAX_REQUEST_BYTES and ETCD_MAX_TXN_OPS equal"
+      else "As the leader, it would compact the history on all members: \(map("\(.node) keeps \(.keeps)") | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal" end

@@ -68,7 +68,7 @@ steps:
       else .other == "" and ($each.name as $name | [$steps.others.nodes[]? | select(.node == $name and .data == "yes")] == []) end
     otherwise: |
       if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
-      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. To give it up, move it away there" end
+      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. Start etcd on both first: they may be a majority. To give its data up, move it away there" end
 
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }
 
@@ -125,9 +125,23 @@ steps:
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, remove: [ETCD_FORCE_NEW_CLUSTER] }
 
+  # belay: allow remove-without-effect because a learner has no vote, and each other member is lost
+  learners:                                 # a forced start keeps the learners of its last snapshot
+    act: Remove the lost learners
+    at: ${keep}
+    run: |
+      list=$(etcdctl --endpoints=${keep.client_url} member list) || exit
+      ids=$(printf '%s\n' "$list" | sed -n 's/,.*, true$//p')
+      [ -n "$ids" ] || echo "not needed: there are none"
+      for id in $ids; do etcdctl --endpoints=${keep.client_url} member remove "$id" || exit; done
+    idempotent: true
+    retries: 5
+    every: 2s
+    rollback: { covered-by: start }
+
   serves:
     verify: It leads a cluster of one
-    expect: $cluster.leader == $inputs.keep.name and ($cluster.voters | length) == 1
+    expect: $cluster.leader == $inputs.keep.name and ($cluster.members | length) == 1
     otherwise: '"\($inputs.keep.name) does not lead a cluster of one: \($cluster.problems + [$cluster.nodes[].why // empty] | join("; "))"'
     within: 2m
     every: 1s

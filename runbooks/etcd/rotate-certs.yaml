@@ -3,6 +3,7 @@ summary: Give every member a new certificate from the same authority, one after 
 inputs:
   certs: { type: string, pattern: '/[\w./-]+', help: a directory on this machine with NODE.crt and NODE.key for each member }
   path: { type: string, default: /etc/etcd/pki/server, pattern: '/[\w./-]+', help: "the files on the members, without .crt and .key" }
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
 
 steps:
   pairs:
@@ -27,6 +28,11 @@ steps:
     run: openssl x509 -noout -purpose -in ${certs}/${peer.name}.crt
     expect: 'contains("SSL server : Yes") and (contains("SSL client : Yes") or ($steps.used.nodes | all(.for_peers | not)))'
     otherwise: '"\($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader"'
+
+  names:
+    for: { peer: members }
+    steps:
+      one: { use: common/check-names, with: { node: "${peer}", old: "${path}.crt", new: "${certs}/${peer.name}.crt", drop: "${drop_names}" } }
 
 rolling:                                    # open connections keep the old certificate
   service: etcd

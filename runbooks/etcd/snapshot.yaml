@@ -12,7 +12,7 @@ steps:
     run: |
       set -e
       umask 077
-      revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s get none -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
+      revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
       mkdir -p ${directory}/${run.id}.trial
       cd ${directory}/${run.id}.trial
       trap 'rm -rf -- "$PWD"' EXIT          # at once: the member may need this disk

@@ -30,7 +30,11 @@ before_run: |
   }
   fail() { echo "$*" >&2; exit 1; }
   # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
-  contents() { for file; do [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/' "$file" || return; done; }
+  contents() {
+    for file; do
+      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); print }' "$file" || return
+    done
+  }
   settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
     first=$(printf '%s\n' "$unit" | tr '#' _

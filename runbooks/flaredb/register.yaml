@@ -34,7 +34,10 @@ steps:
         for second in $(seq 240); do
           list=$(request --fail ${here.pd_endpoint}/pd/api/v1/stores) || exit
           case $list in *'"stores"'*) ;; *) echo "PD gave no list of stores: $list" >&2; exit 1 ;; esac
-          echo "$list" | grep -Eq '"id": *'${node.member.id}'[^0-9]' || break
+          echo "$list" | grep -Eq '"id": *'${node.member.id}'[^0-9]' || {    # some versions of PD drop a store from the list before it is empty
+            counts=$(request --fail ${here.pd_endpoint}/pd/api/v1/stats/region) || exit
+            echo "$counts" | tr -d ' \n' | grep -Eq '"store_peer_count":[^}]*"'${node.member.id}'":[1-9]' || break
+          }
           sleep 1
         done
         [ "$second" -lt 240 ] || { echo "PD is still emptying the store" >&2; exit 1; }

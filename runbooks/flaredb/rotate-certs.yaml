@@ -5,6 +5,7 @@ covers: [TLS1]
 inputs:
   certs: { type: string, pattern: '/[^\n]+', help: 'a local directory with ca.crt, placement-driver.{crt,key} and flaredb-node-NUMBER.{crt,key}; for a new CA also ca-bundle.crt with the old and the new CA' }
   authority: { type: choice, choices: [same, new], default: same, help: whether the certificates are signed by the current CA or a new one }
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
   patience: { type: duration, default: 2m, help: how long each store may take to serve again }
 
 # All nodes trust a new CA before any node uses a certificate from it. (The documents restart everything at once, and peers
@@ -17,12 +18,18 @@ steps:
     for: { store: members }
     steps:
       sound: { use: common/check-certificate, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
+      names:
+        use: common/check-names
+        with: { node: "${store}", old: "${store.cert_file}", new: "${certs}/flaredb-node-${store.store_id}.crt", drop: "${drop_names}" }
 
   pd_pair:
     needs: []
     for: { machine: pd }
     steps:
       sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
+      names:
+        use: common/check-names
+        with: { node: "${machine}", old: "${machine.certs}/placement-driver.crt", new: "${certs}/placement-driver.crt", drop: "${drop_names}" }
 
   bundle:
     diagnose: ca-bundle.crt has the CA of the new certificates (flaredb/trust checks the old ones)

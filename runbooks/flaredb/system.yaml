@@ -57,6 +57,9 @@ observe:
         if [ -n "$(ss -Hltn "sport = :${here.store_port}")" ]; then echo serves = true; else echo serves = false; fi
         request ${here.metrics_url} >/dev/null 2>&1
         [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
+        echo silent = $(for peer in $(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4); do
+          { timeout 2 nc -z "$${peer%:*}" "$${peer##*:}" >/dev/null 2>&1; [ $? != 124 ] || echo "$peer"; } &
+        done; wait)
       parse: keys
     metrics:                  # a missing metric counts as unknown, never as 0
       run: request --fail ${here.metrics_url}
@@ -81,7 +84,8 @@ observe:
         cluster: "flaredb",
         self: ($self.id // "none at \($process.address)"),
         healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
-        own: {pending: $pending, listens: ($process.serves == "true")},
+        own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
+              pending: $pending, listens: ($process.serves == "true")},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses
@@ -199,6 +203,7 @@ dialects:
             cluster: [$cluster // "" | scan("\"id\": ?([0-9]+)")[0]][0],
             self: ($self.id // "none at \($process.address)"),
             healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
-            own: {pending: $pending, listens: ($process.serves == "true"), replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
+            own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
+                  pending: $pending, listens: ($process.serves == "true"), replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
             members: $stores
           }

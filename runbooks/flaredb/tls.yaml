@@ -120,8 +120,7 @@ findings:
     severity: critical
     when: |
       [$nodes[] | select(.scheme == "https") | .name] as $tls
-      | [$steps.handshake.nodes[] | select(.node | IN($tls[])) | select((.ok | not) or .said == null or (.said | test(
-          "Verif[^0]*: (OK|0 \\(ok\\))") | not))]
+      | [$steps.handshake.nodes[] | select(.node | IN($tls[])) | select(.said // "" | test("verify error|Verification error|alert"))]
     means: ${it.node} and ${it.each} do not trust one another
     evidence: $it.problem // $it.said
     mend: belay diagnose flaredb/registration

@@ -13,4 +13,4 @@ steps:
     run: |
       check_data_dir
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
-      [ -n "$(ls -A -I lost+found -- ${node.data_dir})" ] || fail "There is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory"
+      [ -s ${node.data_dir}/node_id ] || fail "There is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory"

@@ -12,4 +12,5 @@ steps:
       cluster=$(sed -n '/^ *\[ *cluster *\]/,/^ *\[/p' ${node.config_file}) || exit
       printf '%s\n' "$cluster" | grep -qE '^ *enabled *= *true' ||
         { echo "it would serve alone. Write enabled = true under [cluster] in" ${node.config_file} >&2; exit 1; }
-      [ -d ${node.data_dir}/db ] || { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
+      [ -n "$(find -H ${node.data_dir}/db -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
+        { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }

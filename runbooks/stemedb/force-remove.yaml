@@ -6,6 +6,13 @@ inputs:
   node: { type: node, state: member, help: the member to remove }
 
 steps:
+  at_risk:                                  # a listed replica may not have fetched its shard, and equal counts may hide other assertions
+    diagnose: Name the shards of ${node}
+    out:
+      todo: |
+        [$before.groups[]? | select(.members | index($inputs.node.name)).name] | if . == [] then "" else
+        "StemeDB cannot prove that the others have every assertion of \(join(", ")). Keep the disk of \($inputs.node.name) until you have checked them" end
+
   remove:
     act: Remove it without waiting for its shards
     at: any(members - ${node})

@@ -59,7 +59,7 @@ steps:
     run: |
       ! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }
       for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
-        [ -z "$(ls -A -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory" >&2; exit 1; }
+        [ -z "$(ls -A -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory. Move it away, and give the node a node_id that was never used" >&2; exit 1; }
       done
 
   serves:                                   # the member being replaced may be down, but the others need a quorum

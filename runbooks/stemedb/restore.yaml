@@ -23,6 +23,16 @@ steps:
     expect: '[$cluster.nodes[] | select(.listed).name] | length < 2 or index($inputs.node.name) == null'
     otherwise: '"a member gets its data from the others: belay replace-node \($inputs.node.name) --with SPARE"'
 
+  place:                                    # otherwise the server would start with its old data
+    diagnose: The server keeps its data in ${node.data_dir}
+    at: ${node}
+    run: |
+      [ -d ${node.data_dir} ] || [ ${node.data_dir} = /data ] ||    # the place in the documents may be lost as a whole
+        { echo "there is no" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
+      ls -A -- ${node.data_dir}/db 2>/dev/null | head -n 1
+    expect: . != "" or ($before.members | all(.name != $inputs.node.name or (.assertion_count // 0) == 0))
+    otherwise: '"It serves assertions, but \($inputs.node.data_dir)/db is empty. Correct data_dir in the inventory"'
+
   whole:
     diagnose: The backup is fully readable, and holds db and wal
     at: ${node}

@@ -153,3 +153,13 @@ case_certificate_is_gone_while_the_member_serves() {
   belay 4 install-certs n2 --set "certs=$PWD/new" --yes
   says 'else stop it first'
 }
+
+case_start_members_with_a_placeholder_for_data() {
+  start 0
+  on n1 'systemctl stop chainfire; mv /var/lib/chainfire/* /root; touch /var/lib/chainfire/.keep'
+  eventually 30 takes_writes
+  belay 4 start-members n1 --yes
+  on n1 'echo not mounted > /var/lib/chainfire/README'
+  belay 7 start-members n1 --yes
+  prints $'n2\nn3' running
+}

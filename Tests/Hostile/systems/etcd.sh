@@ -193,6 +193,11 @@ case_recover_with_a_member_that_is_a_spare() {
   for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
   eventually 30 eval '! takes_writes'
   belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
+  says 'name n4 too'
+  # Now no node lists it.
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  recover_all
+  belay 4 "${words[@]}" --yes
   says 'n4 has the data of a member'
 }
 
@@ -514,4 +519,34 @@ case_settings_as_systemd_reads_them() {
   on n2 "echo 'ETCD_DATA_DIR=/var/lib/etcd/default # fast' >> /etc/default/etcd"
   belay 4 restart-node n2 --yes
   says 'a comment after a value'
+}
+
+case_what_a_new_node_or_certificate_lacks() {
+  start 1
+  on n4 'echo ETCD_MAX_REQUEST_BYTES=1000 >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'n4 takes 1000 bytes'
+  mkdir certs
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext "subjectAltName=IP:$(address $node)" -keyout certs/$node.key -out certs/$node.crt
+  done
+  belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
+  says 'lacks 127.0.0.1.'
+  belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1
+  on n3 'echo "ETCD_FORCE_NEW_CLUSTER= true" >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+}
+
+case_recover_with_a_learner_in_the_snapshot() {
+  start 1
+  on n1 'echo ETCD_SNAPSHOT_COUNT=5 >> /etc/default/etcd && systemctl restart etcd'
+  eventually 30 any member add n4 --learner "--peer-urls=https://$(address n4):2380"
+  write_data
+  sleep 1 && takes_writes
+  for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /root'; done
+  sleep 5
+  belay 0 recover n1 n2,n3,n4 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3,n4 have'
+  prints 1 eval 'any member list | wc -l'
+  data_is_whole
 }

@@ -105,3 +105,24 @@ case_certificates_and_what_pd_says() {
   belay 4 restart-node n2 --yes
   says 'PD keeps 3'
 }
+
+case_store_fails_while_the_authority_changes() {
+  STANDIN_PROFILE=documented-tls start 0
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt' && cat new/ca.crt; } > new/ca-bundle.crt
+  killed_after 'ok  *certificates.stores.n3.stop' rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  on n3 'systemctl stop flaredb; echo junk >> /etc/centra-cloud/flaredb.toml'
+  local process
+  process=$(on n1 'systemctl show -P MainPID placement-driver')
+  belay 6 rollback last --yes
+  prints "$process" on n1 'systemctl show -P MainPID placement-driver'
+  prints $'n1\nn2' running
+  never_says 'undone certificates.stores.n2.stop'
+}
+
+case_two_stores_do_not_reach_each_other() {
+  start 0
+  fault n2 drop-from n3
+  belay 4 status
+  says 'n3 does not reach n2'
+}

@@ -147,7 +147,23 @@ case_late_rollback_of_a_bootstrap_without_the_last_writes() {
   belay 0 bootstrap n1 n2 n3 --yes
   on n1 'standin fault lose-writes node1'
   ask n2 "18180/v1/assert -d '{\"concept_path\": \"late\", \"predicate\": \"count\", \"value\": 1}'"
-  belay 6 rollback last --yes --confirm 'roll back across start'
-  says 'every shard and assertion'
-  [[ $(running) = *n[23]* ]]
+  belay 4 rollback last --yes --confirm 'roll back across start'
+  prints 3 member_count
+}
+
+case_removed_node_returns_by_gossip() {
+  start 0
+  fault n3 stop-host
+  eventually 30 prints 2 member_count
+  belay 7 remove-node n3 --yes
+  fault n3 start-host
+  eventually 60 prints 3 member_count
+  belay 7 resume last
+  says 'member of the cluster again'
+  prints 3 member_count
+  belay 4 plan force-remove n2
+  says 'every assertion of shard-'
+  on n2 'systemctl stop stemedb-api; rm /data/db/*'
+  belay 4 backup n2 --yes
+  says 'there is no data'
 }

@@ -143,7 +143,7 @@ extension ChainfireTable {
         for pair in \(nodes); do
           name=chainfire-node-${pair%%:*}
           openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $name.key -out csr -subj /CN=$name
-          [ -n "$5" ] && echo "subjectAltName=DNS:elsewhere" >ext || echo "subjectAltName=IP:${pair#*:}" >ext
+          [ -n "$5" ] && echo "subjectAltName=DNS:elsewhere" >ext || echo "subjectAltName=IP:${pair#*:},DNS:n${pair%%:*}" >ext
           openssl x509 -req -in csr -CA $2/ca.crt -CAkey $2/ca.key -set_serial 0x$(openssl rand -hex 8) -days $4 -extfile ext -out $name.crt
         done
       }

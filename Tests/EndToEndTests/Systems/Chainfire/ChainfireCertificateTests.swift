@@ -104,7 +104,7 @@ extension EndToEndTests.ChainfireTLSTests {
           node.name,
           """
           cd /etc/centra-cloud/certs && name=$(basename *-node-*.key .key) && ca=/srv/standin/ca/ca
-          openssl req -new -key $name.key -subj /CN=$name -out /tmp/csr && echo subjectAltName=IP:\(node.address) >/tmp/ext
+          openssl req -new -key $name.key -subj /CN=$name -out /tmp/csr && echo subjectAltName=IP:\(node.address),DNS:\(node.name) >/tmp/ext
           openssl x509 -req -in /tmp/csr -CA $ca.crt -CAkey $ca.key -set_serial 9 -days -1 -extfile /tmp/ext -out $name.crt
           systemctl restart chainfire
           """)

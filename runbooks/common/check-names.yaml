@@ -1,0 +1,23 @@
+runbook: common/check-names
+summary: Check that a new certificate has each name and address of the one that it replaces. Clients may use any of them.
+inputs:
+  node: { type: node, help: the node with the old certificate }
+  old: { type: string, pattern: '/[^\n]+', help: its path on the node }
+  new: { type: string, pattern: '/[^\n]+', help: the path of the new one on this machine }
+  drop: { type: string, default: "", help: "names that may be missing, with commas" }
+
+steps:
+  used:
+    diagnose: Read the names in the certificate of ${node}
+    at: ${node}
+    run: openssl x509 -noout -ext subjectAltName -in ${old}
+    out: { names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0]] - ($inputs.drop | split(","))' }
+
+  kept:
+    diagnose: The new certificate has them too
+    at: controller
+    run: openssl x509 -noout -ext subjectAltName -in ${new}
+    expect: $steps.used.names - [scan(":([^,\\s]+)")[0]] == []
+    otherwise: |
+      ($steps.used.names - [scan(":([^,\\s]+)")[0]] | join(",")) as $names
+      | "The new certificate of \($inputs.node.name) lacks \($names). If no client uses that, add it to --set drop_names=NAMES"
