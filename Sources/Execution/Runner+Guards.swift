@@ -109,6 +109,9 @@ extension Runner {
       let membership = now.membership, membership.member(of: node)?.health == .healthy
     else { return nil }
     guard before.works else { return "the cluster works again with \(node), so belay leaves it running" }
+    if machine.reopening == nil, step.effect?.kind == .restart {
+      return "the restart has repaired \(node), so belay leaves it running"
+    }
     return guardReason(PlannedEffect(kind: .stop, node: node), on: membership, key: key, isUndo: true)
   }
 

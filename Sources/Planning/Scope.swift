@@ -188,12 +188,13 @@ package func memberValue(_ member: Member) -> Value {
 /// `$cluster`. It is healthy if the members agree, all are healthy, and there is a leader (if the system has one).
 /// An outage makes it unhealthy, and so does a missing member, unless the system has `lists_dead`.
 package func clusterValue(_ observation: Observation) -> Value {
-  let listed = Set(observation.reports.flatMap { $0.view?.members ?? [] }.compactMap(\.node))
+  let listed = Dictionary(grouping: observation.reports.flatMap { $0.view?.members ?? [] }, by: \.node)
   let nodes = observation.reports.map { report -> Value in
     [
       "name": .string(report.node.rawValue), "state": .string(report.state.rawValue),
       "why": report.why.map { .string($0) } ?? .null, "listens": report.listens.map { .bool($0) } ?? .null,
-      "spare": .bool(report.isSpare == true), "listed": .bool(listed.contains(report.node)),
+      "spare": .bool(report.isSpare == true), "listed": .bool(listed[report.node] != nil),
+      "learner": .bool(listed[report.node]?.allSatisfy(\.isLearner) == true),
     ]
   }
   let unknown = observation.unchecked.map { Value.string($0.node.rawValue) }

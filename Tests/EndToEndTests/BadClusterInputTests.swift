@@ -74,9 +74,10 @@ extension EndToEndTests.OnOneLab {
       #expect(result.err.contains("refused"), "\(result)")
     }
 
-    /// The disk has no room for the records of the first act, so belay refuses the act.
-    @Test(.timeLimit(.minutes(10)), arguments: [128, 512]) func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
-      kilobytes: Int
+    /// The disk has no room for the records of the first act, so belay refuses the act. The smallest has none for the plan.
+    @Test(.timeLimit(.minutes(10)), arguments: [(64, Int32(11)), (256, 4), (512, 4)])
+    func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
+      kilobytes: Int, code: Int32
     ) async throws {
       let lab = try EtcdLab.lab
       let belay = try lab.belay()
@@ -90,7 +91,7 @@ extension EndToEndTests.OnOneLab {
         ["--mount", "sh", "-c", script, "sh", belay.home, BelayProgram.path, "add-node", "n4", "--yes"],
         environment: belay.environment, directory: belay.scratch.path
       ).run()
-      #expect(result.exit == .status(4), "\(result.exit) \(result.stderr.text)")
+      #expect(result.exit == .status(.init(code)), "\(result.exit) \(result.stderr.text)")
       #expect(result.stderr.text.contains("space"), "\(result.stderr.text)")
       #expect(!result.stderr.text.contains("act    "), "\(result.stderr.text)")
       #expect(try await lab.memberList() == members)

@@ -57,7 +57,20 @@ steps:
     out: { forces: '. == "true"' }
     timeout: 10s
 
+  certificates:
+    diagnose: Read whether a certificate has expired
+    needs: []
+    at: members
+    run: expired_certificates
+    out: { expired: split("\n") }
+    timeout: 10s
+
 findings:
+  certificate_expired:
+    severity: critical
+    when: '[$steps.certificates.nodes[]? | select(.ok and .expired != [])]'
+    means: a certificate of ${it.node} has expired, so only its open connections still work. Replace the file
+    evidence: $it.expired
   force_new_cluster:
     severity: critical
     when: '[$steps.start.nodes[]? | select(.forces == true)]'

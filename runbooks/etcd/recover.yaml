@@ -47,11 +47,11 @@ steps:
       | "belay could not check whether \(join(", ")) has its data. Make the settings of etcd there readable"
 
   majority:
-    diagnose: The members that still have data are not a majority
+    diagnose: The voters that still have data are not a majority
     expect: |
-      [$steps.others.nodes[]? | select(.data == "yes").node] as $kept
+      [$cluster.nodes[] | select(.learner).name] as $learners | ([$steps.others.nodes[]? | select(.data == "yes").node] - $learners) as $kept
       | (([$cluster.nodes[] | select(.listed).name] | select(. != [])) // [$inputs.lost[] | select(.state == "member").name]) as $members
-      | ($kept | length + 1) * 2 <= ($kept + $members + [$inputs.keep.name] | unique | length)
+      | ($kept | length + 1) * 2 <= ($kept + $members + [$inputs.keep.name] - $learners | unique | length)
     otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
 
   most:

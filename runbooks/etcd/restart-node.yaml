@@ -18,10 +18,11 @@ steps:
     timeout: ${patience}
 
   serves:
-    verify: It serves again, and so do all others
+    verify: It serves again, and so do all others that served
     expect: |                               # an alarm stays until the operator disarms it
-      ($cluster.healthy or $cluster.leader != null and ($cluster.members | all(.healthy and .why == null))
-        and $cluster.problems == [$before.problems[] | select(contains("an alarm blocks writes"))])
+      ([$before.members[] | select(.healthy | not).name] - [$inputs.node.name]) as $down
+      | $cluster.leader != null and ($cluster.members | all(.healthy and .why == null or (.name | IN($down[]))))
+      and ($cluster.problems | all(contains("an alarm blocks writes")) and (. == [] or ($before.members | any((.alarms // "") != ""))))
       and [$before.members[].id] - [$cluster.members[].id] == []
     otherwise: '[([$before.members[].name] - [$cluster.members[].name])[] | "\(.) is no longer a member"] + [$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}

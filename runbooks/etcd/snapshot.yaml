@@ -21,6 +21,8 @@ steps:
       [ -n "$size" ]
       needed=$((size / 524288 + 384))       # the trial server's log, and the next ones of the member
       [ "$free" -ge "$needed" ] || fail "a snapshot needs $needed MB, and" ${directory} "has $free MB. A full disk would stop etcd: make room, or choose another directory"
+      # This read goes through the leader, so the member has each confirmed write afterwards. It needs no user.
+      said=$(etcdctl --endpoints=${here.client_url} endpoint health 2>&1) || case $said in *'Active Alarm'*) ;; *) fail "the snapshot could lack the newest writes: $said" ;; esac
       before=$(revision ${here.client_url})
       etcdctl --endpoints=${here.client_url} snapshot save snapshot.db
       set -- snapshot restore snapshot.db --data-dir data

@@ -35,15 +35,20 @@ before_run: |
       [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); print }' "$file" || return
     done
   }
-  settings() {                # [MANIFEST]: prints the unit, its environment files, a configuration file, and the manifest of kubeadm
-    unit=$(systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
+  settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, a configuration file, and the manifest of kubeadm
+    unit=$(systemctl show-environment && systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
+    own=${here.env_file}      # only a start script can read a file that the unit does not name
+    case $unit in *'/etcd ; argv'*) own= ;; esac
     first=$(printf '%s\n' "$unit" | tr '#' _
-      contents ${here.env_file} "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+      contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+    ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
     printf '%s\n' "$first"
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
   }
   forces_new() {              # [MANIFEST]: prints true or false
     all=$(settings "$@") || return
+    # An upgrade or a reboot loads changes of the unit that systemd does not show yet.
+    all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf) || return
     # YAML has many words for true, and a unit may use a variable.
     if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
@@ -52,6 +57,15 @@ before_run: |
     bytes=$(printf '%s\n' "$1" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
     [ "$${bytes:-0}" != 0 ] || bytes=2147483648
     echo "$bytes"
+  }
+  expired_certificates() {    # open connections outlive them
+    all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g') || return
+    for file in $(path_of cert.file "$all" | sort -u); do
+      said=$(openssl x509 -noout -checkend 0 -in "$file" 2>&1) || case $said in *'will expire'*) echo "$file"; continue ;; *) fail "belay could not read $file: $said" ;; esac
+      for ca in $(path_of ca.file "$all" | sort -u); do
+        case $(openssl verify -CAfile "$ca" -untrusted "$file" "$file" 2>&1) in *'has expired'*) echo "an authority in $ca or $file" ;; esac
+      done
+    done
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
@@ -162,6 +176,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
+  certificates: { on: start, use: etcd/check-certs, except: etcd/rotate-certs }
 
 guards:
   alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota

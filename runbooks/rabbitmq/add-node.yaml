@@ -15,6 +15,8 @@ steps:
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
+      all=$(settings) || exit
+      ! printf '%s\n' "$all" | grep -q '^[^#]*pause_if_all_down' || fail "belay does not support pause_if_all_down, and could not take this node out again. Use pause_minority"
 
   definitions: { use: rabbitmq/check-definitions, with: { node: "${node}" } }
 
@@ -96,7 +98,8 @@ steps:
           || {{resource_limit, What, Node}, _} <- rabbit_alarm:get_alarms(), Node == node()],
         case {lists:member(binary_to_atom(_2, utf8), Members()), Members(), Now()} of
           {true, _, _} -> io:put_chars(["not needed: it has joined", 10]);
-          {_, [_], []} -> ok;
+          {_, [_], []} -> rabbit_vhost:list_names() == [<<"belay-joining">>] orelse
+            throw("it ignores RABBITMQ_DEFAULT_VHOST, so clients could send messages that the join deletes. Let its unit pass that variable on"), ok;
           _ -> throw("it has queues, or is a member of another cluster")
         end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit

@@ -19,16 +19,18 @@ steps:
     expect: .names == []
     otherwise: '"RabbitMQ deletes \(.names[:5] | join(", ")) with all messages when the last consumer disconnects. Wait until it is empty"'
 
-  limits:                                   # a consumer may lose its connection once for each member
+  limits:                                   # a consumer may lose its connection once for each member. One that polls is in no list
     diagnose: No queue with a consumer on ${node} has a small delivery-limit, or expires within a minute
     when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
       ask 'Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
-        #{names => [Name(Q) || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q), amqqueue:get_exclusive_owner(Q) == none,
-        Setting("expires", Q) =< 60000 orelse (amqqueue:get_type(Q) == rabbit_quorum_queue
+        Consumers = fun(Q) -> try [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] catch _:_ -> [node()] end end,
+        #{names => [Name(Q) || rabbit_channel:list_local() /= [], Q <- rabbit_amqqueue:list(), amqqueue:get_exclusive_owner(Q) == none,
+        amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined, Expires <- [Setting("expires", Q) =< 60000],
+        Expires orelse (amqqueue:get_type(Q) == rabbit_quorum_queue
           andalso lists:member(Setting("delivery-limit", Q), lists:seq(0, length(Members()))) andalso Setting("dead-letter-exchange", Q) == undefined),
-        rabbit_channel:list_local() /= [], false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)]))]}'
+        case Consumers(Q) of [] -> Expires; Nodes -> lists:member(node(), Nodes) end]}'
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ may drop messages of \(.names[:5] | join(", ")) when a consumer loses its connection. Raise its delivery-limit or expires, or move the consumers to a node that stays"'

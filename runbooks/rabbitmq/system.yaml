@@ -96,8 +96,18 @@ before_run: |
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
   settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config
-    contents() { for file; do [ ! -f "$file" ] || { sed 's/\s/ /g; s/^ *//; s/ *$//' "$file" && echo; } || return; done; }
-    unit=$(systemctl show -P Environment ${here.service}) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    contents() (
+      [ $((depth += 1)) -lt 9 ] || { echo "$1 includes itself" >&2; exit 1; }
+      for file; do
+        [ -f "$file" ] || continue
+        lines=$(sed 's/\s/ /g; s/^ *//; s/ *$//' "$file") || exit
+        printf '%s\n' "$lines" | while read -r line; do
+          case $line in 'include '*) (cd "$(dirname -- "$file")" && contents $${line#include}) || exit ;; *) printf '%s\n' "$line" ;; esac
+        done || exit
+      done
+    )
+    files=$(systemctl show -P EnvironmentFiles ${here.service}) || return
+    unit=$(contents $(printf '%s\n' "$files" | sed 's/ (.*//') | sed '/^[#;]/d' && systemctl show -P Environment ${here.service} && systemctl show-environment) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
     contents "$${main%.conf}.conf" $more $more/*.conf || return
@@ -170,6 +180,9 @@ observe:
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             local => [true] == lists:usort([lists:member(element(5, L), [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}])
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
+            locked => lists:all(fun(Backend) -> lists:any(fun(Module) -> case application:get_application(Module) of
+              {ok, App} -> App /= rabbit andalso not lists:keymember(App, 1, application:which_applications()); _ -> true end end,
+              case Backend of {Login, Rights} -> lists:flatten([Login, Rights]); _ -> [Backend] end) end, application:get_env(rabbit, auth_backends, [])),
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
             crashed => lists:sublist([Name(Q) || {Q, classic, [N], []} <- Found, N == node(), true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
@@ -196,6 +209,7 @@ observe:
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
+                 elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
                unsaved: (.unsaved // []), ports, kinds: ([.groups[].kind] | unique),

@@ -127,8 +127,9 @@ extension MemberGroups {
   /// Every group of the member must keep its quorum without it. Nil if the effect takes no copy away.
   func judge(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
     guard [.stop, .restart, .wipe, .remove].contains(effect.kind),
-      let target = membership.member(of: effect.node)?.id
+      let member = membership.member(of: effect.node)
     else { return nil }
+    let target = member.id
     func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String, _ evidence: [String] = [])
       -> DeclaredVerdict
     {
@@ -141,8 +142,10 @@ extension MemberGroups {
       guard copies.members.contains(target) else { return nil }
       // An only copy that is down has no quorum to lose. The guard of the data asks before one is given up.
       if copies.members == [target], serving.isEmpty || effect.kind == .remove { return nil }
-      // A group needs its quorum to agree on a removal, and a smaller one afterwards.
-      if effect.kind == .remove, serving.count >= copies.needs {
+      // A group needs its quorum to agree on a removal, and a smaller one afterwards. A member that only refuses its
+      // clients, as with an alarm, still votes for its own removal.
+      let alsoVotes = member.health == .unhealthy && member.isSilent != true && !copies.down.contains(target)
+      if effect.kind == .remove, serving.count + (alsoVotes ? 1 : 0) >= copies.needs {
         copies.change(members: copies.members.filter { $0 != target })
       }
       let left = serving.count { $0 != target }

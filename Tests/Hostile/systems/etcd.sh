@@ -550,3 +550,61 @@ case_recover_with_a_learner_in_the_snapshot() {
   prints 1 eval 'any member list | wc -l'
   data_is_whole
 }
+
+case_restart_repairs_one_of_two_stopped_members() {
+  lab 5 0
+  on n4 'systemctl stop etcd' && on n5 'systemctl stop etcd'
+  eventually 30 takes_writes
+  belay 0 restart-node n4 --yes --set patience=20s
+  belay 6 restart-node n5 --yes --rehearse-failure restart:after
+  says 'leaves it running'
+  prints 5 member_count
+}
+
+case_forced_start_in_systemd_and_an_expired_certificate() {
+  start 0
+  on n3 'systemctl set-environment ETCD_FORCE_NEW_CLUSTER=true'
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  on n3 'systemctl unset-environment ETCD_FORCE_NEW_CLUSTER'
+  belay 0 diagnose lab
+  on n3 'cd /etc/etcd/pki && openssl x509 -in server.crt -key server.key -days -1 -out peer.crt && echo ETCD_PEER_CERT_FILE=/etc/etcd/pki/peer.crt >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'peer.crt has expired'
+  belay 4 diagnose lab
+  says 'a certificate of n3 has expired'
+  on n3 'cd /etc/etcd/pki && openssl req -x509 -key server.key -subj /CN=peers -out new.crt && openssl x509 -in new.crt -key server.key -days -1 -out peers.crt &&
+    openssl req -x509 -key client.key -subj /CN=n3 -CA peers.crt -CAkey server.key -out peer.crt && echo ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/pki/peers.crt >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'an authority in /etc/etcd/pki/peers.crt'
+  prints 3 member_count
+}
+
+case_recover_counts_no_learner() {
+  start 1
+  eventually 30 any member add n4 --learner "--peer-urls=https://$(address n4):2380"
+  on n3 'systemctl stop etcd && mv /var/lib/etcd/default/member /root'
+  on n1 "iptables -A INPUT -s $(address n2) -p tcp -m multiport --ports 2380 -j DROP"
+  sleep 8
+  belay 4 recover n1 n2,n3,n4 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3,n4 have'
+  says 'still has its data'
+  on n1 'iptables -F INPUT'
+  eventually 60 takes_writes
+}
+
+case_unit_that_reads_other_files() {
+  start 0
+  unit() { on n3 'mkdir -p /etc/systemd/system/etcd.service.d && cat > /etc/systemd/system/etcd.service.d/own.conf' < <(printf '%s\n' '[Service]' "$@"); }
+  unit Environment=ETCD_FORCE_NEW_CLUSTER=true
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  unit Environment=FILE=/etc/etcd.yml ExecStart= "ExecStart=/usr/bin/etcd --config-file \${FILE}"
+  on n3 'systemctl daemon-reload'
+  belay 4 restart-node n3 --yes
+  says 'cannot tell which config-file'
+  unit EnvironmentFile= EnvironmentFile=/etc/etcd.env Environment=ETCD_QUOTA_BACKEND_BYTES=1000
+  on n3 'cp /etc/default/etcd /etc/etcd.env && echo ETCD_QUOTA_BACKEND_BYTES=8000000000 >> /etc/default/etcd && systemctl daemon-reload'
+  belay 4 restart-node n3 --yes
+  says 'with a quota of 1000.'
+  prints 3 member_count
+}

@@ -432,3 +432,48 @@ c.basic_consume('jobs', lambda *_: None); print('consumes'); c.connection.sleep(
   belay 4 restart-node n3 --yes
   says 'n3 would have a limit'
 }
+
+case_spare_that_ignores_the_virtual_host_of_its_join() {
+  start 1
+  on n4 "mkdir -p /etc/systemd/system/$service.service.d &&
+    printf '[Service]\nUnsetEnvironment=RABBITMQ_DEFAULT_VHOST\n' > /etc/systemd/system/$service.service.d/own.conf && systemctl daemon-reload"
+  belay 5 add-node n4 --yes
+  says 'it ignores RABBITMQ_DEFAULT_VHOST'
+  prints 3 member_count
+}
+
+case_included_definitions_and_a_queue_that_is_polled() {
+  start 1
+  on n2 "cd /etc/rabbitmq && echo 'load_definitions = /etc/rabbitmq/old.json' > site.conf && echo 'include site.conf' >> rabbitmq.conf"
+  belay 4 restart-node n2 --yes
+  says 'With load_definitions'
+  on n4 "echo 'cluster_partition_handling = pause_if_all_down' >> /etc/rabbitmq/rabbitmq.conf"
+  belay 4 add-node n4 --yes
+  says 'does not support pause_if_all_down'
+  client n3 "c.queue_declare('jobs', durable=True, arguments={'x-queue-type': 'quorum', 'x-expires': 50000}); publish('jobs', 5)
+c.basic_get('jobs'); print('polls'); c.connection.sleep(19)" > consumer &
+  eventually 15 grep -q polls consumer
+  belay 4 restart-node n3 --yes
+  says 'drop messages of queue jobs'
+}
+
+case_alarm_of_a_new_node_with_one_of_two_copies() {
+  start 1
+  client n1 "c.queue_declare('single', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1}); publish('single', 100)"
+  killed_after 'ok  *grow' add-node n4 --yes
+  on n4 "$ctl set_disk_free_limit 9000GB"
+  belay 0,5 rollback last --yes
+  prints 3 member_count
+  eventually 30 takes_writes
+  prints 100 client n1 "print(count('single'))"
+}
+
+case_rolling_restart_with_a_login_that_lacks_its_plugin() {
+  start 0
+  local node count=0
+  for node in n1 n2 n3; do on $node "echo 'auth_backends.1 = ldap' >> /etc/rabbitmq/rabbitmq.conf"; done
+  belay 6,7 rolling-restart --yes --set patience=60s
+  says 'clients cannot log in'
+  for node in n1 n2 n3; do ! client $node pass 2>/dev/null || count=$((count + 1)); done
+  [ $count = 2 ]
+}
