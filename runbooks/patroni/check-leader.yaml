@@ -14,14 +14,21 @@ steps:
 
   databases: { use: patroni/check-databases, with: { nodes: "${to}" } }
 
+  tls:
+    diagnose: The next leader offers TLS, if it is switched on
+    at: ${to}
+    run: check_tls
+
   hook:
     diagnose: The next leader has its pre_promote script
     at: ${to}
     run: |
-      script=$(setting ' +pre_promote') && user=$(systemctl show -P User ${here.service}) || exit
-      case $script in /*) runuser -u "$${user:-root}" -- test -x "$script" || fail "it cannot run its pre_promote script $script, so Patroni would not promote it" ;; esac
-      script=$(sed -nE 's,^ +pre_promote: *[^ ]*(sh|python3?|perl|sudo) +(/[[:alnum:]_./-]+).*,\2,p' ${here.config_file}) || exit
-      [ -z "$script" ] || [ -e "$script" ] || fail "its pre_promote script $script is missing, so Patroni would not promote it"
+      all=$(configuration) && user=$(systemctl show -P User ${here.service}) || exit
+      set -f -- $(configured postgresql.pre_promote "$all" | tr -d "\"'")
+      [ $# != 0 ] || exit 0
+      script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
+        fail "it cannot run its pre_promote script $1, so Patroni would not promote it"
+      case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its pre_promote script $2 is missing, so Patroni would not promote it" ;; esac
 
   loaded:                                   # the guard `same_access` can only compare the files
     diagnose: The old and the next leader have loaded their files

@@ -13,8 +13,7 @@ steps:
       [ ${here.name} != ${next.name} ] || exit 0
       like_the_unit
       export PGHOST=${next.member.host} PGPORT=${next.member.port}
-      program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
-      said=$(runuser -u postgres -- $python - ${here.config_file} 2>&1) || fail "it could not follow" ${next.name}": $said"
+      said=$(with_patroni - ${here.config_file} 2>&1) || fail "it could not follow" ${next.name}": $said"
     stdin: |
       import os, subprocess, sys
       from patroni.config import Config

@@ -27,6 +27,27 @@ steps:
       [ -z "$data" ] || [ "$(realpath -m -- "$data")" = "$(realpath -m -- ${node.data_dir})" ] ||
         fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
 
+  own_writes:                               # Patroni would rewind it to the point where the next leader took over
+    diagnose: It has no writes that the leader lacks
+    at: ${node}
+    run: |
+      [ -e ${node.data_dir}/global/pg_control ] || exit 0
+      control=$(LC_ALL=C ${node.bin_dir}/pg_controldata ${node.data_dir}) || exit
+      value() { printf '%s\n' "$control" | sed -n "s/^$1: *//p"; }
+      [ "$(sql -c 'select status from pg_stat_wal_receiver' 2>/dev/null)" != streaming ] || exit 0
+      writing=$(sql -c "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int" 2>/dev/null)
+      timeline=$({ value "Latest checkpoint's TimeLineID"; value "Min recovery ending loc's timeline"; } | sort -n | tail -n 1) timeline=$${writing:-$timeline}
+      like_the_unit && history=$(timeout 30 patronictl -c ${node.config_file} history -f tsv) || exit
+      fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
+      [ "0$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p')" -ge "$timeline" ] || exit 0    # its timeline has not ended
+      remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
+      [ -z "$writing" ] || fail "PostgreSQL runs there as a second primary, and may have writes of its own. $remedy"
+      [ -n "$fork" ] || fail "Patroni has forgotten where timeline $timeline ended (max_timelines_history), so it may have writes of its own. $remedy"
+      last=$(value 'Latest checkpoint location') && own=$(next_transaction "$timeline" "$fork") || exit
+      [ "$own" != none ] || exit 0
+      [ "$own" = "no file" ] && [ $((0x$${last%/*} * 4294967296 + 0x$${last#*/})) -lt "$fork" ] ||
+        fail "it has log that the leader lacks. $remedy"
+
   postgres:
     use: patroni/check-postgres
     when: $inputs.effect | IN("stop", "restart")

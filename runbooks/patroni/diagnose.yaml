@@ -68,15 +68,16 @@ steps:
       wait
     parse: { lines: '^(?<url>.+)' }
     out: { down: 'map(.url)' }
-    timeout: 15s
+    timeout: 30s
 
   writable:
     diagnose: Patroni's etcd takes writes
     needs: []
     at: members
-    run: (check_store) 2>&1 || true
+    run: |                                  # the step `etcd` reports members without a connection
+      said=$(check_store 2>&1) || case $said in *'"health":"false"'* | *'curl: (7)'* | *'curl: (28)'*) echo "$said" ;; *) fail "$said" ;; esac
     out: { refusal: 'if test("\"health\":\"false\"") then . else "" end' }
-    timeout: 20s
+    timeout: 40s
 
 findings:
   store_refuses_writes:
@@ -84,9 +85,9 @@ findings:
     when: '[$steps.writable.nodes[] | select(.ok and .refusal != "").refusal][:1]'
     means: ${it}
   no_successor:
-    when: '[$cluster.members[] | select(.leads | not)] | length > 0 and all(.barred != null)'
+    when: '[$cluster.members[] | select(.leads | not)] | length > 0 and all(.barred != null or .synchronous_mode and .can_be_synchronous == false)'
     means: no replica can take over if the leader fails
-    evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"]'
+    evidence: '[$cluster.members[] | select(.leads | not) | "\(.name) \(.barred // "cannot be synchronous")"]'
   store_lost:
     severity: critical
     when: |

@@ -81,8 +81,41 @@ steps:
     expect: $steps.position.nodes | max_by([.position, .allowed]) | .allowed
     otherwise: '"\($steps.position.nodes | max_by(.position) | .node) has the newest data, but its tags or its watchdog do not let it lead. Change them, and reload Patroni"'
 
+  histories:
+    diagnose: Read where the timeline of each node has left the earlier ones, and who may log in
+    at: ${left}
+    run: |
+      check_tls && state=$(own_state) || exit
+      timeline=$(printf '%s\n' "$state" | sed -n 's/.*"timeline": *\([0-9]*\).*/\1/p')
+      # After a restart, a replica does not know how much it had received.
+      known=$(sql -c "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'") && more=$(next_transaction "$timeline" "$known") || exit
+      [ "$more" != found ] || fail "it has log that it has not applied, so belay cannot compare it. Wait, or end its recovery_min_apply_delay or its pause"
+      sql -v ON_ERROR_STOP=1 -v timeline="$timeline" && sql -c "$access union all $read_only"
+    stdin: |
+      select line[1] || '=' || (line[2]::pg_lsn - '0/0')
+      from regexp_matches(pg_read_file('pg_wal/' || lpad(upper(to_hex(:timeline)), 8, '0') || '.history', 0, 1000000, true), '^(\d+)\s+(\S+)', 'gn') line
+    parse: keys
+    out: { clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
+
+  one_history:                              # a replica that was promoted by hand has the highest timeline, and old data
+    diagnose: It has all that the others have
+    expect: |
+      def forks: .node as $name | $steps.histories.nodes[] | select(.node == $name).forks;
+      ($steps.position.nodes[] | select(.node == $steps.first.name)) as $first | ($first | forks) as $forks
+      | $steps.position.nodes | all($forks + forks == $forks and (.position | .[0] == $first.position[0] or .[1] <= $forks["\(.[0])"]))
+    otherwise: |
+      "The nodes have different histories: \([$steps.position.nodes[] | "\(.node) is at \(.position[1]) on timeline \(.position[0])"] | join(", ")). "
+      + "Compare their data. Stop Patroni on the nodes whose data you give up, and name them as lost"
+
+  same_access:
+    diagnose: It would accept the clients that the others accept
+    expect: '[$steps.histories.nodes[].clients] | unique | length == 1 or ($inputs.left | any(.may_differ | contains("pg_hba")))'
+    otherwise: |
+      "\($steps.first.name) would lead, but the nodes differ in pg_hba.conf, pg_ident.conf or default_transaction_read_only. "
+      + "Make them equal, or name pg_hba in the variable may_differ of the inventory"
+
   promote:                                  # Patroni itself refuses a replica that is far behind or was not synchronous
-    act: Tell Patroni to make it the leader
+    act: Tell Patroni to make ${steps.first.name} the leader
     at: ${left}
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node has newer data"; exit; }

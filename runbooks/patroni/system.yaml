@@ -32,6 +32,51 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   sql() ( cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@" )
+  # A setting of the role postgres, or of its database, hides that of the server.
+  read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
+    where lower(name) = own.name order by seqno desc limit 1) end)::bool then 'on' else 'off' end from pg_settings own where name = 'default_transaction_read_only'"
+  access="select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method, options), ',' order by line_number), '')
+      || trim(regexp_replace(coalesce(pg_read_file(current_setting('ident_file'), 0, 1000000, true), ''), '(#[^\n]*|\s)+', ' ', 'g')))
+    from pg_hba_file_rules where database <> '{replication}'"
+  with_patroni() (            # ARGUMENTS…: runs the Python of Patroni
+    program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
+    runuser -u postgres -- $python "$@"
+  )
+  configuration() (           # SECTION.KEY=VALUE, as Patroni merges its file, the variables of its unit, and its copy of `patronictl edit-config`
+    like_the_unit
+    with_patroni -c 'if True:
+      import json, os, sys
+      from patroni.config import Config
+      def show(name, value):
+          if hasattr(value, "items"):
+              for key, inner in value.items(): show(name + [str(key)], inner)
+          elif value is not None:
+              print(".".join(name), ",".join(map(str, value)) if isinstance(value, list) else value, sep="=")
+      try:
+          config = Config(sys.argv[1], validator=None)
+          shared = os.path.join(config["postgresql"]["data_dir"], "patroni.dynamic.json")
+          if os.path.exists(shared): config.set_dynamic_configuration(json.load(open(shared)))
+      except Exception as error:
+          sys.exit("Patroni cannot load its configuration (%s). See patroni --validate-config %s" % (type(error).__name__, sys.argv[1]))
+      show([], config.copy())' ${here.config_file} </dev/null
+  )
+  configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
+  next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
+    said=$(LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1)
+    case $said in
+      *'rmgr: Transaction'*) echo found ;;
+      *'could not find a valid record'* | *'error in WAL record'*) echo none ;;
+      *'could not find file'*) echo no file ;;
+      *) fail "belay could not read its log: $said" ;;
+    esac
+  }
+  check_tls() {               # after a reload with a bad key, `ssl` is on, and the server has no TLS
+    uses=$(sql -c 'show ssl') || exit
+    [ "$uses" != off ] || return 0
+    host=$(sql -c "select regexp_replace(split_part(current_setting('listen_addresses'), ',', 1), '^[*]$', 'localhost')") || exit
+    ${here.bin_dir}/pg_isready -q -h "$host" -p ${here.port} -d sslmode=require ||
+      fail "it has ssl = on, but offers no TLS. Correct its key and certificate, and reload PostgreSQL"
+  }
   # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops or reloads.
   make_synchronous() {        # MEMBER, on the leader
     # `back` takes the values out of the file again. They stay in effect until the next reload.
@@ -88,7 +133,8 @@ before_run: |
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ ]+[.]ya?ml'); do
       [ "$file" -ef ${here.config_file} ] || fail "its unit starts Patroni with $file, but config_file in the inventory is" ${here.config_file}
     done
-    lines=$(systemctl show -P Environment ${here.service} | grep -oE '"[^"]*"|[^ ]+' | sed -E 's/^"(.*)"$/\1/'
+    lines=$(systemctl show-environment || exit
+      systemctl show -P Environment ${here.service} | grep -oE '"[^"]*"|[^ ]+' | sed -E 's/^"(.*)"$/\1/'
       for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { cat -- "$file" && echo; } || exit; done) || exit
     for name in $(printf '%s\n' "$lines" | sed -nE 's/^ *((PATRONI_|PG)[A-Z0-9_]+)=.*/\1/p'); do
       export "$name=$(printf '%s\n' "$lines" | sed -n "s/^ *$name=//p" | sed -E "\$!d; s/^([\"'])(.*)\\1\$/\\2/")"
@@ -116,11 +162,11 @@ before_run: |
     [ -z "$urls" ] || fail "no member of Patroni's etcd says that it takes writes. See etcdctl alarm list. $url answers: $said"
   }
   etcd_members() {            # their URLs, as etcd lists them; if it does not, as Patroni's configuration does
-    section=$(sed -nE 's/#.*//; /^etcd3?:/,/^[a-z]/p' ${here.config_file}) || return
-    value() { printf '%s\n' "$section" | sed -nE "s/^ +$1: *[\"']?([^\"' ]+).*/\\1/p"; }
-    protocol=$(value protocol) cacert=$(value cacert) cert=$(value cert) key=$(value key)
-    urls=$(printf '%s\n' "$section" | grep -E '^ +(hosts?:|url:|- )' | grep -oE '(https?://)?[A-Za-z0-9.-]+:[0-9]+' |
-      sed "/:\/\//!s|^|$${protocol:-http}://|")
+    all=$(configuration) || return
+    section=$(printf '%s\n' "$all" | sed -nE 's/^etcd3?[.]//p')
+    protocol=$(configured protocol "$section") cacert=$(configured cacert "$section") cert=$(configured cert "$section") key=$(configured key "$section")
+    port=$(configured port "$section")
+    urls=$(configured '(hosts?|url|proxy)' "$section" | tr -s ', ' '\n\n' | sed -E "s,/\$,,; /:[0-9]+\$/!s/\$/:$${port:-2379}/; \\,://,!s,^,$${protocol:-http}://,")
     for url in $urls; do
       list=$(ask_etcd -f --max-time 1 --data '{}' "$url/v3/cluster/member/list") || continue
       urls=$(printf '%s\n' "$list" | grep -oE '"clientURLs":[^]]*' | sed -E 's/"http[^"]*(127\.0\.0\.1|localhost)[^"]*",//' | cut -d '"' -f 4)
@@ -150,15 +196,13 @@ observe:
       run: |
         facts=$(sql -c "
           select 'recovery=' || pg_is_in_recovery()
-          union all select 'read_only=' || current_setting('default_transaction_read_only')
+          union all $read_only
           union all select 'receiver=' || coalesce((select case when now() - last_msg_receipt_time > nullif(current_setting('wal_receiver_timeout'), '0')::interval
             then 'silent' else status end from pg_stat_wal_receiver), 'none')
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
-          union all select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method, options), ',' order by line_number), '')
-              || trim(regexp_replace(coalesce(pg_read_file(current_setting('ident_file'), 0, 1000000, true), ''), '(#[^\n]*|\s)+', ' ', 'g')))
-            from pg_hba_file_rules where database <> '{replication}'
+          union all $access
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
@@ -224,7 +268,7 @@ observe:
           synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
-          can_be_synchronous: ($tags.nosync != true and $tags.nofailover != true and $tags.sync_priority != 0 and $tags.replicatefrom == null),
+          can_be_synchronous: (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
           access: $postgres.access,

@@ -705,3 +705,151 @@ case_files_that_a_promotion_or_a_copy_would_read() {
   belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
   says 'cannot read'
 }
+
+case_restart_of_an_old_leader_with_writes_of_its_own() {
+  start 0
+  local old
+  old=$(leader)
+  on "$old" "mkdir -p /etc/systemd/system/$service.service.d && printf '[Service]\nRestart=no\n' > /etc/systemd/system/$service.service.d/once.conf &&
+    systemctl daemon-reload && systemctl kill --kill-who=main -s KILL $service"
+  eventually 90 eval "on $old 'patronictl -c $config history -f tsv' | grep ^1"
+  sql "$old" 'create table own as select 1'
+  sleep 10
+  belay 4 restart-node "$old" --yes
+  says 'runs there as a second primary'
+  prints 1 sql "$old" 'table own'
+  on "$old" "runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D $(sql "$old" 'show data_directory') stop -m immediate"
+  belay 4 restart-node "$old" --yes
+  says 'that the leader lacks. Patroni would discard'
+}
+
+case_restart_of_an_old_leader_without_writes_of_its_own() {
+  start 0
+  local old
+  old=$(leader)
+  write_data
+  on "$old" "systemctl stop $service"
+  eventually 60 takes_writes
+  sleep 10
+  belay 0 restart-node "$old" --yes
+  is_whole 3
+}
+
+case_key_and_library_that_a_start_would_not_load() {
+  start 0
+  local next node key=/var/lib/postgresql/tls.key
+  next=$(follower)
+  for node in n1 n2 n3; do on $node "runuser -u postgres -- openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout $key -out $key.crt" 2>/dev/null; done
+  on "$next" "chmod 644 $key"
+  configure "{\"postgresql\": {\"parameters\": {\"ssl\": \"on\", \"ssl_key_file\": \"$key\", \"ssl_cert_file\": \"$key.crt\"}}}"
+  for node in n1 n2 n3; do eventually 30 prints on sql $node 'show ssl'; done
+  belay 4 move-leader --to "$next" --yes
+  says 'offers no TLS'
+  belay 4 restart-node "$next" --yes
+  says 'mode 0600'
+  on "$next" "chmod 600 $key" && sql "$next" 'select pg_reload_conf()'
+  belay 0 plan move-leader --to "$next"
+  on "$next" "echo '  parameters: { shared_preload_libraries: pgaudit }' >> $config"
+  belay 4 restart-node "$next" --yes
+  says 'there is no library pgaudit'
+}
+
+# Patroni elects no leader then: both replicas are far behind.
+lose_the_leader() {
+  configure '{"maximum_lag_on_failover": 1}'
+  on "$1" 'iptables -I OUTPUT -p tcp --sport 5432 ! -o lo -j DROP'
+  write_data
+  fault "$1" stop-host
+  words=(recover "$(members | grep -vx "$1" | paste -sd ,)" "$1" --confirm "go on without $1 and lose what only they have")
+  sleep 25
+}
+
+case_recover_with_a_replica_that_was_promoted_by_hand() {
+  start 0
+  local old stale good
+  old=$(leader) stale=$(follower) good=$(followers | tail -n 1)
+  configure '{"postgresql": {"use_pg_rewind": false}}' && sleep 5
+  sql "$stale" 'select pg_promote()'
+  eventually 60 prints t sql "$stale" 'select pg_is_in_recovery()'
+  sql "$old" 'create table late as select 1'
+  eventually 10 prints 1 sql "$good" 'table late'
+  lose_the_leader "$old"
+  belay 4 "${words[@]}" --yes
+  says 'different histories'
+  prints t sql "$stale" 'select pg_is_in_recovery()'
+}
+
+case_recover_with_other_rules_for_clients() {
+  start 0
+  local next rules
+  next=$(followers | tail -n 1) rules=$(sql n1 'show hba_file')
+  on "$next" "sed -i '1i host all shop all reject' $rules"
+  lose_the_leader "$(leader)"
+  belay 4 "${words[@]}" --yes
+  says 'differ in pg_hba.conf'
+  on "$next" "sed -i /shop/d $rules"
+  belay 0 "${words[@]}" --yes
+  takes_writes
+}
+
+case_recover_with_log_that_a_restarted_replica_has_not_applied() {
+  start 0
+  local old slow
+  old=$(leader) slow=$(follower)
+  on "$slow" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config && systemctl reload $service"
+  eventually 30 prints 1h sql "$slow" 'show recovery_min_apply_delay'
+  sql "$old" 'create table early ()' && sql "$old" 'create table late ()'
+  lose_the_leader "$old"
+  on "$slow" "systemctl restart $service"
+  eventually 60 sql "$slow" 'select 1' && sleep 5
+  belay 4 "${words[@]}" --yes
+  says 'log that it has not applied'
+}
+
+case_settings_from_the_store_the_unit_and_a_role() {
+  start 0
+  local next other node
+  next=$(follower) other=$(followers | tail -n 1)
+  configure '{"postgresql": {"pre_promote": "/usr/local/bin/fence"}}' && sleep 6
+  belay 4 move-leader --to "$next" --yes
+  says 'cannot run its pre_promote'
+  sql "$(leader)" 'alter role postgres set default_transaction_read_only = off'
+  sql "$next" 'alter system set default_transaction_read_only = on' && sql "$next" 'select pg_reload_conf()'
+  configure '{"postgresql": {"pre_promote": null}}' && sleep 6
+  belay 4 move-leader --to "$next" --yes
+  says 'has default_transaction_read_only'
+  on "$next" "echo '  parameters: { ssl: on, ssl_key_file: /etc/ssl/new.key }' >> $config"
+  belay 4 restart-node "$next" --yes
+  says 'It needs /etc/ssl/new.key'
+  for node in n1 n2 n3; do on $node "sed -i '/^etcd3:/d; /2379/d' $config && systemctl set-environment PATRONI_ETCD3_HOSTS=$(address n1)"; done
+  belay 0 plan restart-node "$other"
+  on n1 "curl -fsS $(address n1):2379/v3/maintenance/alarm -d '{\"action\": \"ACTIVATE\", \"memberID\": 1, \"alarm\": \"NOSPACE\"}'"
+  belay 4 restart-node "$other" --yes
+  says 'etcdctl alarm list'
+}
+
+case_restart_of_an_old_leader_whose_timeline_is_forgotten() {
+  start 0
+  local old
+  old=$(leader)
+  configure '{"max_timelines_history": 1}'
+  on "$old" "systemctl stop $service"
+  eventually 60 prints 2 member_count
+  eventually 90 eval "on $old 'patronictl -c $config switchover --force; sleep 8; patronictl -c $config history -f tsv' | grep -P '^[2-9]\t'"
+  eventually 60 prints 2 member_count && sleep 5
+  belay 4 restart-node "$old" --yes
+  says 'has forgotten where timeline 1 ended'
+}
+
+case_restart_of_a_replica_that_is_ahead_of_the_new_leader() {
+  start 0
+  local old ahead behind
+  old=$(leader) ahead=$(follower) behind=$(followers | tail -n 1)
+  on "$old" "iptables -I OUTPUT -p tcp --sport 5432 -d $(address "$behind") -j DROP"
+  sql "$old" 'create table late as select 1'
+  eventually 10 prints 1 sql "$ahead" 'table late'
+  on "$ahead" "systemctl stop $service" && on "$old" "systemctl kill -s KILL $service; systemctl stop $service"
+  eventually 90 takes_writes && sleep 10
+  belay 4 restart-node "$ahead" --yes
+  says 'it has log that the leader lacks'
+}
