@@ -11,6 +11,8 @@ steps:
     each: { next: "${to}" }
     run: same_users ${node.address}:${node.port} ${next.address}:${next.port}
 
+  address: { use: common/check-redis-address, needs: [], with: { node: "${node}", file: "${node.config_file}" } }   # it becomes a replica
+
   settings: { use: common/check-redis-settings, needs: [], with: { node: "${node}", to: "${to}" } }
 
   keys: { use: common/check-redis-keys, needs: [], with: { nodes: "${to}" } }

@@ -128,3 +128,7 @@ steps:
     otherwise: '"\($inputs.node.name) does not follow its master. Check masterauth and the log of Redis there"'
     within: ${patience}
     steady: 2
+    out:
+      todo: |
+        [$cluster.members | group_by(.shard)[] | select(length == 1)[] | select(.leads).name]
+        | if . == [] then "" else "\(join(", ")) has no replica. Add one, or Redis may move a replica there from a shard that has two" end

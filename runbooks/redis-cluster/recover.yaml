@@ -57,7 +57,9 @@ steps:
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       histories: '[.master_replid, .master_replid2 | select(test("[^0]"))]'
+      until: .second_repl_offset | tonumber
       restarted: .master_link_down_since_seconds == "-1" and .db0 != null
+      skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
@@ -81,7 +83,9 @@ steps:
 
   one_history:                              # only then can belay compare offsets
     diagnose: The replicas of each lost master have the same history
-    expect: '[$steps.copies.nodes[] | select(.slots > 0 and (.master or .offset > 1))] | group_by(.shard) | all(any(.master) or (.[0].histories as $first | all(.histories | any(IN($first[])))))'
+    expect: |                               # a master that was cut off goes on with the old history, beyond the point where the new one began
+      [$steps.copies.nodes[] | select(.slots + .keys > 0 and (.master or .offset > 1))] | group_by(.shard) | all(any(.master) or (max_by(.offset) as $new
+        | all(.histories[0] == $new.histories[0] or .histories[0] == $new.histories[1] and .offset < $new.until)))
     otherwise: |
       "The replicas of a lost master have different replication histories, so belay cannot tell which has the newest data: "
       + "\([$steps.copies.nodes[] | select(.master | not) | "\(.node) has \(.histories[0][:8]) for \(.shard[:8])"] | join(", ")). "
@@ -102,9 +106,9 @@ steps:
     diagnose: No new master has dropped keys that another node still has
     expect: |
       $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and (.node | IN($steps.newest.masters | split(",")[]))
-        and ($all | any(.shard == $new.shard and .keys > $new.keys and (.incomplete | not))) | not)
+        and ($all | any(.shard == $new.shard and .keys > (if $new.skipped then 0 else $new.keys end) and (.incomplete | not))) | not)
     otherwise: |
-      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys"] | join(", ")). "
+      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys\(if .skipped then " and has skipped writes" else "" end)"] | join(", ")). "
       + "Stop Redis on the nodes whose data you give up, and name them as lost"
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
@@ -233,7 +237,12 @@ steps:
       secret=$(password) || exit
       cluster() { client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster "$1" ${here.address}:${here.port} --cluster-yes 2>&1; }
       if cluster check >/dev/null; then echo "not needed: each key is on the master of its slot"; exit; fi
-      said=$(cluster fix) && said=$(cluster check) || fail "$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 3)"
+      said=$(cluster fix) && said=$(cluster check) && exit
+      case $said in *'Value check failed'* | *'different values'*)
+        fail "A half-moved key is on two masters. The one that imported it has the newer value; read it after ASKING, and delete the key on the other." \
+          "$(echo "$said" | grep -E '^\s+(- |Source|Target)|Fixing open slot' | head -n 12 | tr -s ' \n' ' ')" ;;
+      esac
+      fail "$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 3)"
     timeout: 2h
     idempotent: true
     retries: 2

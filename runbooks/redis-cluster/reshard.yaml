@@ -125,13 +125,15 @@ steps:
       master=${steps.masters.from}
       said=$(at "$master" migrate 2>&1) || case $said in *'wrong number'*) ;; *) fail "belay needs the command MIGRATE: $said" ;; esac
       limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
-      sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
+      sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys-samples 1000000 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
         fail "belay could not read the sizes of the keys: $(printf '%s\n' "$sizes" | tail -n 1)"
       largest=$(printf '%s\n' "$sizes" | sed -nE 's/^Biggest .* has ([0-9]+) bytes$/\1/p' | sort -n | tail -n 1)
-      printf '{"largest": %s, "limit": %s0000}\n' "$${largest:-1}" "$(echo "$limit" | sed 1d)"
+      printf '%s\n' "$sizes" | grep -aq '^Sampled 0 ' && largest=0
+      [ -n "$largest" ] || fail "redis-cli --memkeys printed no size in bytes, so belay could not check the keys"
+      printf '{"largest": %s, "limit": %s0000}\n' "$largest" "$(echo "$limit" | sed 1d)"
     parse: json
     expect: .largest <= .limit
-    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys. Split that key, or raise cluster-node-timeout to \(.largest / 10000 | ceil) on all nodes"'
+    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / 10000 | ceil) on all nodes"'
     out: { batch: if .largest * 10 > .limit then 1 else 10 end }
     timeout: ${patience}
 
@@ -146,7 +148,7 @@ steps:
       said=$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
-      fail "$said A slot may be half moved: remove the cause, then run redis-cli --cluster fix" ${to.address}:${to.port}
+      fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}
     timeout: ${patience}
     rollback: none
     because: moved slots serve from their new shard; another `belay reshard` moves slots back

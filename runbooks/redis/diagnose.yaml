@@ -24,6 +24,10 @@ steps:
     out: { state: 'split("\n") | unique | join(", ")' }
 
 findings:
+  master_starts_as_replica:
+    severity: critical
+    when: '[$cluster.members[] | select(.leader and .starts_as_master == false)]'
+    means: after a restart, ${it.name} would be a replica, and could copy old data. Delete replicaof from its configuration, also from included files
   no_master:                                # a replica that serves has a master, even if belay cannot reach that one
     severity: critical
     when: $cluster.leader == null and ($cluster.nodes | any(.state == "down") and all(.state != "serves"))

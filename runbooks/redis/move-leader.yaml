@@ -48,3 +48,7 @@ steps:
     within: 2m
     every: 1s
     steady: 2
+    out:
+      todo: |
+        if $cluster.members | any(.leader and .starts_as_master == false)
+        then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files" else "" end

@@ -6,7 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   left: { type: nodes, help: "all remaining nodes: r3" }
   lost: { type: nodes, help: "the nodes that are permanently lost: r1,r2" }
-  empty: { type: bool, default: false, help: whether to go on although no remaining node has a key }
+  empty: { type: bool, default: false, help: whether to go on although the newest node has no key }
 
 steps:
   began:                                    # the new epoch is the time. A lost node may have that of an earlier recovery
@@ -26,7 +26,9 @@ steps:
   replicas:
     diagnose: List the replicas that the sentinels reach
     at: ${left}
-    run: known=$(table 'ip place flags' replicas ${here.master}) && running "$known" ""
+    run: |
+      known=$(table 'ip place flags' replicas ${here.master} 2>&1) || fail "$known. For a recovery, start a sentinel on each remaining node"
+      running "$known" ""
     out: { addresses: '[scan("(.+):[0-9]+")[]]' }
 
   all_named:                                # each other replica would copy the new master
@@ -78,92 +80,66 @@ steps:
       until: .second_repl_offset | tonumber
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       master: .role == "master"
-      has_keys: keys | any(test("^db[0-9]"))
+      skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
 
-  data:                                     # a lost node that returns would copy the empty master
-    diagnose: A remaining node has data
-    expect: $inputs.empty or ($steps.copies.nodes | any(.has_keys))
-    otherwise: '"No remaining node has a key, so all data would be lost. If a lost node still has its files, start Redis there. Otherwise add --set empty=true"'
-
   newest:                                   # offsets can be compared only within one history of replication
     diagnose: One node has all data that the others have
     expect: |
-      $steps.copies.nodes as $all | $all | any(. as $one | $all | all((.has_keys | not)
+      $steps.copies.nodes as $all | $all | any(. as $one | $all | all(.keys == 0 and .history != $one.history and .earlier != $one.history
         or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))
     otherwise: |
-      "belay cannot tell which of \([$steps.copies.nodes[] | select(.has_keys) | .node] | join(", ")) has the newest data: their replication histories differ. "
+      "belay cannot tell which of \([$steps.copies.nodes[] | select(.keys > 0) | .node] | join(", ")) has the newest data: their replication histories differ. "
       + "Stop Redis and the sentinel on the nodes whose data you give up, and name them as lost"
     out:
       name: |
-        $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all((.has_keys | not)
+        $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all(.keys == 0 and .history != $one.history and .earlier != $one.history
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
-        | max_by([.has_keys, .master, .offset]).node
+        | max_by([.keys > 0, .master, .offset]).node
 
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has
     expect: |
       $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and .node == $steps.newest.name
-        and ($all | any(.keys > $new.keys and (.incomplete | not))) | not)
+        and ($all | any(.keys > (if $new.skipped then 0 else $new.keys end) and (.incomplete | not))) | not)
     otherwise: |
-      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys"] | join(", ")). "
+      "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys\(if .skipped then " and has skipped writes" else "" end)"] | join(", ")). "
       + "Stop Redis and the sentinel on the nodes whose data you give up, and name them as lost"
+
+  data:                                     # the other nodes would copy the empty master, and so would a lost one that returns
+    diagnose: The newest node has data
+    expect: $inputs.empty or ($steps.copies.nodes | any(.node == $steps.newest.name and .keys > 0))
+    otherwise: |
+      if $steps.copies.nodes | any(.keys > 0)
+      then "On the newest node, \($steps.newest.name), all keys were deleted. If that is right, add --set empty=true. Otherwise stop that node, and name it as lost"
+      else "No remaining node has a key, so all data would be lost. If a lost node still has its files, start Redis there. Otherwise add --set empty=true" end
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
     diagnose: No new master has more data than its maxmemory
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and .node == $steps.newest.name)] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
 
-  # A forced failover needs no votes. When lost sentinels return, the highest epoch decides who is the master, and the other server loses its data.
+  # Sentinel could elect an older replica, so belay promotes this one itself.
+  # When lost sentinels return, the highest epoch decides who is the master, and the other server loses its data.
   # They may have had any number of failovers that this node has missed. So the new epoch is the time in seconds.
   promote:
-    act: Tell Sentinel to make the newest replica the master
+    act: Make the newest replica the master, and tell its sentinel
     at: ${left}
     # belay: allow text-may-run because the value is the name of a node
     run: |
       [ ${here.name} = ${steps.newest.name} ] || { echo "not needed:" ${steps.newest.name} "has the newest data"; exit; }
-      self=${here.address}:${here.port}
-      now=$(current_master) && known=$(table 'ip place flags' replicas ${here.master}) || exit
       old=$(table config-epoch master ${here.master}) && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
       epoch=$(date +%s)
       [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))
       # No command sets an epoch, but a sentinel takes it from the hello message of another one. `forget` removes a sender that is made up.
       sender=$(echo "$${peers:-127.0.0.1 1 $(printf %040d 0)}" | sed -n '1s/ /,/gp')
       sentinel_login
-      hello() {                             # EPOCH CLAIM. With a claim above 0, the sentinel takes this server for the master
-        ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
-          "$sender,$1,"${here.master},${here.address},${here.port}",$2" >/dev/null && sentinel flushconfig >/dev/null
-      }
-      # A slow sentinel can give up after it has promoted the server. It then finds no replica to promote.
-      is_promoted() { own=$(redis info replication) && [ "$(field role "$own")" = master ]; }
-      if [ "$now" = "$self" ] || is_promoted; then hello "$epoch" "$epoch"; exit; fi
-      hello "$epoch" 0 || exit
-      for replica in $(running "$known" ""); do
-        rank=$(at "$replica" config get replica-priority) || exit
-        rank=$(echo "$rank" | sed 1d)
-        if [ "$replica" != "$self" ]; then set_priority "$replica" "$rank" 0; elif [ "$rank" = 0 ]; then set_priority "$self" 0 1; fi || exit
-      done
-      await_sentinel "$self" || exit
-      tries=0
-      # Enough sentinels may be left to start an election again and again, and too few to win it.
-      until problem=$(sentinel failover ${here.master} 2>&1); do
-        case $problem in *INPROG*) [ $((tries += 1)) -lt 60 ] || fail "$problem" ;; *NOGOODSLAVE*) break ;; *) fail "$problem" ;; esac
-        sleep 0.5
-      done
-      for turn in $(seq 120); do
-        now=$(current_master) || now=
-        [ "$now" != "$self" ] || exit 0
-        # A slow sentinel gives up after failover-timeout. While it still tries, it refuses this command.
-        if [ -n "$now" ] && [ $((turn % 30)) = 0 ]; then
-          # It never elects a replica that lost its master much earlier than the sentinel did.
-          [ "$turn" -lt 60 ] || { redis replicaof no one && redis config rewrite; } >&2
-          if is_promoted; then hello $((epoch + turn)) $((epoch + turn)); else sentinel failover ${here.master} >&2; fi
-        fi
-        sleep 0.5
-      done
-      fail "Sentinel did not make $self the master. Its log says why"
+      redis replicaof no one >/dev/null || exit
+      [ -z "$(follows)" ] || redis config rewrite >/dev/null    # the step `stays` checks the result
+      ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
+        "$sender,$epoch,"${here.master},${here.address},${here.port}",$epoch" >/dev/null && sentinel flushconfig >/dev/null
     timeout: 3m
     idempotent: true
     rollback: none
@@ -198,6 +174,18 @@ steps:
     within: 4m                              # longer than the default of failover-timeout
     every: 1s
 
+  follow:                                   # Sentinel would do this only after its failover-timeout
+    act: Let the other replicas follow it
+    at: ${left}
+    # belay: allow text-may-run because the value is the name of a node
+    run: |
+      [ ${here.name} != ${steps.newest.name} ] || { echo "not needed: it is the master"; exit; }
+      master=$(current_master) && said=$(redis replicaof "$${master%:*}" "$${master##*:}") || exit
+      case $said in *Already*) echo "not needed: it follows $master" ;; *) redis config rewrite || true ;; esac
+    idempotent: true
+    rollback: none
+    because: their old master is lost
+
   outranks:
     verify: Their epoch is higher than that of any lost sentinel
     at: ${left}
@@ -207,7 +195,7 @@ steps:
     within: 30s
     every: 1s
     out:
-      todo: '"Start a lost node only while the sentinel on \($steps.newest.name) runs, and keep clients away from it until it is a replica."'
+      todo: '"Start a lost node only while the sentinel on \($steps.newest.name) runs, and keep clients away from it until belay resume has stopped it."'
 
   forget:                                   # the dead sentinels count in every vote
     act: Make the remaining sentinels forget the lost ones
@@ -246,3 +234,9 @@ steps:
     within: 10m
     every: 1s
     steady: 3
+
+  stays:                                    # CONFIG REWRITE changes no included file
+    verify: It would also start as the master
+    expect: $cluster.members | any(.name == $steps.newest.name and .starts_as_master)
+    otherwise: '"\($steps.newest.name) serves, but after a restart it would copy a lost node. Delete replicaof from its configuration, also from included files"'
+    within: 5s

@@ -63,7 +63,8 @@ before_run: |                 # passwords stay on the node
     printf '%s\n' "$users" | while read -r _ user rules; do
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
-      [ "$user$line" != default ] || line=" " known="#$(setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)"
+      # With an aclfile, Redis ignores requirepass.
+      case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)" ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
@@ -105,7 +106,8 @@ before_run: |                 # passwords stay on the node
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
-    words() { printf '%s\n' "$1" | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
+    # A selector in brackets is one word.
+    words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
     gives='^(on$|nopass|[#~%&+(])'
     missing=$(words "$theirs" "$gives" | grep -vxF -e "$(words "$users" "$gives")"
       words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
@@ -275,8 +277,8 @@ before_run: |                 # passwords stay on the node
     printf '\nreplicaof %s %s\n' "$${new%:*}" "$${new##*:}" | runuser -u "$${owner:-root}" -- tee -a ${here.config_file} >/dev/null
     if own=$(insist info server && echo "$said"); then
       [ "$(field run_id "$own")" = "$(field run_id "$paused")" ] || keep_data "the old master has restarted during the failover, and may have taken writes that $new lacks"
-      has_history "$new" "$paused" || keep_data "the new master $new may lack writes: it has restarted, or does not answer"
     fi
+    has_history "$new" "$paused" || keep_data "the new master $new may lack writes: it has restarted, or does not answer"
     # Sentinel would leave this server a master for some seconds more.
     if [ -z "$own" ] || ! (insist replicaof "$${new%:*}" "$${new##*:}"); then
       # belay: allow write-in-check because only acts call this function
@@ -511,11 +513,11 @@ guards:                       # `stop` includes `restart`
       $target.member as $old | [$cluster.members[] | select(.healthy)] as $all | $old.leads != true or $old.as_master == null
       or ($all | all(.as_master == null or .priority == 0 or (.as_master | (.needs < ($all | length) or ($all | any(.joining))) and .needs >= $old.as_master.needs
         and (.aof or ($old.as_master.aof | not))
-        and (.policy == null or .policy == ($old.as_master.policy // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
+        and (.policy | IN($old.as_master.policy | ., . // "noeviction")) and (.events == $old.as_master.events or $old.as_master.events == ""))))
     because: as the master, a replica would refuse writes, or treat the data differently than ${target}. Give it the same settings
     evidence: |
       [$cluster.members[] | select(.as_master != null) | .name as $name | .as_master
-       | "\($name): min-replicas-to-write \(.needs), appendonly \(if .aof then "yes" else "no" end), maxmemory-policy \(.policy // "unused"), notify-keyspace-events '\(.events)'"] | join("; ")
+       | "\($name): min-replicas-to-write \(.needs), appendonly \(if .aof then "yes" else "no" end), maxmemory-policy \(.policy // "unused (no maxmemory)"), notify-keyspace-events '\(.events)'"] | join("; ")
   stays_a_replica:            # it would take writes for some seconds, until Sentinel makes it a replica and they are lost
     on: stop
     require: $target.member | .role != "slave" or .starts_as_master == false

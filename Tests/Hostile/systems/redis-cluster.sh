@@ -411,3 +411,36 @@ END
   says 'could replace newer data'
   prints 1 redis n4 dbsize
 }
+
+case_reshard_from_two_ranges_and_a_key_with_uneven_parts() {
+  start 0
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  belay 0 plan reshard n2 n1 --set slots=1
+  redis n2 "eval 'for i = 1, 10060 do redis.call(\"rpush\", KEYS[1], string.rep(\"x\", i > 10000 and 1000000 or 8)) end' 1 '{06S}'"
+  belay 4 reshard n2 n1 --set slots=1 --yes
+  says 'Split that key'
+  redis n3 config set maxmemory 50mb maxmemory-policy allkeys-lru
+  belay 4 move-leader n3 --yes
+  says 'no maxmemory'
+  on n4 "touch /etc/redis/users.acl && echo 'aclfile /etc/redis/users.acl' >> /etc/redis/redis.conf"
+  belay 4 restart-node n4 --yes
+  says user=default
+}
+
+case_recover_with_a_master_that_was_cut_off() {
+  start 1
+  belay 0 add-node n7 --set beside=n1 --yes
+  redis n7 config set cluster-replica-no-failover yes cluster-allow-replica-migration no
+  redis n1 config set cluster-allow-replica-migration no
+  fault n1 link-down
+  redis n1 "sadd '{b}old' $(seq -s ' ' 2000)"
+  eventually 60 prints master role n4
+  eventually 30 prints OK redis n4 set '{b}new' 1
+  eventually 30 prints '{b}new' redis n7 keys '{b}new'
+  on n2 "systemctl stop $service" && on n4 "systemctl stop $service"
+  fault n1 link-up
+  eventually 30 prints slave role n1
+  belay 4 recover n1,n3,n5,n6,n7 n2,n4 --yes --confirm 'go on without n2,n4 and lose what only they have'
+  says 'different replication histories'
+  prints '{b}new' redis n7 keys '{b}new'
+}

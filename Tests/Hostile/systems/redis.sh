@@ -739,3 +739,66 @@ case_restart_of_a_replica_that_skips_writes() {
   belay 4 restart-node n2 --yes
   says 'could not apply some writes'
 }
+
+case_recover_with_a_replica_that_has_skipped_an_update() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n4 "echo 'rename-command INCRBY \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  redis n1 set stock 1
+  eventually 30 prints 1 redis n4 get stock
+  redis n1 incrby stock 100 && sleep 1
+  lose_quorum
+  recover_words n3,n4 n1,n2
+  belay 4 "${words[@]}" --yes
+  says 'n4 has 1 keys and has skipped writes'
+  prints 101 redis n3 get stock
+}
+
+case_recover_with_a_hidden_replica_and_an_included_master() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
+  on n3 "echo replicaof $(address n1) 6379 > /etc/redis/own.conf && sed -i '1i include /etc/redis/own.conf' /etc/redis/redis.conf"
+  takes_writes
+  redis n2 config set replica-announced no replica-priority 50 && sleep 11
+  hold_back n2
+  write_data
+  on n1 'systemctl stop redis-sentinel redis-server'
+  let_go n2
+  recover_words n2,n3 n1
+  belay 7 "${words[@]}" --yes
+  prints 1000 redis n2 scard orders
+  says 'after a restart it would copy a lost node'
+  on n3 ': > /etc/redis/own.conf'
+  belay 0 resume last
+  data_is_whole
+}
+
+case_master_that_announces_another_address() {
+  start 0
+  redis n1 config set replica-announce-ip "$(address n2)"
+  belay 4 move-leader --to n2 --yes
+  says 'it announces itself as'
+  redis n1 "config set replica-announce-ip ''"
+  redis n1 "acl setuser app on nopass '(~a* +set)' '(~b* +get)'" && redis n2 "acl setuser app on nopass '(~a* +get)' '(~b* +set)'"
+  belay 4 move-leader --to n2 --yes
+  says 'lacks ACL users'
+  prints n1 leader
+}
+
+case_recover_after_the_last_key_was_deleted() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
+  write_data
+  hold_back n2
+  redis n1 del orders && sleep 1
+  on n1 'systemctl stop redis-sentinel redis-server'
+  let_go n2
+  recover_words n2,n3 n1
+  belay 4 "${words[@]}" --yes
+  says 'n3, all keys were deleted'
+  belay 0 "${words[@]}" --yes --set empty=true
+  prints 0 redis n2 dbsize
+}
