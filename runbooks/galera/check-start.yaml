@@ -9,8 +9,7 @@ steps:
     at: ${node}
     run: |
       remedy="Save its data, move it away, and add the node again"
-      answer=$(galera 2>&1) || [ "$(systemctl show -P SubState ${node.service} || echo running)" != running ] ||
-        fail "MariaDB runs, but does not say whether it uses Galera: $answer"
+      answer=$(if_running) || exit
       case $answer in
         *WSREP_ON=OFF* | *WSREP_PROVIDER=none*) fail "it runs without Galera, and may have rows of its own. $remedy" ;;
         *WSREP_CLUSTER_STATUS=Primary*)
@@ -18,7 +17,12 @@ steps:
           fail "it serves as a cluster of one, so only it may have the newest rows. Let another member join it first" ;;
       esac
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
-      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; '') exit 0 ;; esac
+      case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; esac
+      if [ -z "$state" ]; then
+        table=$([ ! -d ${node.data_dir} ] || { cd ${node.data_dir} && find . -name '*.ibd' ! -path './mysql/*' -print -quit; }) || exit
+        [ -n "$table" ] || exit 0
+        fail "it has tables and no grastate.dat, so it may have rows of its own. $remedy"
+      fi
       alone=$(voted_out && run_without_galera) || exit
       [ -z "$alone" ] || fail "$alone, so it may have rows of its own. $remedy"
 
@@ -34,10 +38,17 @@ steps:
     diagnose: One of the members has run since ${node} served with it
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
     at: ${node}
-    run: last_view
+    run: |
+      members=$(last_view) || exit
+      if [ -n "$members" ] || [ ! -e ${node.data_dir}/grastate.dat ]; then echo "$members"; exit; fi
+      case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "belay cannot read its last list of members while MariaDB runs. Stop it there first" ;; esac
+      members=$(last_members node_uuid) && echo view: $members
+    timeout: 10m
     parse: keys
     expect: .view == null or (.view | split(" ") | any(IN($before.members[].process)))
-    otherwise: '"No member has run since it served with this node, so the node may have rows that they lack. Save its data, move it away, and add the node again"'
+    otherwise: |
+      (if .view == "unknown" then "belay could not read its last list of members" else "No member has run since it served with this node" end)
+      + ", so the node may have rows that the members lack. Save its data, move it away, and add the node again"
 
   rows:                                     # the guards `local_tables` and `filters` see only a member that runs
     diagnose: A full copy would replace no rows of its own

@@ -134,14 +134,10 @@ steps:
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
   # After an operator has forced a start, two Primary components may have taken writes. The first node has only those of its own.
-  last_members:                             # a clean stop deletes gvwstate.dat, but the data has the same list
+  last_members:
     diagnose: Read with which members each node has served last
     at: ${nodes}
-    run: |
-      place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
-      echo "select node_incoming_address from mysql.wsrep_cluster_members into outfile '$place/list';" |
-        runuser -u mysql -- mariadbd --bootstrap --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
-      runuser -u mysql -- cut -d : -f 1 "$place/list" || echo unknown
+    run: last_members node_incoming_address
     out: { addresses: split("\n") }
     timeout: 10m
 

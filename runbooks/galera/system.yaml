@@ -42,8 +42,15 @@ before_run: |
     [ -e "$view" ] || [ ! -e ${here.data_dir}/grastate.dat ] || view=$(kept_view)
     [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
   }
+  last_members() (            # COLUMN, for a server that is stopped. A clean stop deletes gvwstate.dat, but the data has the same list
+    place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
+    echo "select $1 from mysql.wsrep_cluster_members into outfile '$place/list';" |
+      runuser -u mysql -- mariadbd --bootstrap --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
+    runuser -u mysql -- cut -d : -f 1 "$place/list" || echo unknown
+  )
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
-    if galera 2>/dev/null | grep -q STATE_COMMENT=Inconsistent; then echo "the others have voted it out"; return; fi
+    answer=$(if_running) || return
+    case $answer in *STATE_COMMENT=Inconsistent*) echo "the others have voted it out"; return ;; esac
     state=$(cat -- ${here.data_dir}/grastate.dat) && members=$(last_view) || return
     case $state in *00000000-0000-0000-0000-000000000000*) [ -n "$members" ] || echo "the others have voted it out, or a copy has failed" ;; esac
   }
@@ -54,11 +61,13 @@ before_run: |
       starts=$(journalctl -q -n 200 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=start) || return
       began=$(printf '%s\n' "$starts" | awk -F . '/: Starting / { last = $1 } /: Started / { good = last } END { print good }')
     fi
-    if [ -n "$began" ]; then
-      [ "$began" -le "$written" ] || echo "it has run without Galera since $(date -d "@$began")"
-    elif ! grep -q ' -1$' ${here.data_dir}/grastate.dat; then  # InnoDB still writes for a moment after Galera has stopped
-      find -H ${here.data_dir} -name '*.ibd' -newermt "@$((written + 5))" -printf '%p has changed after Galera stopped' -quit
-    fi
+    if [ "$${began:-0}" -gt "$written" ]; then echo "it has run without Galera since $(date -d "@$began")"; return; fi
+    ! grep -q ' -1$' ${here.data_dir}/grastate.dat || return 0
+    # An operator may have started it without systemd. InnoDB still writes after Galera has stopped, until its unit ends.
+    ended=$(since InactiveEnter) || return
+    [ "$ended" != 0 ] || [ -z "$began" ] ||
+      ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=stop | cut -d . -f 1)
+    find -H ${here.data_dir} -name '*.ibd' -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
@@ -86,13 +95,18 @@ before_run: |
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
     [ "$readable" = "$(my_print_defaults --mysqld)" ] ||
       fail "it could start as a second cluster: the user $user reads other settings than root. Let it read each file in" ${here.config_dir}
-    hosts=$(peers) && provider=$(setting 'wsrep[_-]provider') && options=$(my_print_defaults --mysqld && systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service}) || exit
-    [ -n "$hosts" ] || fail "it would start as a second cluster: its wsrep_cluster_address is empty"
-    on=$(printf '%s\n' "$options" | grep -E '^--(loose[_-])?(skip[_-])?wsrep[_-]on(=|$)' | tail -n 1)
-    echo "$on" | grep -qiE '^--(loose.)?wsrep.on(=(1|on|true))?$' || fail "it would start as a second cluster: it has $${on:-no wsrep_on=ON}"
-    [ "$${provider:-none}" != none ] || fail "it would start as a second cluster: it has no wsrep_provider"
-    case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: it has --wsrep-new-cluster" ;; esac
-    other=$(printf '%s\n' "$options" | sed -E '/^--/d; s,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oE -e '--([a-z]+.)?wsrep.(on|provider|cluster.address)(=|\s|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
+    # An option has many spellings, so the server itself reads them. It opens no data for that.
+    values=$(cd / && runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables --help --verbose 2>&1)
+    value() { printf '%s\n' "$values" | sed -n "s/^wsrep-$1  *//p"; }
+    [ -n "$(value on)" ] || fail "MariaDB does not accept its settings: $(printf '%s\n' "$values" | tail -n 2)"
+    case $(value cluster-address) in gcomm://[!?]*) ;; *) fail "it would start as a second cluster: its wsrep_cluster_address is empty" ;; esac
+    case $(value provider) in '' | [Nn][Oo][Nn][Ee]) fail "it would start as a second cluster: it has no wsrep_provider" ;; esac
+    [ "$(value on)" = TRUE ] || fail "it would start as a second cluster: wsrep_on is OFF"
+    [ "$(value new-cluster)" = FALSE ] || fail "it would start as a second cluster: it has --wsrep-new-cluster"
+    files=$(systemctl show -P EnvironmentFiles ${here.service}) && options=$(systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service} &&
+      for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || sed 's/^ *[#;].*//; $G' "$file" || exit; done) || exit
+    case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: its unit has --wsrep-new-cluster. See systemctl cat" ${here.service} ;; esac
+    other=$(printf '%s\n' "$options" | sed -E 's,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oiE -e '--([a-z]+.)*wsrep.(on|provider|cluster.address)([^a-z_-]|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
     [ -z "$other" ] || fail "it could start as a second cluster: its unit or the environment of systemd has" $other". Move that into the configuration"
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas
@@ -108,6 +122,10 @@ before_run: |
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
+  }
+  if_running() {              # like `galera`, but prints nothing for a server that is stopped or starts
+    if said=$(galera 2>&1); then printf '%s\n' "$said"; return; fi
+    [ "$(systemctl show -P SubState ${here.service} || echo running)" != running ] || fail "MariaDB runs, but does not say whether it uses Galera: $said"
   }
 
 observe:

@@ -31,7 +31,7 @@ steps:
 
   healthy:
     verify: It is a healthy member
-    expect: $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy and .voter == ($inputs.role == "participant")))
-    otherwise: '"\($inputs.node.name) is not a healthy \($inputs.role)"'
+    expect: $cluster.leader != null and ($cluster.members | all(.unsaved != true) and any(.name == $inputs.node.name and .healthy and .voter == ($inputs.role == "participant")))
+    otherwise: '"\($inputs.node.name) is not a healthy \($inputs.role), or a member could not save the new list. See belay diagnose"'
     within: 1m
     steady: 3

@@ -16,12 +16,17 @@ steps:
     run: can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}". Check its owner, and ProtectSystem in the unit"
 
   disks:                                    # the log may be on another disk, so a member serves until the next election
-    diagnose: The other members can save a new epoch
+    diagnose: The other members could lead, and have room for a snapshot
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: healthy - ${node}
     empty: ok
     run: |
-      directories && user=$(systemctl show -P User ${here.service}) && free=$(stat -f -c '%a %c %d' -- "$snapshots") || exit
-      set -- $free
-      [ "$1" -ge 16 ] && { [ "$2" = 0 ] || [ "$3" -ge 4 ]; } && runuser -u "$${user:-root}" -- test -w "$snapshots" ||
+      directories && user=$(systemctl show -P User ${here.service}) || exit
+      has_room "$snapshots" 65536 && runuser -u "$${user:-root}" -- test -w "$snapshots" ||
         fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
+      facts=$(ask mntr) || exit
+      size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
+      [ -n "$size" ] || fail "it does not tell the size of its data"
+      has_room "$snapshots" $((size * 2)) || fail "an election can write snapshots of $size bytes, and $snapshots has no room for two. Make room there"
+      echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$(ss -Hltn "sport = :${here.peer_port}")" ] ||
+        fail "another program listens at port" ${here.peer_port}", so it could not lead"

@@ -19,3 +19,16 @@ steps:
         case $said in *refused*) [ "$(rejections)" != "$before" ] || exit 0 ;; *) fail "it could not follow" ${peer.name}": $said" ;; esac
       done
       fail "it could not follow" ${peer.name}": a firewall rejects port" ${peer.peer_port}
+
+  certificates:                             # open connections outlive them
+    diagnose: With sslQuorum, no certificate of a member has expired
+    at: ["healthy - ${without}", "${new}"]
+    run: |
+      uses=$(setting sslQuorum) || exit
+      case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
+      said=$(timeout 10 openssl s_client -connect ${here.address}:${here.election_port} </dev/null 2>&1)
+      case $said in
+        *'certificate has expired'*) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
+        *'BEGIN CERTIFICATE'*) ;;
+        *) fail "it has sslQuorum=true, but shows no certificate at its election port. belay needs openssl there, and ZooKeeper needs portUnification=true before TLS" ;;
+      esac

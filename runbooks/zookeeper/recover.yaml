@@ -40,6 +40,17 @@ steps:
     every: 2s
     steady: 5
 
+  on_disk:
+    diagnose: ${keep} has its data on its disk
+    when: $inputs.keep.name | IN($steps.named.voters[]?) | not
+    at: ${keep}
+    run: |
+      process=$(systemctl show -P MainPID ${keep.service}) && lines=$(properties) || exit
+      [ "$process" != 0 ] || exit 0
+      words=$(tr '\0' '\n' < "/proc/$process/cmdline") || exit
+      ! printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false' ||
+        fail "an observer with syncEnabled=false has its newest data only in memory, and would start with old data. Keep a voter. To give the newest data up, stop ZooKeeper there first"
+
   others:
     diagnose: Read the position of each member's data
     at: ["${keep}", "${lost}"]
@@ -147,6 +158,8 @@ steps:
     within: 5m
     every: 1s
     steady: 2
+    out:
+      todo: 'if $cluster.members | any(.static) then "Before you add a node, set reconfigEnabled=true on \($inputs.keep.name), and restart it with systemctl" else "" end'
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`

@@ -27,7 +27,8 @@ before_run: |
     esac
     echo "$answer"
   }
-  setting() { sed -n "/^[[:space:]]*$1[[:space:]]*=/ { s/^[^=]*=[[:space:]]*//; s/[[:space:]]*\$//; h; }; \$ { x; p; }" ${here.config_file}; }
+  properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
+  setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
   directories() {             # sets `snapshots` and `logs`
     snapshots=$(setting dataDir) && logs=$(setting dataLogDir) || exit
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
@@ -44,12 +45,18 @@ before_run: |
     done
     found=$(grep -lsE '^\s*(oraclePath|group[.]|weight[.])' ${here.config_file} "$${dynamic:-/dev/null}")
     [ -z "$found" ] || fail "belay does not support oraclePath, group or weight in" $found
+    found=$(grep -hsE '^\s*(server[.]|dynamicConfigFile|standaloneEnabled|peerType)' ${here.config_file} "$${dynamic:-/dev/null}" | grep -vE '^[[:alnum:].]+=\S')
+    [ -z "$found" ] || fail "belay reads and edits these lines only as KEY=VALUE, without blanks: $found"
   }
   other_data_dirs() { [ ! -e ${here.config_file} ] || setting dataLogDir; }
   is_member() { directories; if [ -e "$snapshots/currentEpoch" ]; then echo yes; else echo no; fi; }
+  has_room() {                # DIRECTORY BYTES
+    free=$(stat -f -c '%a %S %c %d' -- "$1") && set -- $free "$2" && [ $(($1 * $2)) -ge "$5" ] && { [ "$3" = 0 ] || [ "$4" -ge 4 ]; }
+  }
   can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
     user=$(systemctl show -P User ${here.service}) || return
     process=$(systemctl show -P MainPID ${here.service}) || return
+    has_room "$(dirname -- ${here.config_file})" 65536 || return
     if [ "$process" = 0 ]; then set --; else set -- nsenter --target "$process" --mount; fi    # its unit may make /etc read-only
     "$@" setpriv --reuid "$${user:-root}" --regid "$(id -g "$${user:-root}")" --init-groups test -w "$(dirname -- ${here.config_file})"
   }
@@ -121,7 +128,8 @@ observe:
         fail "it does not write its log in $logs. Its disk may hang"
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
-        for key in dataDir dataLogDir reconfigEnabled oraclePath; do value=$(setting $key) || exit; echo "$key=$value"; done
+        lines=$(properties) || exit
+        printf '%s\n' "$lines" | grep -E '^(dataDir|dataLogDir|reconfigEnabled|oraclePath|leaderServes)='
         echo "saved=$(saved_members)"
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
@@ -131,7 +139,8 @@ observe:
     | (.members // [] | from_entries) as $conf
     | [.members[]? | select(.key | startswith("server.")) | {id: (.key | ltrimstr("server.")), line: "\(.key)=\(.value)"}
         + (.value | {name: split(":")[0], observer: test(":observer")})] as $members
-    | if $state | contains("not currently serving requests") then { down: "it belongs to no majority" }
+    | if $file.leaderServes == "no" then error("belay does not support leaderServes=no: such a leader answers like a server without a majority")
+      elif $state | contains("not currently serving requests") then { down: "it belongs to no majority" }
       elif $mode == "read-only" then { down: "it belongs to no majority, and only serves reads" }
       elif $mode == "standalone" then "\($node.name) runs in standalone mode, not in an ensemble" as $alone | "\($node.server_id)" as $id
         | if $node.state != "member" then error($alone) else
@@ -188,7 +197,7 @@ guards:
   can_save:
     on: [join, add-learner, remove]
     require: $cluster.members | all(.cannot_save != true or .name == $target.name)
-    because: ZooKeeper cannot write to the directory of `config_file`, so it would forget the new members at its next start. Give this directory to its user
+    because: ZooKeeper cannot write to the directory of `config_file`, so it would forget the new members at its next start. Give this directory to its user, or make room there
     evidence: '[$cluster.members[] | select(.cannot_save == true) | .name] | join(", ")'
   saved:
     on: stop

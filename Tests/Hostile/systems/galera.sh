@@ -406,7 +406,7 @@ case_stopped_member_that_would_start_alone() {
   start 0
   on n2 "cp $config /tmp/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config"
   belay 4 restart-node n2 --yes
-  says wsrep_on=OFF
+  says 'wsrep_on is OFF'
   on n2 "systemctl stop mariadb && cp /tmp/kept $config && printf '[mysqld]\nwsrep_cluster_address=gcomm://\n' >> $config"
   belay 4 restart-node n2 --yes
   says 'wsrep_cluster_address is empty'
@@ -419,7 +419,7 @@ case_next_start_without_galera_or_clients() {
   start 1
   on n3 "sed -i 's/^wsrep_on/#wsrep_on/' $config"
   belay 4 restart-node n3 --yes --override next_start --because 'a test'
-  says 'no wsrep_on=ON'
+  says 'wsrep_on is OFF'
   belay 4 restart-node n3 --yes --override starts_alone --because 'a test'
   says 'cannot be overridden'
   on n2 "printf '[mysqld]\nbind-address=127.0.0.1\nwsrep_node_incoming_address=$(address n2)\n' >> $config"
@@ -673,4 +673,44 @@ case_settings_and_tables_that_a_pattern_would_miss() {
   recover_all
   belay 4 "${words[@]}" --yes
   says own.MYD
+}
+
+case_run_without_galera_and_without_systemd() {
+  start 0
+  on n3 'systemctl stop mariadb'
+  belay 0 plan restart-node n3
+  on n3 'sleep 6; systemd-run -u alone mariadbd --user=mysql --wsrep-provider=none'
+  eventually 60 write_data n3
+  on n3 'systemctl stop alone'
+  belay 4 restart-node n3 --yes
+  says 'has changed after Galera stopped'
+}
+
+case_spellings_that_switch_galera_off() {
+  start 0
+  local line
+  for line in WSREP_ON=OFF disable-wsrep-on wsrep-new-clu; do
+    on n3 "printf '[mysqld]\n$line\n' > /etc/mysql/mariadb.conf.d/99-own.cnf"
+    belay 4 restart-node n3 --yes
+    says 'start as a second cluster'
+  done
+  on n3 'rm /etc/mysql/mariadb.conf.d/99-own.cnf; echo MYSQLD_OPTS=--wsrep-on=OFF > /run/mariadb-wsrep-new-cluster'
+  belay 4 restart-node n3 --yes
+  says 'start as a second cluster'
+  on n3 'rm /run/mariadb-wsrep-new-cluster; systemctl stop mariadb'
+  belay 0 restart-node n3 --yes
+  on n3 'systemctl stop mariadb; rm /var/lib/mysql/grastate.dat'
+  belay 4 restart-node n3 --yes
+  says 'tables and no grastate.dat'
+}
+
+case_newer_node_that_stopped_cleanly_before_a_forced_start() {
+  start 0
+  on n1 'systemctl stop mariadb'
+  write_data n2
+  on n2 'systemctl stop mariadb' && on n3 'systemctl stop mariadb'
+  on n1 "sed -i 's/^safe_to_bootstrap.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  belay 4 restart-node n2 --yes
+  says 'No member has run since'
+  prints n1 running
 }

@@ -441,3 +441,69 @@ case_firewall_and_sandbox_of_a_join() {
   belay 4 add-node n4 --yes
   says can_save
 }
+
+case_no_room_for_the_snapshot_of_an_election() {
+  start 0
+  local node data=/var/lib/zookeeper/version-2
+  node=$(follower)
+  restart_with "$node" "systemctl stop $service && cp -a $data /root/data && mount -t tmpfs -o size=20m tmpfs $data && cp -aT /root/data $data"
+  client "[z.create('/large', b'x' * 500000, sequence=True) for _ in range(6)]"
+  belay 0 plan restart-node "$(leader)"
+  on "$node" "head -c 15M /dev/zero > $data/filler"
+  belay 4 restart-node "$(leader)" --yes
+  says 'has no room for two'
+  takes_writes
+}
+
+case_colons_ports_and_a_full_disk_for_the_configuration() {
+  start 1
+  local node
+  node=$(follower)
+  on n4 "printf 'maxSessionTimeout: 2000\nobserverMasterPort 2191\n' >> $config"
+  belay 4 add-node n4 --yes
+  says 'maxSessionTimeout, observerMasterPort.'
+  on "$node" 'systemd-run -u busy nc -lk 2888'
+  belay 4 restart-node "$(leader)" --yes
+  says 'another program listens'
+  on "$node" "systemctl stop busy; cp -aL ${config%/*} /root/conf && mount -t tmpfs -o size=1m tmpfs ${config%/*} && cp -a /root/conf/. ${config%/*}/ &&
+    ! head -c 2M /dev/zero > ${config%/*}/filler"
+  belay 4 remove-node "$(leader)" --yes
+  says can_save
+  on "$(leader)" "echo leaderServes=no >> $config"
+  belay 4 status
+  says 'does not support leaderServes=no'
+}
+
+case_recover_from_an_observer_without_a_log() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do on $node "echo syncEnabled=false >> $config"; done
+  belay 0 add-node n4 --yes --set role=observer
+  write_data
+  for node in n1 n2 n3; do on $node "systemctl stop $service; mv /var/lib/zookeeper/version-2 /root"; done
+  recover_words n4 n1,n2,n3
+  belay 4 "${words[@]}" --yes
+  says 'only in memory'
+  prints n4 running
+}
+
+case_certificates_of_the_members_expire() {
+  start 0
+  local node end=$(($(date +%s) + 90))
+  printf '[ca]\ndefault_ca=ca\ndatabase=list\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\ncommonName=supplied\n' > ca.conf && touch list
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem
+  openssl req -newkey rsa:2048 -nodes -subj /CN=server -keyout server.pem -out request
+  openssl ca -batch -notext -config ca.conf -cert ca.pem -keyfile ca.key -in request -enddate "$(date -ud @$end +%y%m%d%H%M%SZ)" >> server.pem
+  for node in n1 n2 n3; do
+    on $node 'cat > /etc/server.pem' < server.pem && on $node 'cat > /etc/ca.pem' < ca.pem
+    on $node "printf '%s\n' sslQuorum=true ssl.quorum.hostnameVerification=false ssl.quorum.keyStore.location=/etc/server.pem ssl.quorum.trustStore.location=/etc/ca.pem >> $config
+      sed -i 's|-cp |-cp $(printf '/usr/share/java/netty-%s.jar:' handler buffer common codec transport)|' \$(systemctl show -P FragmentPath $service)
+      systemctl daemon-reload && systemctl restart $service"
+  done
+  eventually 60 prints 3 member_count
+  belay 0 plan restart-node "$(leader)"
+  eventually 100 eval "! openssl x509 -checkend 0 -in server.pem >/dev/null" && sleep 1
+  belay 4 restart-node "$(leader)" --yes
+  says 'its certificate has expired'
+  takes_writes
+}
