@@ -5,6 +5,7 @@ covers: [CF2]
 inputs:
   node: { type: node, help: the node that needs them }
   certs: { type: string, pattern: '/[^\n]+', help: "the local directory with the output of `belay run chainfire/make-certs`" }
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
 
 steps:
   scheme:
@@ -15,6 +16,15 @@ steps:
   sound:
     use: common/check-certificate
     with: { certs: "${certs}", name: "chainfire-node-${node.node_id}", address: "${node.address}", seconds: "2592000" }
+
+  names:
+    use: common/check-names
+    with:
+      node: ${node}
+      old: ${node.certs}/chainfire-node-${node.node_id}.crt
+      new: ${certs}/chainfire-node-${node.node_id}.crt
+      drop: ${drop_names}
+      repair: true
 
   handed:
     diagnose: Read the new certificate and its CA

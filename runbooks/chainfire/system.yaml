@@ -29,7 +29,8 @@ before_run: |
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     journalctl --quiet --lines=1 >/dev/null || exit
-    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" --since "-1d" --lines="$1" --no-pager -o cat |
+    if [ "$1" = all ]; then set -- --since=-1d; else set -- --lines="$1"; fi    # with both, systemd 252 gives the first lines
+    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$1" --no-pager -o cat |
       grep -qi 'corrupted log entry'
   }
 

@@ -5,12 +5,18 @@ inputs:
   old: { type: string, pattern: '/[^\n]+', help: its path on the node }
   new: { type: string, pattern: '/[^\n]+', help: the path of the new one on this machine }
   drop: { type: string, default: "", help: "names that may be missing, with commas" }
+  repair: { type: bool, default: false, help: whether the node may have no certificate }
 
 steps:
   used:
     diagnose: Read the names in the certificate of ${node}
     at: ${node}
-    run: openssl x509 -noout -ext subjectAltName -in ${old}
+    run: |
+      if [ ${repair} = true ]; then
+        text=$([ ! -e ${old} ] || cat -- ${old}) || exit
+        case $text in *'END CERTIFICATE'*) ;; *) exit 0 ;; esac
+      fi
+      openssl x509 -noout -ext subjectAltName -in ${old}
     out: { names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0]] - ($inputs.drop | split(","))' }
 
   kept:

@@ -36,6 +36,7 @@ steps:
           case $list in *'"stores"'*) ;; *) echo "PD gave no list of stores: $list" >&2; exit 1 ;; esac
           echo "$list" | grep -Eq '"id": *'${node.member.id}'[^0-9]' || {    # some versions of PD drop a store from the list before it is empty
             counts=$(request --fail ${here.pd_endpoint}/pd/api/v1/stats/region) || exit
+            case $counts in *'"store_peer_count"'*) ;; *) echo "PD does not say how many regions the store has: $counts" >&2; exit 1 ;; esac
             echo "$counts" | tr -d ' \n' | grep -Eq '"store_peer_count":[^}]*"'${node.member.id}'":[1-9]' || break
           }
           sleep 1

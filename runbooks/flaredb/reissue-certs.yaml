@@ -4,6 +4,7 @@ covers: [TLS1]
 inputs:
   stores: { type: nodes, help: 'the stores that need a certificate: n1,n2,n3' }
   certs: { type: string, pattern: '/[^\n]+', help: 'the output directory of `belay run flaredb/make-certs`' }
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
   patience: { type: duration, default: 5m, help: how long all of them may take to serve again }
 
 # If the certificates still work, use `belay rotate-certs`: it causes no outage.
@@ -12,11 +13,17 @@ steps:
     for: { store: "${stores}" }
     steps:
       sound: { use: common/check-certificate, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
+      names:
+        use: common/check-names
+        with: { node: "${store}", old: "${store.cert_file}", new: "${certs}/flaredb-node-${store.store_id}.crt", drop: "${drop_names}", repair: true }
 
   pd_pair:
     for: { machine: pd }
     steps:
       sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
+      names:
+        use: common/check-names
+        with: { node: "${machine}", old: "${machine.certs}/placement-driver.crt", new: "${certs}/placement-driver.crt", drop: "${drop_names}", repair: true }
 
   handed:
     diagnose: Read PD's new certificate and its CA

@@ -13,23 +13,10 @@ inputs:
 # whose rollback restores both:
 # belay run flaredb/trust --set authorities=DIR/ca.crt
 steps:
-  pairs:
-    needs: []
-    for: { store: members }
-    steps:
-      sound: { use: common/check-certificate, with: { certs: "${certs}", name: "flaredb-node-${store.store_id}", address: "${store.address}" } }
-      names:
-        use: common/check-names
-        with: { node: "${store}", old: "${store.cert_file}", new: "${certs}/flaredb-node-${store.store_id}.crt", drop: "${drop_names}" }
-
-  pd_pair:
-    needs: []
-    for: { machine: pd }
-    steps:
-      sound: { use: common/check-certificate, with: { certs: "${certs}", name: placement-driver, address: "${machine.pd_address}" } }
-      names:
-        use: common/check-names
-        with: { node: "${machine}", old: "${machine.certs}/placement-driver.crt", new: "${certs}/placement-driver.crt", drop: "${drop_names}" }
+  pairs:                                    # flaredb/trust checks them too, but only after the restarts for a new CA
+    use: flaredb/check-certs
+    when: $inputs.authority == "new"
+    with: { certs: "${certs}", drop_names: "${drop_names}" }
 
   bundle:
     diagnose: ca-bundle.crt has the CA of the new certificates (flaredb/trust checks the old ones)
@@ -41,10 +28,10 @@ steps:
   trust_both:
     use: flaredb/trust
     when: $inputs.authority == "new"
-    needs: [pairs, pd_pair, bundle]
+    needs: [pairs, bundle]
     with: { authorities: "${certs}/ca-bundle.crt", patience: "${patience}" }
 
   certificates:                             # refused if the stores do not trust the signing CA: use --set authority=new
     use: flaredb/trust
-    needs: [pairs, pd_pair, trust_both]
-    with: { certs: "${certs}", patience: "${patience}" }
+    needs: [pairs, trust_both]
+    with: { certs: "${certs}", drop_names: "${drop_names}", patience: "${patience}" }

@@ -4,6 +4,7 @@ covers: [TLS1]
 inputs:
   authorities: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a local file with one CA certificate, or with the old and the new one' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'the certificates to install: the output directory of `belay run flaredb/make-certs`' }
+  drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
   patience: { type: duration, default: 2m, help: how long each may take to serve again }
 
 # Updated nodes and nodes that are not yet updated must trust each other. Otherwise a node is refused when it restarts.
@@ -25,6 +26,11 @@ steps:
     when: $inputs.authorities != ""
     at: members
     run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin ${here.cert_file}
+
+  pairs:
+    use: flaredb/check-certs
+    when: $inputs.certs != ""
+    with: { certs: "${certs}", drop_names: "${drop_names}" }
 
   new:
     diagnose: Read PD's new certificate

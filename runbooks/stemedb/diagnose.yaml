@@ -89,7 +89,7 @@ steps:
     diagnose: Search the logs of the last hour for errors
     needs: []
     at: members
-    run: journalctl -u ${here.service} -n 200 --no-pager -q -o cat --since -1h
+    run: lines=$(journalctl -u ${here.service} --no-pager -q -o cat --since -1h) && printf '%s\n' "$lines" | tail -n 200
     out: { complaints: '[split("\n")[] | select(test("fatal|error|panic"; "i"))] | .[-3:]' }
     timeout: 10s
 

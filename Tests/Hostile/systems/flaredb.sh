@@ -95,6 +95,13 @@ case_certificates_and_what_pd_says() {
   belay 4 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/own" --yes
   prints mine cat own/ca.crt
   belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  local used=/etc/centra-cloud/certs/placement-driver.crt
+  on n1 "cp -p $used /root/used && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pd -addext subjectAltName=DNS:pd.example -keyout /root/key -out $used"
+  belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
+  says 'lacks pd.example'
+  belay 4 run flaredb/trust --set "certs=$PWD/new" --yes
+  says 'lacks pd.example'
+  on n1 "cp -p /root/used $used"
   on n3 "mkdir /var/lib/empty && sed -i 's|/var/lib/flaredb|/var/lib/empty|' /etc/centra-cloud/flaredb.toml"
   belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
   says /var/lib/empty
