@@ -35,6 +35,7 @@ import Transport
             exit: .status(0), stdout: CapturedOutput(bytes: Array(text.utf8), total: text.utf8.count)))
       }
       if request.command.hasSuffix("\nforces_new") { return printed("false") }
+      if request.command.hasSuffix("\nexpired_certificates") { return printed("") }
       if stopped.contains(node), request.command.contains("etcdctl --") {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }
@@ -113,7 +114,8 @@ import Transport
     let report = try await diagnose(Scenario())
     #expect(report.findings == [])
     #expect(report.steps.allSatisfy { $0.problem == nil }, "\(report.steps.compactMap(\.problem))")
-    #expect(report.steps.map(\.step.id.rawValue) == ["status", "alarms", "disk", "clock", "start"])
+    #expect(
+      report.steps.map(\.step.id.rawValue) == ["status", "alarms", "disk", "clock", "start", "certificates"])
   }
 
   @Test func aMemberThatIsDownIsFoundWithItsEvidenceAndWhatMendsIt() async throws {

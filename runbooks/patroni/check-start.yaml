@@ -37,6 +37,7 @@ steps:
       [ "$(sql -c 'select status from pg_stat_wal_receiver' 2>/dev/null)" != streaming ] || exit 0
       writing=$(sql -c "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int" 2>/dev/null)
       timeline=$({ value "Latest checkpoint's TimeLineID"; value "Min recovery ending loc's timeline"; } | sort -n | tail -n 1) timeline=$${writing:-$timeline}
+      [ -n "$timeline" ] || fail "pg_controldata shows no timeline, so belay could not check its log"
       like_the_unit && history=$(timeout 30 patronictl -c ${node.config_file} history -f tsv) || exit
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
       [ "0$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p')" -ge "$timeline" ] || exit 0    # its timeline has not ended

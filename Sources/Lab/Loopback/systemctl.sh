@@ -57,7 +57,7 @@ stop() {
   done
 }
 
-case $verb in daemon-reload | reset-failed) exit 0 ;; esac
+case $verb in daemon-reload | reset-failed | show-environment) exit 0 ;; esac
 if [ "$unit" != etcd ]; then
   echo "Unit $unit.service not found (this stand-in for systemctl only knows etcd)." >&2
   exit 5

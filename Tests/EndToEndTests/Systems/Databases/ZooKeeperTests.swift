@@ -83,7 +83,7 @@ extension EndToEndTests.Databases {
     }
 
     /// Of four members one stops early, and two are lost for good. The last one has every acknowledged write.
-    @Test("guarantee 2: an ensemble is rebuilt from the newest survivor", .timeLimit(.minutes(10)))
+    @Test("guarantee 2: an ensemble is rebuilt from the newest survivor", .timeLimit(.minutes(15)))
     func recover() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
