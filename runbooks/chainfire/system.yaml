@@ -29,15 +29,15 @@ before_run: |
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     journalctl --quiet --lines=1 >/dev/null || exit
-    if [ "$1" = all ]; then set -- --since=-1d; else set -- --lines="$1"; fi    # with both, systemd 252 gives the first lines
-    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$1" --no-pager -o cat |
+    if [ "$1" = all ]; then part=--since=-1d; else part=--lines=$1; fi    # with both, systemd 252 gives the first lines
+    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
       grep -qi 'corrupted log entry'
   }
 
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [chainfire-client, client, status]
+data_programs: [chainfire-client, client, status, journalctl]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
