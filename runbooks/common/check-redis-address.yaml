@@ -9,10 +9,21 @@ steps:
     diagnose: ${node} announces its own address in ${file}
     at: ${node}
     run: |
+      command=$(systemctl show -P ExecStart ${node.service}) || exit
+      for used in $(printf '%s\n' "$command" | grep -oE 'server /[^ ]+' | cut -d ' ' -f 2); do
+        [ "$used" -ef ${node.config_file} ] || fail "its unit starts Redis with $used, but config_file in the inventory is" ${node.config_file}
+      done
       is_own() { [ -z "$host" ] || [ "$host" = ${node.address} ] || getent ahosts "$host" | grep -qwF -- ${node.address}; }
       for key in replica-announce-ip slave-announce-ip cluster-announce-ip 'sentinel\s+announce-ip'; do
         host=$(setting ${file} "$key") || exit
         is_own || fail "it would announce itself as $host, but its address is" ${node.address}". Correct $${key#*+} in" ${file}
       done
-      host=$(redis config get replica-announce-ip 2>/dev/null | sed 1d)     # only a server that runs has a second value
+      host=$(setting ${file} cluster-announce-hostname) || exit
+      is_own || echo "$host"
+      said=$(redis config get replica-announce-ip 2>&1) || case $said in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$said" ;; esac
+      host=$(echo "$said" | sed 1d)
       is_own || fail "it announces itself as $host, but its address is" ${node.address}". Correct replica-announce-ip with CONFIG SET"
+    expect: |                               # clients may know the node under a name that it cannot resolve itself
+      . as $host | $inputs.node as $self
+      | . == "" or ($before.members | all(.hostname != $host or .name == $self.name or (.place | endswith(":\($self.port)") | not)))
+    otherwise: '"Another node announces the hostname \(.), so clients would go there. Correct cluster-announce-hostname in \($inputs.file)"'

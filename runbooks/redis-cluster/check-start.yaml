@@ -16,13 +16,18 @@ steps:
       # A master that starts from an old snapshot makes its replicas copy that.
       id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")
       [ -n "$id" ] && ! redis ping >/dev/null 2>&1 || exit 0
-      log=$(setting ${node.config_file} appenddirname)
-      [ "$(setting ${node.config_file} appendonly)" != yes ] || [ ! -d "$${log:-appendonlydir}" ] || exit 0
+      log=$(setting ${node.config_file} appenddirname) name=$(setting ${node.config_file} appendfilename)
+      [ "$(setting ${node.config_file} appendonly)" != yes ] || [ ! -s "$${log:-appendonlydir}/$${name:-appendonly.aof}.manifest" ] || exit 0
       replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}")
       for replica in $replicas; do [ "$(at "$replica" role 2>/dev/null | head -n 1)" != master ] || exit 0; done
       [ -z "$replicas" ] || fail "it is a master without an append-only file, and could replace newer data on" $replicas". First run CLUSTER FAILOVER FORCE on that replica"
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
+
+  copy:
+    use: common/check-redis-copy
+    when: $before.agreed and ($before.members | any(.name == $inputs.node.name and .role != null) | not)
+    with: { node: "${node}" }
 
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 

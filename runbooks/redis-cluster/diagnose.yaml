@@ -8,6 +8,14 @@ steps:
     run: redis config get appendonly save
     out: { persistent: 'test("yes|[0-9]")' }
 
+  users:                                    # Redis does not replicate them
+    diagnose: Read the ACL users of each node
+    needs: []
+    at: members
+    run: redis acl users
+    out: { names: split("\n") }
+    timeout: 10s
+
 findings:
   no_agreement:
     severity: critical
@@ -44,3 +52,7 @@ findings:
     when: '[$steps.saved.nodes[] | select(.ok and (.persistent | not))]'
     means: ${it.node} saves nothing. If it restarts as a master, its replicas delete their data too
     mend: redis-cli config set appendonly yes && redis-cli config rewrite
+  missing_users:
+    when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
+    means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER
+    evidence: $it.names

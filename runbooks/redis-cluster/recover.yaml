@@ -116,6 +116,16 @@ steps:
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and (.node | IN($steps.newest.masters | split(",")[])))] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
 
+  writable:
+    diagnose: Each master keeps enough replicas for min-replicas-to-write
+    at: ${left}
+    run: |                                  # INFO has this field only if the setting is above 0
+      case $(redis info replication || echo min_slaves) in *min_slaves*) lines=$(redis config get min-replicas-to-write) && echo "$lines" | sed 1d ;; *) echo 0 ;; esac
+    expect: |
+      $steps.copies.nodes as $all | ($all[] | select(.node == $here.name)) as $self
+      | $self.slots == 0 or ($here.name | IN($steps.newest.masters | split(",")[]) | not) or tonumber < ([$all[] | select(.shard == $self.shard)] | length)
+    otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
+
   users:                                    # Redis does not replicate them
     diagnose: Read the ACL users of each remaining node
     at: ${left}

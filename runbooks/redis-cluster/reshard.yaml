@@ -54,6 +54,18 @@ steps:
       "\($steps.space.short). Raise maxmemory"
       + if $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
 
+  policy:
+    diagnose: It would not evict keys that the first shard keeps
+    expect: |
+      def evicts: if .maxmemory == 0 then 0 else {allkeys: 2, volatile: 1}[.policy | split("-")[0]] // 0 end;
+      $inputs.evict or ([$inputs.from, $inputs.to | .member.shard as $id | $before.members[] | select(.id == $id) | evicts] | .[0] >= .[1])
+    otherwise: |
+      "The master of \($inputs.to.name) evicts keys that the one of \($inputs.from.name) keeps. Give it the same maxmemory-policy, or add --set evict=true"
+    out:
+      todo: |
+        if ([$before.members[] | select(.shard == $inputs.to.member.shard)] | length) > 1 then ""
+        else "\($inputs.to.name) has no replica. Add one: belay add-node SPARE --set beside=\($inputs.to.name)" end
+
   writable:                                 # a master without slots is healthy without them
     diagnose: The second shard has the replicas that min-replicas-to-write needs
     expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
@@ -130,6 +142,9 @@ steps:
       largest=$(printf '%s\n' "$sizes" | sed -nE 's/^Biggest .* has ([0-9]+) bytes$/\1/p' | sort -n | tail -n 1)
       printf '%s\n' "$sizes" | grep -aq '^Sampled 0 ' && largest=0
       [ -n "$largest" ] || fail "redis-cli --memkeys printed no size in bytes, so belay could not check the keys"
+      limits=$(at ${steps.masters.to} config get proto-max-bulk-len client-query-buffer-limit) || exit
+      [ "$largest" -le "$(echo "$limits" | grep '^[0-9]' | sort -n | head -n 1)" ] ||
+        fail "its shard has a key of $largest bytes. Raise proto-max-bulk-len and client-query-buffer-limit on the second shard"
       printf '{"largest": %s, "limit": %s0000}\n' "$largest" "$(echo "$limit" | sed 1d)"
     parse: json
     expect: .largest <= .limit

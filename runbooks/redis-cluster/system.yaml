@@ -182,8 +182,10 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
-        redis cluster info && info=$(redis info replication persistence memory keyspace stats) || exit
+        redis cluster info && info=$(redis info server replication persistence memory keyspace stats) || exit
         printf '%s\n' "$info"
+        file=$(field config_file "$info")
+        [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
@@ -194,7 +196,7 @@ observe:
       parse: keys
     nodes:
       run: redis cluster nodes
-      parse: { lines: '^(?<id>[0-9a-f]{40}) (?<name>[^@ ]*)\S* (?<flags>\S+) (?<master>\S+) \d+ \d+ \d+ \w+ ?(?<slots>.*)$' }
+      parse: { lines: '^(?<id>[0-9a-f]{40}) (?<name>[^@ ]*)[^, ]*,?(?<hostname>[^, ]*)\S* (?<flags>\S+) (?<master>\S+) \d+ \d+ \d+ \w+ ?(?<slots>.*)$' }
   view: |
     def shard: if .master == "-" then .id else .master end;
     def owned: .slots | sub(" ?\\[.*"; "");
@@ -236,7 +238,7 @@ observe:
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },
-        members: [$nodes[] | {id, name, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
+        members: [$nodes[] | {id, name, hostname, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
         groups: ([{name: "the masters", members: [$masters[].id]}] + [$masters[] | .id as $master | [$nodes[] | select(shard == $master)] as $copies
           | {name: "the shard of \(.name)", needs: 1, grows: true, members: [$copies[].id], down: [$copies[] | select(failed) | .id]}])
       } end end
@@ -264,6 +266,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
     because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
+    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped and has a replica, run CLUSTER FAILOVER FORCE there instead" end
     overridable: false
   room:                       # a replica ignores its maxmemory until it is the master
     on: transfer-leadership

@@ -25,6 +25,11 @@ steps:
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 
+  copy:
+    use: common/check-redis-copy
+    when: $before.agreed and ($before.members | any(.name == $inputs.node.name and .role != null) | not)
+    with: { node: "${node}" }
+
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 
   databases: { use: redis/check-databases, with: { node: "${node}" } }

@@ -23,6 +23,14 @@ steps:
     timeout: 10s
     out: { state: 'split("\n") | unique | join(", ")' }
 
+  users:                                    # Redis does not replicate them
+    diagnose: Read the ACL users of each node
+    needs: []
+    at: members
+    run: redis acl users
+    out: { names: split("\n") }
+    timeout: 10s
+
 findings:
   master_starts_as_replica:
     severity: critical
@@ -83,3 +91,7 @@ findings:
     means: Redis or its sentinel does not start when ${it.node} boots
     evidence: $it.state
     mend: ssh ${it.node} systemctl enable redis-server redis-sentinel
+  missing_users:
+    when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
+    means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER
+    evidence: $it.names

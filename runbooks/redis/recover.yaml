@@ -75,6 +75,7 @@ steps:
     run: redis info
     parse: keys
     out:
+      process: .run_id
       history: .master_replid
       earlier: .master_replid2
       until: .second_repl_offset | tonumber
@@ -115,6 +116,9 @@ steps:
       if $steps.copies.nodes | any(.keys > 0)
       then "On the newest node, \($steps.newest.name), all keys were deleted. If that is right, add --set empty=true. Otherwise stop that node, and name it as lost"
       else "No remaining node has a key, so all data would be lost. If a lost node still has its files, start Redis there. Otherwise add --set empty=true" end
+    out:
+      address: '$inputs.left[] | select(.name == $steps.newest.name) | "\(.address):\(.port)"'
+      process: $steps.copies.nodes[] | select(.node == $steps.newest.name).process
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
     diagnose: No new master has more data than its maxmemory
@@ -159,7 +163,8 @@ steps:
           echo "not needed: it has joined the new master"; exit ;;
         esac
       fi
-      systemctl disable --now ${here.sentinel_service} && systemctl disable --now ${here.service}
+      [ "$(systemctl show -P LoadState ${here.sentinel_service})" = not-found ] || systemctl disable --now ${here.sentinel_service} || exit
+      systemctl disable --now ${here.service}
     timeout: 5m
     idempotent: true
     rollback: none
@@ -177,11 +182,17 @@ steps:
   follow:                                   # Sentinel would do this only after its failover-timeout
     act: Let the other replicas follow it
     at: ${left}
-    # belay: allow text-may-run because the value is the name of a node
+    # belay: allow text-may-run because the values are the name, address and run ID of a node
     run: |
       [ ${here.name} != ${steps.newest.name} ] || { echo "not needed: it is the master"; exit; }
-      master=$(current_master) && said=$(redis replicaof "$${master%:*}" "$${master##*:}") || exit
-      case $said in *Already*) echo "not needed: it follows $master" ;; *) redis config rewrite || true ;; esac
+      master=${steps.data.address} && its=$(at "$master" info) && own=$(redis info replication) || exit
+      [ "$(field master_host "$own"):$(field master_port "$own")" != "$master" ] || { echo "not needed: it follows $master"; exit; }
+      [ "$(field role "$its"),$(field run_id "$its")" = master,${steps.data.process} ] ||
+        fail "$master has restarted or is a replica again, and may lack data that this server has. Begin a new recovery"
+      redis replicaof "$${master%:*}" "$${master##*:}" || exit
+      redis config rewrite || echo "to do: Write replicaof $${master%:*} $${master##*:} into" ${here.config_file} on ${here.name}.
+    parse: { lines: '^to do: (?<text>.*)$' }
+    out: { todo: '[.[].text] | join(" ")' }
     idempotent: true
     rollback: none
     because: their old master is lost

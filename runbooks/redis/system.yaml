@@ -286,7 +286,7 @@ before_run: |                 # passwords stay on the node
       systemctl stop --no-block ${here.service} && systemctl kill -s KILL ${here.service} || fail "it may be a second master. Stop it now"
       fail "$new is the master. belay has stopped the old one, which would be a second master"
     fi
-    insist client kill type normal && insist client unpause
+    insist client kill type normal && insist client kill type pubsub && insist client unpause
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
@@ -346,6 +346,8 @@ observe:
         [ "$(setting ${here.config_file} tls-replication)" != yes ] || fail "belay does not support Redis with TLS (tls-replication yes)"
         info=$(redis info) || exit
         printf '%s\n' "$info"
+        file=$(field config_file "$info")
+        [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi

@@ -444,3 +444,49 @@ case_recover_with_a_master_that_was_cut_off() {
   says 'different replication histories'
   prints '{b}new' redis n7 keys '{b}new'
 }
+
+case_copied_hostname_and_a_shard_that_evicts() {
+  start 1
+  write_data
+  redis n2 config set maxmemory 1gb maxmemory-policy allkeys-lru
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'evicts keys that the one of n1 keeps'
+  redis n2 config set maxmemory 0
+  for node in n1 n2; do redis "$node" config set proto-max-bulk-len 1mb; done
+  redis n1 "eval 'for i = 1, 20 do redis.call(\"rpush\", KEYS[1], string.rep(\"x\", 100000)) end' 1 '{b}list'"
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'Raise proto-max-bulk-len'
+  redis n4 config set cluster-announce-hostname four
+  on n7 'echo cluster-announce-hostname four >> /etc/redis/redis.conf'
+  eventually 30 eval 'redis n1 cluster nodes | grep ,four'
+  belay 4 replace-node n4 --with n7 --yes
+  says 'Another node announces the hostname four'
+}
+
+start_by_runbook() {        # EXIT_CODES NODE
+  printf 'runbook: redis-cluster/own\nsummary: Start it.\nsteps:\n  start: { act: Start it, at: %s, service: { name: redis-server, state: started } }\n' "$2" >runbooks/redis-cluster/own.yaml
+  belay "$1" run redis-cluster/own --yes
+}
+
+case_stopped_replica_with_the_only_copy() {
+  start 0
+  write_data && sleep 5
+  on n4 "systemctl stop $service"
+  start_by_runbook 0 n4
+  on n4 "systemctl stop $service"
+  on n1 "systemctl stop $service && rm -rf /var/lib/redis/dump.rdb /var/lib/redis/appendonlydir/*"
+  start_by_runbook 4 n1
+  says 'a master without an append-only file'
+  on n1 "systemctl start $service"
+  eventually 60 prints 0 redis n2 scard b
+  start_by_runbook 4 n4
+  says 'A start would replace that data'
+}
+
+case_recover_with_too_few_replicas() {
+  start 0
+  redis n4 config set min-replicas-to-write 1
+  on n1 "systemctl stop $service" && on n2 "systemctl stop $service"
+  belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  says 'With min-replicas-to-write 1'
+}

@@ -200,9 +200,9 @@ case_passwords() {
   for node in n1 n2 n3 n4; do
     on "$node" "cd /etc/redis && sed -i '/^requirepass/d' redis.conf && echo \"requirepass 'lab'\" > login.conf &&
       echo 'include /etc/redis/login*.conf' >> redis.conf && printf '%s\n' 'requirepass \"a b\\\"c\"' >> sentinel.conf &&
-      systemctl try-restart redis-sentinel"
+      sed -i '/^user default .*nopass/d' sentinel.conf && systemctl try-restart redis-sentinel"
   done
-  for node in n1 n2 n3; do eventually 30 sentinel "$node" ckquorum orders; done
+  for node in n1 n2 n3; do eventually 30 sentinel "$node" ckquorum orders && on "$node" 'redis-cli -p 26379 ping | grep NOAUTH'; done
   write_data
   belay 0 replace-node n1 --with n4 --yes
   is_whole 3
@@ -801,4 +801,67 @@ case_recover_after_the_last_key_was_deleted() {
   says 'n3, all keys were deleted'
   belay 0 "${words[@]}" --yes --set empty=true
   prints 0 redis n2 dbsize
+}
+
+case_stopped_replica_with_the_only_copy() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 60000; done
+  redis n3 save && on n3 "systemctl stop $service"
+  belay 0 restart-node n3 --yes
+  redis n3 save && on n3 "systemctl stop $service"
+  on n1 "systemctl stop $service && rm -rf /var/lib/redis/* && systemctl start $service"
+  eventually 30 prints 2 member_count
+  eventually 30 eval "$program restart-node n3 --yes 2>&1 | tr -s ' \n' ' ' | grep 'has more keys (1) than'"
+  on n3 'redis-check-rdb /var/lib/redis/dump.rdb | grep "1 keys read"'
+}
+
+case_crashed_replica_with_the_only_append_only_file() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 60000; done
+  redis n1 config set appendonly no && redis n1 config rewrite && redis n1 set old 1 && sleep 1
+  redis n3 save && redis n1 save
+  write_data
+  on n3 "systemctl kill -s KILL $service; systemctl stop $service"
+  on n1 "systemctl kill -s KILL $service; systemctl restart $service"
+  eventually 30 prints 2 member_count && sleep 3
+  belay 4 restart-node n3 --yes
+  says 'may lack what the append-only file here has'
+  fault n3 drop-from n1
+  belay 4 restart-node n3 --yes
+  says 'could not compare its data'
+  on n3 'grep -rq orders /var/lib/redis/appendonlydir'
+}
+
+case_subscriber_of_the_old_master_and_another_config_file() {
+  start 0
+  on n1 'systemd-run -u listener -E REDISCLI_AUTH=lab redis-cli subscribe news'
+  eventually 20 prints 1 redis n1 publish news first
+  belay 0 move-leader --yes
+  prints 0 redis n1 publish news second
+  redis n1 acl setuser app
+  belay 0,4 diagnose lab
+  says 'n2 lacks ACL users'
+  on n1 "cp -p /etc/redis/redis.conf /etc/redis/6379.conf && mkdir -p /etc/systemd/system/$service.service.d &&
+    printf '[Service]\\nExecStart=\\nExecStart=/usr/bin/redis-server /etc/redis/6379.conf --supervised systemd --daemonize no\\n' > /etc/systemd/system/$service.service.d/z.conf &&
+    systemctl daemon-reload"
+  redis n1 acl deluser app
+  belay 4 restart-node n1 --yes
+  says 'its unit starts Redis with /etc/redis/6379.conf'
+  on n1 "systemctl restart $service"
+  belay 4,10 status
+  says 'Redis runs with /etc/redis/6379.conf'
+}
+
+case_recover_and_stop_a_lost_node_without_a_sentinel() {
+  start 0
+  write_data
+  lose_quorum
+  sed -i -E '/^ +n1: /s/vars: \{/& sentinel_service: absent /' "$BELAY_INVENTORY"
+  recover_all
+  belay 0 "${words[@]}" --yes
+  prints disabled on n1 "systemctl is-enabled $service || true"
+  data_is_whole
 }
