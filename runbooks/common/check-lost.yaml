@@ -5,6 +5,11 @@ inputs:
   lost: { type: nodes, default: none, help: the nodes that are lost }
 
 steps:
+  once:
+    diagnose: No node is both left and lost
+    expect: '[$inputs.left[].name] | . - [$inputs.lost[]?.name] == .'
+    otherwise: '"You named \([$inputs.left[].name | select(IN($inputs.lost[]?.name))] | join(", ")) twice. A node that goes on must not be in the list of lost nodes"'
+
   named:
     diagnose: You named each member, as left or as lost
     expect: '[$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.left[].name, $inputs.lost[]?.name] == []'

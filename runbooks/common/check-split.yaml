@@ -6,6 +6,11 @@ inputs:
   lost: { type: nodes, default: none, help: those of them that are switched off or gone }
 
 steps:
+  once:
+    diagnose: The kept node is not one of the others
+    expect: $inputs.others | all(.name != $inputs.keep.name)
+    otherwise: '"You named \($inputs.keep.name) twice. Take it out of the list of the others: they lose their data"'
+
   named:                                    # the kept node may be the one that split off, and list only itself
     diagnose: You named every member that the inventory or a node knows
     expect: '[$cluster.nodes[] | select((.spare | not) or .listed or .state == "serves") | .name] - [$inputs.keep, $inputs.others[] | .name] == []'

@@ -76,8 +76,8 @@ steps:
     at: ${node}
     run: df -PB1 -- ${node.data_dir} || df -PB1 -- $(dirname -- ${node.data_dir})
     parse: table
-    expect: (.[0].Available | tonumber) > $steps.room.bytes * 1.1
-    otherwise: '"\(.[0].Available) bytes are free, and the data has \($steps.room.bytes) bytes"'
+    expect: (.[0].Available | tonumber) as $free | $steps.room.bytes | . != null and $free > . * 1.1
+    otherwise: '"\(.[0].Available) bytes are free, and the data has \($steps.room.bytes // "an unknown number of") bytes"'
 
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
@@ -129,7 +129,7 @@ steps:
     verify: It can open every table
     at: ${node}
     run: |
-      mariadb -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
+      sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
         where table_type not like '%VIEW' and table_rows is null limit 5"
     expect: . == ""
     otherwise: '"It cannot open \(split("\n") | join(", ")). Give it the plugins and the keys of the members"'

@@ -2,6 +2,7 @@ runbook: galera/check-start
 summary: Check that a member would keep its rows. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, help: what happens to it }
 
 steps:
   history:                                  # Galera would add the missing changes, and keep those that only this node has
@@ -58,6 +59,16 @@ steps:
       own=$(own_rows) || exit
       [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
 
+  role:                                     # for the undo of a removal. The guard `saved_role` judges a restart
+    diagnose: It would be read-only again
+    when: |
+      $inputs.effect == "join"
+      and ($before.members | any(.name == $inputs.node.name and .closed != null and (.unsaved | any(IN("read_only", "tx_read_only")))))
+    at: ${node}
+    run: options=$(my_print_defaults --mysqld) && printf '%s\n' "$options" | sed -nE '/^--(loose.)?(skip.|transaction.)?read.only/p' | tail -n 1
+    expect: test("(?i)^--(loose.)?(transaction.)?read.only(=(1|on|true))?$")
+    otherwise: '"It was read-only because of a SET GLOBAL, and would take writes. Write read_only=ON into its configuration"'
+
   scheduler:
     diagnose: Its scheduled events would go on
     when: $before.members | any(.name == $inputs.node.name and .events > 0 and .runs_events)
@@ -84,7 +95,7 @@ steps:
     run: |
       options=$(my_print_defaults --mysqld) || exit
       ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
-      feeds=$(mariadb -Ee 'show all slaves status') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      feeds=$(sql -Ee 'show all slaves status') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
       case $feeds in *'_Running: No'*) fail "a restart would resume its replication from another server. Run RESET SLAVE ALL there, or set skip-slave-start" ;; esac
 
   strangers: { use: galera/check-addresses, with: { node: "${node}" } }

@@ -137,8 +137,9 @@ steps:
   last_members:
     diagnose: Read with which members each node has served last
     at: ${nodes}
-    run: last_members node_incoming_address
-    out: { addresses: split("\n") }
+    run: last_members "concat(node_uuid, ' ', node_incoming_address)"
+    parse: { lines: '^(?<process>\S+) (?<address>.*)$' }
+    out: { addresses: '[.[].address]', processes: '[.[].process]' }
     timeout: 10m
 
   forks:
@@ -147,7 +148,8 @@ steps:
       names: |
         [$steps.check_data.nodes[] | select(.node == $steps.first.name)][0] as $first | ([$inputs.nodes[], $inputs.lost[]?] | length) as $all
         | ($inputs.nodes[] | select(.name == $first.node).address) as $address
-        | [$steps.last_members.nodes[] | select(.addresses | any(. == $address)).node] as $together
+        | [$steps.last_members.nodes[] | select(.node == $first.node).processes[]] as $witnesses    # a node that restarts may join a fork
+        | [$steps.last_members.nodes[] | select((.addresses | any(. == $address)) and (.processes | any(IN($witnesses[])))).node] as $together
         | [$steps.check_data.nodes[] | select(.node != $first.node)
           | select(.was_last or .ran_alone or .voted_out or $first.voted_out
             or if .view == [] then .node | IN($together[]) | not else .view | length < $all and all(. != $first.self) end).node]

@@ -15,6 +15,7 @@ node:                         # defaults for every node; the inventory can overr
 
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
+  sql() { mariadb --host=localhost --protocol=socket "$@"; }    # ~/.my.cnf may name another server
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
     printf '%s\n' "$options" | sed -n "s/^--loose[_-]/--/; s/^--$1=//Ip" | tail -n 1
@@ -64,9 +65,11 @@ before_run: |
     if [ "$${began:-0}" -gt "$written" ]; then echo "it has run without Galera since $(date -d "@$began")"; return; fi
     ! grep -q ' -1$' ${here.data_dir}/grastate.dat || return 0
     # An operator may have started it without systemd. InnoDB still writes after Galera has stopped, until its unit ends.
-    ended=$(since InactiveEnter) || return
-    [ "$ended" != 0 ] || [ -z "$began" ] ||
-      ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=stop | cut -d . -f 1)
+    ended=$(since InactiveEnter) && tried=$(since InactiveExit) || return
+    if [ "$ended" = 0 ] || [ "$tried" -gt "$written" ]; then
+      stops=$(journalctl -q --since "@$written" -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_RESULT=done) || return
+      ended=$${stops%%.*}
+    fi
     find -H ${here.data_dir} -name '*.ibd' -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
   peers() {                   # the hosts in wsrep_cluster_address
@@ -81,7 +84,7 @@ before_run: |
     done
   }
   unsaved() {                 # the variables that SET GLOBAL has changed, and that the next start sets to another value
-    options=$(my_print_defaults --mysqld) && rows=$(mariadb -NBe "set session wsrep_on = off; select variable_name, global_value, default_value
+    options=$(my_print_defaults --mysqld) && rows=$(sql -NBe "set session wsrep_on = off; select variable_name, global_value, default_value
       from information_schema.system_variables where global_value_origin = 'SQL' and variable_name <> 'wsrep_provider_options'") || return
     printf '%s\n' "$options" "$rows" | tr 'A-Z-' 'a-z_' | awk -F '\t' '
       function plain(text) {
@@ -99,14 +102,16 @@ before_run: |
     values=$(cd / && runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables --help --verbose 2>&1)
     value() { printf '%s\n' "$values" | sed -n "s/^wsrep-$1  *//p"; }
     [ -n "$(value on)" ] || fail "MariaDB does not accept its settings: $(printf '%s\n' "$values" | tail -n 2)"
-    case $(value cluster-address) in gcomm://[!?]*) ;; *) fail "it would start as a second cluster: its wsrep_cluster_address is empty" ;; esac
+    value cluster-address | grep -E '^gcomm://[[:alnum:][]' | grep -qvE '^gcomm://(0[.]0[.]0[.]0|.::0?.)([,:?]|$)' ||
+      fail "it would start as a second cluster: its wsrep_cluster_address is empty, or does not begin with a host"
     case $(value provider) in '' | [Nn][Oo][Nn][Ee]) fail "it would start as a second cluster: it has no wsrep_provider" ;; esac
     [ "$(value on)" = TRUE ] || fail "it would start as a second cluster: wsrep_on is OFF"
     [ "$(value new-cluster)" = FALSE ] || fail "it would start as a second cluster: it has --wsrep-new-cluster"
+    [ "$(value sst-method)" != skip ] || fail "with wsrep_sst_method=skip, it could serve without the rows that it has missed"
     files=$(systemctl show -P EnvironmentFiles ${here.service}) && options=$(systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service} &&
       for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || sed 's/^ *[#;].*//; $G' "$file" || exit; done) || exit
     case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: its unit has --wsrep-new-cluster. See systemctl cat" ${here.service} ;; esac
-    other=$(printf '%s\n' "$options" | sed -E 's,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oiE -e '--([a-z]+.)*wsrep.(on|provider|cluster.address)([^a-z_-]|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
+    other=$(printf '%s\n' "$options" | sed -E 's,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oiE -e '--([a-z]+.)*wsrep.(on|provider|cluster.address|sst.method.{1,2}skip)([^a-z_-]|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
     [ -z "$other" ] || fail "it could start as a second cluster: its unit or the environment of systemd has" $other". Move that into the configuration"
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas
@@ -118,7 +123,7 @@ before_run: |
     find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
-    rows=$(mariadb -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
+    rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
@@ -148,9 +153,12 @@ observe:
           case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;; *) connects "$host" ${here.group_port} 2>/dev/null || echo "$host" & ;; esac
         done; wait)
         # Without wsrep_on, this session may read in every state of the node.
-        tables=$(mariadb -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
+        rights=$(sql -NBe 'set session wsrep_on = off; show grants') || exit
+        printf '%s\n' "$rights" | grep -qE '^GRANT (ALL PRIVILEGES|SELECT,.* EVENT.*) ON [*][.][*] ' ||
+          fail "belay cannot see all tables and events. Give the user in /root/.my.cnf the rights SELECT and EVENT on *.*"
+        tables=$(sql -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
-        mariadb -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
+        sql -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         list=$(filters) || exit
         echo FILTERS=$list

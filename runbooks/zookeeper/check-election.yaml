@@ -28,5 +28,6 @@ steps:
       size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
       [ -n "$size" ] || fail "it does not tell the size of its data"
       has_room "$snapshots" $((size * 2)) || fail "an election can write snapshots of $size bytes, and $snapshots has no room for two. Make room there"
-      echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$(ss -Hltn "sport = :${here.peer_port}")" ] ||
+      sockets=$(ss -Hltn "sport = :${here.peer_port}") || exit
+      echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$sockets" ] ||
         fail "another program listens at port" ${here.peer_port}", so it could not lead"

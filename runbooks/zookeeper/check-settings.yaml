@@ -15,11 +15,17 @@ steps:
       for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
         [ ! -e "$file" ] || unit=$(printf '%s\n' "$unit" && cat -- "$file") || exit
       done
-      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute)[.][^ \"']+"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
+      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute|java.security.auth.login)[.][^ \"']+"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
         sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^extendedTypesEnabled=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_.]+=' |
-        sed -E 's/^(secureClientPort|observerMasterPort)=/\1 =/' |    # the blank keeps them: they switch a feature on
+        sed -E 's/^(secureClientPort|observerMasterPort)=/\1 =/; s/^(java.security.auth.login.config)=.*/\1=set/' |    # the blank keeps them: they switch a feature on
         grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
-        while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
+        while IFS== read -r name value; do
+          case $name in
+            jute.maxbuffer) printf '%s=%d\n' "$name" "$value" || exit ;;
+            leaderServes) echo "$name=$value" ;;
+            *) echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)" ;;
+          esac
+        done
     parse: keys
     out: { values: . }
 
@@ -34,7 +40,9 @@ steps:
     out:
       names: |
         ($steps.read.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.read.nodes[] | select(.node != $inputs.node.name).values] as $others
-        | if $before.members | any(.name == $inputs.node.name) then ["extendedTypesEnabled", "emulate353TTLNodes", "jute.maxbuffer"] - ($own | keys)
+        | if $before.members | any(.name == $inputs.node.name) then ["extendedTypesEnabled", "emulate353TTLNodes"] - ($own | keys)
+            + ["leaderServes" | select($own[.] == "no")]
+            + ["jute.maxbuffer" | select([$own, $others[] | .["jute.maxbuffer"] // "1048575" | tonumber] | .[0] < (.[1:] | min))]
           else [$own, $others[] | keys[]] | unique end
         | map(select(. as $name | $others != [] and ($others | all(.[$name] != $own[$name])))) - ($inputs.node.may_differ | [splits("[, ]")])
 

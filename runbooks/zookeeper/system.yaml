@@ -123,13 +123,16 @@ observe:
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
-        [ -d "$logs/version-2" ] || exit 0
+        [ -d "$logs/version-2" ] || logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
+        [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
         for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
         fail "it does not write its log in $logs. Its disk may hang"
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
         lines=$(properties) || exit
         printf '%s\n' "$lines" | grep -E '^(dataDir|dataLogDir|reconfigEnabled|oraclePath|leaderServes)='
+        process=/proc/$(systemctl show -P MainPID ${here.service})
+        ! grep -qsa -e -Dzookeeper.leaderServes=no "$process/cmdline" "$process/environ" || echo leaderServes=no
         echo "saved=$(saved_members)"
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys

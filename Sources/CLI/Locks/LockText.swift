@@ -92,6 +92,10 @@ extension Stop {
         help:
           "if a node has a higher token, run `belay unlock \(cluster)`: it gives all nodes a new, higher token"
       )
+    case .tooFew(let view) where view.members.isEmpty:
+      self.init(
+        .refused, "\(cluster) has no member that could hold its lock; nothing was changed",
+        help: "do not name a node as lost that is to go on")
     case .tooFew(let view):
       self.init(
         view.answered == 0 ? .unreachable : .refused,

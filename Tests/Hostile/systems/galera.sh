@@ -714,3 +714,56 @@ case_newer_node_that_stopped_cleanly_before_a_forced_start() {
   says 'No member has run since'
   prints n1 running
 }
+
+case_member_that_would_skip_its_copy() {
+  start 0
+  on n3 "systemctl stop mariadb && printf '[mariadbd]\nwsrep_sst_method=skip\n' > /etc/mysql/mariadb.conf.d/99-skip.cnf"
+  write_data
+  belay 4 restart-node n3 --yes
+  says wsrep_sst_method=skip
+  is_whole 2
+}
+
+case_empty_first_address_and_a_client_file_for_another_server() {
+  start 0
+  on n3 "sed -i 's|gcomm://|&,|' $config"
+  belay 4 restart-node n3 --yes
+  says 'does not begin with a host'
+  as_root n1 "grant all on *.* to admin identified by 'x'; grant super, process on *.* to backup identified by 'x'"
+  local node
+  for node in n2 n3; do
+    as_root "$node" 'set global read_only = on'
+    on "$node" "printf '[client]\\nuser=admin\\npassword=x\\nhost=$(address n1)\\n' > /root/.my.cnf"
+  done
+  belay 4 remove-node n1 --yes
+  says keep_a_writer
+  on n3 'sed -i s/admin/backup/ /root/.my.cnf'
+  belay 4,10 status
+  says 'cannot see all tables'
+}
+
+case_undo_of_the_removal_of_a_read_only_member() {
+  start 0
+  as_root n3 'set global read_only = on'
+  belay 0 remove-node n3 --yes
+  belay 4,6 rollback last --yes
+  says 'Write read_only=ON'
+  prints 2 member_count
+  on n3 "printf '[mysqld]\\nread_only=ON\\n' >> $config"
+  belay 0 rollback last --yes
+  prints 1 sql n3 'select @@read_only'
+}
+
+case_recover_after_the_newest_node_has_joined_a_fork() {
+  start 0
+  on n3 'systemctl stop mariadb'
+  sql n1 'insert into writes values (-1)'
+  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  on n3 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  on n1 'cd /var/lib/mysql && rm grastate.dat galera.cache && systemctl start mariadb'
+  for number in {1..100}; do echo "insert into writes values ($number);"; done | on n3 'mariadb lab'
+  on n3 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says 'but n2 may have taken writes without it'
+}

@@ -29,7 +29,7 @@ servers() { client "print(z.get('/zookeeper/config')[0].decode())" | sed -nE 's/
 # A removed server serves until it is stopped.
 member_count() { servers | grep -cFf <(in_mode . && echo none); }
 
-hold_back() { for node in $(members); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+hold_back() { local node && for node in $(members); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
 let_go() { fault "$1" accept-all; }
 # The default of ZooKeeper. `restart_with` keeps the majority.
 break_questions() { restart_with "$1" "sed -i /^4lw/d $config"; }
@@ -506,4 +506,48 @@ case_certificates_of_the_members_expire() {
   belay 4 restart-node "$(leader)" --yes
   says 'its certificate has expired'
   takes_writes
+}
+
+java_options() {            # NODE OPTIONS, for its next start
+  on "$1" "mkdir -p /etc/systemd/system/$service.service.d && cd /etc/systemd/system/$service.service.d &&
+    printf '[Service]\\nEnvironment=JAVA_TOOL_OPTIONS=$2\\n' > options.conf && systemctl daemon-reload"
+}
+
+case_java_properties_that_differ() {
+  start 1
+  java_options n4 -Djava.security.auth.login.config=/etc/jaas
+  belay 4 add-node n4 --yes
+  says 'members: java.security.auth.login.config'
+  java_options n1 -Djute.maxbuffer=0x1000
+  belay 4 restart-node n1 --yes
+  says 'members: jute.maxbuffer'
+  java_options n1 -Djute.maxbuffer=8000000
+  belay 0 plan restart-node n1
+  java_options n1 -Dzookeeper.leaderServes=no
+  belay 4 restart-node n1 --yes
+  says 'members: leaderServes'
+  on n1 "systemctl restart $service"
+  eventually 60 eval "$program status | grep 'does not support leaderServes=no'"
+}
+
+case_recover_with_a_node_named_twice_or_a_cut_snapshot() {
+  start 0
+  write_data
+  on n3 'mv /var/lib/zookeeper/version-2 /var/lib/zookeeper/moved'
+  belay 4,10 status
+  says 'is gone'
+  lose_quorum
+  on n2 'rm -r /var/lib/zookeeper/version-2'
+  recover_words n1 n1,n2,n3
+  belay 4 "${words[@]}" --yes
+  says 'do not name a node as lost'
+  belay 4 plan recover n1 n1,n2,n3
+  says 'You named n1 twice'
+  on n1 'cd /var/lib/zookeeper/version-2 && cat snapshot.* | head -c 100 > cut && mv cut snapshot.f00000001'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'snapshot.f00000001, so changes may be missing'
+  on n1 'rm /var/lib/zookeeper/version-2/snapshot.f00000001'
+  belay 0 "${words[@]}" --yes
+  data_is_whole
 }
