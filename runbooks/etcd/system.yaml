@@ -63,6 +63,7 @@ before_run: |
     for file in $(path_of cert.file "$all" | sort -u); do
       said=$(openssl x509 -noout -checkend 0 -in "$file" 2>&1) || case $said in *'will expire'*) echo "$file"; continue ;; *) fail "belay could not read $file: $said" ;; esac
       for ca in $(path_of ca.file "$all" | sort -u); do
+        openssl x509 -noout -in "$ca" 2>/dev/null || fail "belay could not read a certificate in $ca"
         case $(openssl verify -CAfile "$ca" -untrusted "$file" "$file" 2>&1) in *'has expired'*) echo "an authority in $ca or $file" ;; esac
       done
     done
@@ -176,7 +177,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
-  certificates: { on: start, use: etcd/check-certs, except: etcd/rotate-certs }
+  certificates: { on: start, use: etcd/check-certs }
 
 guards:
   alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota

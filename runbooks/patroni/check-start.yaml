@@ -14,6 +14,7 @@ steps:
       [$before.members[] | "\(.host):\(.port)"] as $places | any(.Host | ., "\(.):5432" | IN($places[]))
     otherwise: |
       "With \($inputs.node.config_file) and the variables of its unit, it does not find the members, so it would start as a second primary. Check scope, namespace and the store there"
+    out: { timeline: '[.[].TL | numbers] | max // 0' }
 
   name:                                     # under the name of the leader, it would take the leader's lock for its own
     diagnose: It would start with its own name and data
@@ -30,6 +31,7 @@ steps:
   own_writes:                               # Patroni would rewind it to the point where the next leader took over
     diagnose: It has no writes that the leader lacks
     at: ${node}
+    # belay: allow text-may-run because the value is a number
     run: |
       [ -e ${node.data_dir}/global/pg_control ] || exit 0
       control=$(LC_ALL=C ${node.bin_dir}/pg_controldata ${node.data_dir}) || exit
@@ -40,10 +42,10 @@ steps:
       [ -n "$timeline" ] || fail "pg_controldata shows no timeline, so belay could not check its log"
       like_the_unit && history=$(timeout 30 patronictl -c ${node.config_file} history -f tsv) || exit
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
-      [ "0$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p')" -ge "$timeline" ] || exit 0    # its timeline has not ended
+      [ "0$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p')" -ge "$timeline" ] || [ ${steps.finds.timeline} -gt "$timeline" ] || exit 0    # its timeline has not ended
       remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
       [ -z "$writing" ] || fail "PostgreSQL runs there as a second primary, and may have writes of its own. $remedy"
-      [ -n "$fork" ] || fail "Patroni has forgotten where timeline $timeline ended (max_timelines_history), so it may have writes of its own. $remedy"
+      [ -n "$fork" ] || fail "Patroni does not know where timeline $timeline ended (see max_timelines_history), so it may have writes of its own. $remedy"
       last=$(value 'Latest checkpoint location') && own=$(next_transaction "$timeline" "$fork") || exit
       [ "$own" != none ] || exit 0
       [ "$own" = "no file" ] && [ $((0x$${last%/*} * 4294967296 + 0x$${last#*/})) -lt "$fork" ] ||

@@ -106,8 +106,9 @@ before_run: |
         done || exit
       done
     )
-    files=$(systemctl show -P EnvironmentFiles ${here.service}) || return
-    unit=$(contents $(printf '%s\n' "$files" | sed 's/ (.*//') | sed '/^[#;]/d' && systemctl show -P Environment ${here.service} && systemctl show-environment) && variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    files=$(systemctl show -P EnvironmentFiles ${here.service}) && unit=$(contents $(printf '%s\n' "$files" | sed 's/ (.*//')) || return
+    unit=$(printf '%s\n' "$unit" | sed '/^[#;]/d' && systemctl show -P Environment ${here.service} && systemctl show-environment) || return
+    variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
     contents "$${main%.conf}.conf" $more $more/*.conf || return

@@ -20,7 +20,7 @@ member_count() { for node in $(running); do etcd "$node" get probe >/dev/null 2>
 voters() { any member list | grep -c ', false$'; }
 leader() { for node in $(running); do ! etcd "$node" endpoint status | grep -q ', true, false, ' || echo "$node"; done; }
 follower() { running | grep -vx "$(leader)" | tail -n 1; }
-hold_back() { for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
+hold_back() { local node && for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
 let_go() { fault "$1" accept-all; }
 break_questions() { sed -i 's|/client.key|/missing.key|' "$BELAY_INVENTORY"; }
 lose_quorum() { on n2 'systemctl stop etcd' && on n3 'systemctl stop etcd'; }
@@ -577,6 +577,9 @@ case_forced_start_in_systemd_and_an_expired_certificate() {
     openssl req -x509 -key client.key -subj /CN=n3 -CA peers.crt -CAkey server.key -out peer.crt && echo ETCD_PEER_TRUSTED_CA_FILE=/etc/etcd/pki/peers.crt >> /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'an authority in /etc/etcd/pki/peers.crt'
+  on n3 'rm /etc/etcd/pki/peers.crt'
+  belay 4 restart-node n3 --yes
+  says 'could not read a certificate in /etc/etcd/pki/peers.crt'
   prints 3 member_count
 }
 

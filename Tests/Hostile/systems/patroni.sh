@@ -838,7 +838,7 @@ case_restart_of_an_old_leader_whose_timeline_is_forgotten() {
   eventually 90 eval "on $old 'patronictl -c $config switchover --force; sleep 8; patronictl -c $config history -f tsv' | grep -P '^[2-9]\t'"
   eventually 60 prints 2 member_count && sleep 5
   belay 4 restart-node "$old" --yes
-  says 'has forgotten where timeline 1 ended'
+  says 'does not know where timeline 1 ended'
 }
 
 case_restart_of_a_replica_that_is_ahead_of_the_new_leader() {
