@@ -186,7 +186,7 @@ struct FindingJudge {
 extension NodeReport.Answer {
   fileprivate var text: String {
     switch self {
-    case .view: "the node answers, and says that it is not a member"
+    case .view: "the node answers, but is not in that list"
     case .unreachable(let why, _): "the node cannot be reached: \(why)"
     case .noView(let why): "the node gives no view of the cluster: \(why)"
     }

@@ -114,7 +114,8 @@ extension RunMachine {
     let done = plan.steps.filter { step in
       decisions[step.id] != false && step.taskKeys.contains { isDone($0) && undos[$0] == nil }
     }
-    return Expectation(before: plan.before?.membership, effects: done.compactMap(\.effect))
+    return Expectation(
+      before: plan.before?.membership, effects: done.compactMap(\.effect), isRecovery: plan.isRecovery)
   }
 }
 

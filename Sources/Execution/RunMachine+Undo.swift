@@ -33,8 +33,12 @@ extension RunMachine {
 
   mutating func finishUndo(_ task: TaskKey, _ outcome: UndoOutcome) throws(IllegalEvent) {
     let wasSent = undos[task] == .running
+    let isNeededAgain =
+      undos[task] == .undone && undos.contains { $0.value == .pending && earlyStart(for: $0.key) == task }
+    if isNeededAgain { earlierUndos[task] = undoAttempts[task] }
     try require(
-      wasSent || dueActions.contains(.undo(task)), "the undo of \(task) was not started and is not due")
+      wasSent || isNeededAgain || dueActions.contains(.undo(task)),
+      "the undo of \(task) was not started and is not due")
     if case .stillToUndo(let reason) = outcome {
       undos[task] = .stillToUndo(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
@@ -47,6 +51,16 @@ extension RunMachine {
     guard outcome == .undone, step(task.step)?.undo.effect != nil else { return }
     for refused in refusedUndos { undos[refused] = .pending }
     refusedUndos = []
+  }
+
+  /// The undo that starts the member again after this undo stops it, if it has already run. That happens if the member
+  /// was down while this undo had to wait.
+  func earlyStart(for task: TaskKey) -> TaskKey? {
+    guard let stop = step(task.step)?.undo.effect, stop.kind == .stop else { return nil }
+    let start = plan.steps.prefix(places[task.step, default: 0]).last {
+      $0.undo.effect == PlannedEffect(kind: .start, node: stop.node) && decisions[$0.id] != false
+    }
+    return start?.taskKeys.first { undos[$0] == .undone }
   }
 
   /// The undo that must succeed before this one.

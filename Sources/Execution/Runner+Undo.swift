@@ -57,6 +57,10 @@ extension Runner {
     } catch {
       return leavePending(key, "\(error)")
     }
+    if machine.actions.contains(.undo(key)), let start = machine.earlyStart(for: key) {
+      let again = UndoOutcome.stillToUndo(reason: "it must run again after the undo of \(step.id)")
+      record(.undoFinished(task: start, outcome: again, output: TaskOutput()))
+    }
     guard let (outcome, output) = await journalAndSendUndo(prepared, to: node, step, key, context) else {
       return
     }

@@ -14,6 +14,7 @@ act)
   now=$(systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$u")
   case $now in *LoadState=not-found*) echo "systemd has no unit $u" >&2; exit 1 ;; esac
   mkdir -p -- "$d"
+  rm -f -- "$f.undone"
   [ -e "$f" ] || { printf '%s\n' "$now" > "$f.new"; sync "$f.new"; mv -- "$f.new" "$f"; sync "$d"; }
   case $enabled in
     true) systemctl enable -- "$u" ;;
@@ -26,7 +27,9 @@ act)
     reloaded) systemctl reload -- "$u" ;;
   esac ;;
 undo)                                       # without a record the act changed nothing
-  if [ -e "$f" ]; then was=$(cat -- "$f"); else was=${7-}; fi
+  if [ -e "$f" ]; then was=$(cat -- "$f")
+  elif [ -e "$f.undone" ]; then was=$(cat -- "$f.undone")   # a rollback may have to start the unit twice
+  else was=${7-}; fi
   [ -n "$was" ] || exit 0
   [ -z "$enabled" ] || case $was in
     *UnitFileState=enabled-runtime*) systemctl enable --runtime -- "$u" ;;
@@ -37,7 +40,7 @@ undo)                                       # without a record the act changed n
     *ActiveState=active*|*ActiveState=activating*|*ActiveState=reloading*) systemctl start -- "$u" ;;
     *) [ "$state" = stopped ] || systemctl stop -- "$u" ;;   # the act stopped nothing, and an operator may have started it since
   esac
-  rm -f -- "$f" ;;
+  if [ "$state" = stopped ] && [ -e "$f" ]; then mv -- "$f" "$f.undone"; else rm -f -- "$f"; fi ;;
 stop) systemctl stop -- "$u" ;;
 forget) rm -rf -- "$d" ;;
 esac

@@ -28,7 +28,7 @@ import Testing
     #expect(said.contains("a, b follow a in term 7") && said.contains("two clusters"), "\(said)")
   }
 
-  @Test(arguments: [nil, "a"]) func oneAloneOrWithoutALeaderIsAStraggler(_ leader: String?) {
+  @Test(arguments: [nil, "a"]) func oneAloneIsAStraggler(_ leader: String?) {
     let all = ["a", "b", "c"]
     let seen = agree([
       report("a", leader: leader, term: 7, members: all), report("b", leader: "b", term: 8, members: all),
@@ -36,10 +36,33 @@ import Testing
     ])
     #expect(seen.membership?.leader?.label == "b")
     #expect(seen.disagreements.count == 1)
-    let led = agree([
-      report("a", leader: nil, term: 7, members: all), report("b", leader: nil, term: 7, members: all),
+  }
+
+  @Test(arguments: [nil, "c"]) func aMajorityThatStillElectsIsNoStraggler(_ leader: String?) {
+    let all = ["a", "b", "c"]
+    let seen = agree([
+      report("a", leader: leader, term: 7, members: all), report("b", leader: nil, term: 6, members: all),
       report("c", leader: "c", term: 8, members: ["c"]),
     ])
-    #expect(led.membership != nil, "the older term has no leader")
+    #expect(seen.membership == nil)
+    #expect(seen.disagreements.first?.hasPrefix("a, b can elect a leader") == true, "\(seen.disagreements)")
+  }
+
+  @Test func aRecoveryMustLeaveOneCluster() {
+    let (a, b) = (
+      report("a", leader: "a", term: 8, members: ["a"]), report("b", leader: "b", term: 8, members: ["b"])
+    )
+    let recovery = Expectation(before: nil, effects: [], isRecovery: true)
+    #expect(recovery.doubts(in: agree([a, b])).first?.contains("2 leaders") == true)
+    #expect(recovery.doubts(in: agree([a])) == [])
+  }
+
+  @Test func membersThatWereRemovedInTurnAreNoMajority() {
+    let seen = agree([
+      report("a", leader: nil, term: 6, members: ["a", "b", "c"]),
+      report("b", leader: nil, term: 7, members: ["b", "c"]),
+      report("c", leader: "c", term: 8, members: ["c"]),
+    ])
+    #expect(seen.membership?.leader?.label == "c")
   }
 }

@@ -202,9 +202,9 @@ extension RollbackPlan {
   }
 
   /// Refuses the whole rollback, because the other undos would change the files of a member that keeps running.
-  /// Nor may it take a finished change apart across its line, if a guard would end that half way.
+  /// Nor may it begin to take a change apart across its line, if a guard would end that half way.
   fileprivate func refuseUnsafeUndos(of machine: RunMachine) throws {
-    let mustFinish = machine.hasEndedWell && line != nil
+    let mustFinish = line != nil && (machine.hasEndedWell || !phrases.allSatisfy(machine.confirmed.contains))
     let blocked = undos.first { $0.hasHiddenEffect && $0.obstacle != nil || mustFinish && $0.isRefused }
     guard !hasRecovered, let undo = blocked else { return }
     throw Stop(

@@ -93,7 +93,9 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
       "only \(witnesses.count) of \(voterIDs.count) voters answered, and a quorum needs \(quorum(of: voterIDs.count))"
     )
   }
-  if let other = secondCluster(stale, newest: term) { return refused(other) }
+  if let other = secondCluster(stale, newest: term) ?? majorityLeftOut(stale, of: reported) {
+    return refused(other)
+  }
   var notes = stale.map { "\($0.reporter) is behind: it reports term \($0.term), the others \(term)" }
   // A leader with too few followers is not the leader yet, or no longer.
   let followers = witnesses.count { $0.leader != nil }
@@ -160,6 +162,24 @@ private func secondCluster(_ stale: [MemberView], newest: Int) -> String? {
         "\(names) follow \(leader) in term \(term) and are a majority, but other nodes are in term \(newest): "
         + "there may be two clusters"
     }
+  }
+  return nil
+}
+
+/// Finds a second cluster that has no leader yet. A regular change of members needs a majority of the old voters, so
+/// it cannot leave such a majority behind with the old list.
+private func majorityLeftOut(_ stale: [MemberView], of members: [MemberView.ReportedMember]) -> String? {
+  func voters(_ view: MemberView) -> Set<MemberID> {
+    Set((view.members ?? []).filter { !$0.isLearner }.map(\.id))
+  }
+  let outside = stale.filter { view in
+    voters(view).contains(view.selfID) && !members.contains { $0.id == view.selfID }
+  }
+  for view in outside {
+    let names = outside.filter { voters($0) == voters(view) }.map(\.reporter.rawValue).sorted()
+    guard names.count >= quorum(of: voters(view).count) else { continue }
+    return
+      "\(names.joined(separator: ", ")) can elect a leader, but the other nodes do not list them: there may be two clusters"
   }
   return nil
 }

@@ -117,7 +117,10 @@ extension Plan {
 
   /// Nil if the effect gives up no data.
   private func verdictOnData(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
-    guard let loss = membership.groups?.loss(by: effect, on: membership) else { return nil }
+    let hasNeverJoined =
+      membership.member(of: effect.node) == nil
+      && steps.contains { $0.effect?.kind.addsAMember == true && $0.effect?.node == effect.node }
+    guard !hasNeverJoined, let loss = membership.groups?.loss(by: effect, on: membership) else { return nil }
     let isConfirmed = dangerPhrases.contains(loss.phrase)
     return DeclaredVerdict(
       guardName: MemberGroups.dataGuardName, decision: isConfirmed ? .warn : .refuse,
@@ -190,10 +193,9 @@ extension Membership {
 
   /// The confirmation phrases for what an effect gives up: a member that may still serve, and last copies of data.
   func phrases(for effect: PlannedEffect) -> [String] {
-    guard effect.kind.givesUpAMember, let target = member(of: effect.node), !target.isJoining else {
-      return []
-    }
-    let lost = target.health == .unknown ? effect.node.lostPhrase : nil
+    let target = member(of: effect.node)
+    guard effect.kind.givesUpAMember, target?.isJoining != true else { return [] }
+    let lost = target?.health == .unknown ? effect.node.lostPhrase : nil
     return [lost, groups?.loss(by: effect, on: self)?.phrase].compactMap(\.self)
   }
 }

@@ -5,8 +5,11 @@ package struct Expectation: Sendable {
   private let before: Membership?
   /// The effects of the acts that were done, in their order.
   private let effects: [PlannedEffect]
+  /// A recovery has no effects that the members could contradict, but it must leave one cluster.
+  private let isRecovery: Bool
 
-  package init(before: Membership?, effects: [PlannedEffect]) {
+  package init(before: Membership?, effects: [PlannedEffect], isRecovery: Bool = false) {
+    self.isRecovery = isRecovery
     self.before = before
     self.effects = effects
   }
@@ -14,7 +17,9 @@ package struct Expectation: Sendable {
   /// What keeps the run from ending well, although the members contradict none of its effects.
   package func doubts(in now: Observation) -> [String] {
     if let membership = now.membership { return outages(in: membership) }
-    let needsMembers = before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
+    let needsMembers =
+      isRecovery && now.reports.count { $0.state == .serves } > 1
+      || before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
     return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 

@@ -109,9 +109,12 @@ extension MemberGroups {
   }
 
   func loss(by effect: PlannedEffect, on membership: Membership) -> Loss? {
-    guard effect.kind.givesUpAMember, let target = membership.member(of: effect.node)?.id else { return nil }
+    let target = membership.member(of: effect.node)?.id
+    guard effect.kind.givesUpAMember else { return nil }
+    // The members may have forgotten a node whose copies they still list. Each copy without a member may be its own.
+    let listed = Set(membership.members.map(\.id))
     let lost = (list ?? []).filter { group in
-      group.copies.members.contains(target)
+      group.copies.members.contains { target == nil ? !listed.contains($0) : $0 == target }
         && group.copies.serving(in: membership).allSatisfy { $0 == target }
     }
     let names = lost.flatMap { [$0.name] + ($0.others ?? []) }.withoutRepetitions.sorted()

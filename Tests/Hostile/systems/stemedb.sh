@@ -167,3 +167,23 @@ case_removed_node_returns_by_gossip() {
   belay 4 backup n2 --yes
   says 'there is no data'
 }
+
+case_rollback_of_a_paused_bootstrap() {
+  lab 1 3
+  belay 7 bootstrap n1 n2 n3 --yes --rehearse-failure works.write:before
+  belay 4 rollback last --yes --confirm 'roll back across start'
+  prints 3 member_count
+}
+
+case_last_copy_on_a_forgotten_member() {
+  start 1
+  on n1 'standin fault sole-copy node3'
+  local node
+  for node in n3 n2 n1; do on "$node" "systemctl stop $service"; done
+  for node in n1 n2; do on "$node" "systemctl start $service"; done
+  eventually 60 eval "$program status | grep 'n3.*missing'"
+  belay 4 remove-node n3 --yes
+  says "--confirm 'discard shard-00 on n3'"
+  belay 4 replace-node n3 --with n4 --yes
+  says "--confirm 'discard shard-00 on n3'"
+}
