@@ -41,6 +41,17 @@ import Testing
     #expect(undocumented.isEmpty, "no document of \(system) shows:\n\(list)")
   }
 
+  /// One program in `before_run` that might run a value makes belay refuse every command of the system.
+  @Test func chainfireTakesOptionsForItsClient() throws {
+    let system = try #require(library.loadSystem(SystemName("chainfire")).value)
+    let template = ShellTemplate.parse(try #require(system.beforeRun).text).template
+    #expect(
+      try template.display(programs: system.dataPrograms) {
+        $0.text == "here.client_tls" ? "--identity n1" : "x"
+      }.contains("'--identity n1'")
+    )
+  }
+
   @Test(arguments: systems) func assumptionsAreTold(_ system: String) throws {
     let page = try readTextFile("\(Self.root)/runbooks/\(system)/README.md").text
     let untold = try #require(Self.contract(system)).assumptions.filter { !page.contains("`\($0)`") }

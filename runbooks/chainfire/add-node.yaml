@@ -53,10 +53,11 @@ steps:
       { type chainfire-server chainfire-client && id chainfire && systemctl cat ${node.unit}; } >/dev/null 2>&1 ||
         { echo "a program, the user or the unit of chainfire is missing: --set archive=FILE" >&2; exit 1; }
       ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is already running" >&2; exit 1; }
-      [ "$(stat -c %U -- ${node.data_dir})" = chainfire ] ||
+      [ "$(stat -L -c %U -- ${node.data_dir})" = chainfire ] ||
         { echo "it needs an empty directory" ${node.data_dir} "owned by chainfire" >&2; exit 1; }
       [ -z "$(ls -A -I lost+found -- ${node.data_dir})" ] || { echo "there is data from an earlier membership in" ${node.data_dir} >&2; exit 1; }
-      ! ss -Hltn | grep -Eq ":("${node.client_port}"|"${node.raft_port}"|"${node.gossip_port}") " ||
+      sockets=$(ss -Hltn) || exit
+      ! echo "$sockets" | grep -Eq ":("${node.client_port}"|"${node.raft_port}"|"${node.gossip_port}") " ||
         { echo "another server uses a port that chainfire needs; FlareDB and its PD use 2379 too" >&2; exit 1; }
       chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
     out: { version: . }
@@ -91,7 +92,7 @@ steps:
       cd ${node.certs} && openssl verify -CAfile ca.crt chainfire-node-${node.node_id}.crt &&
       openssl x509 -in chainfire-node-${node.node_id}.crt -noout -checkend 86400 -checkip ${node.address} |
         { ! grep -E 'NOT match|will expire' >&2; } &&
-      [ "$(stat -c %a chainfire-node-${node.node_id}.key)" = 600 ] ||
+      [ "$(stat -L -c %a chainfire-node-${node.node_id}.key)" = 600 ] ||
         { echo "install certificates first: belay run chainfire/install-certs" >&2; exit 1; }
 
   trusted:                                  # a certificate from another CA makes member-add hang

@@ -3,7 +3,7 @@ summary: Fix the owner and permissions of a node's certificates and key, and sta
 verb: fix-certs
 covers: [TLS1]
 inputs:
-  node: { type: node, help: the node whose files are wrong }
+  node: { type: node, state: member, help: the node whose files are wrong }
   patience: { type: duration, default: 1m, help: how long it may take to serve }
 
 steps:
@@ -19,7 +19,7 @@ steps:
     run: |
       cd ${node.certs} || exit
       set -- ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
-      [ -e .belay-${run.id} ] || stat -c '%a %U:%G %n' -- "$@" > .belay-${run.id}
+      [ -e .belay-${run.id} ] || stat -L -c '%a %U:%G %n' -- "$@" > .belay-${run.id}
       chown chainfire:chainfire -- "$@" && chmod 0644 -- "$1" "$2" && chmod 0600 -- "$3"
     idempotent: true
     rollback:

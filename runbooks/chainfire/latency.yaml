@@ -74,7 +74,7 @@ steps:
     at: members
     run: |
       awk '$1 == "MemTotal:" { all = $2 } $1 == "MemAvailable:" { free = $2 } END { printf "memory: %d\n", 100 - 100 * free / all }' /proc/meminfo
-      disk=/sys/dev/block/$(stat -c %Hd:%Ld -- ${here.data_dir})
+      disk=/sys/dev/block/$(stat -L -c %Hd:%Ld -- ${here.data_dir})
       echo "spinning: $(cat "$disk/queue/rotational" "$disk/../queue/rotational" 2>/dev/null | head -n 1)"
     parse: keys
     out: { used: '.memory | tonumber', spinning: .spinning }

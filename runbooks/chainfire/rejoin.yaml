@@ -16,6 +16,8 @@ steps:
     at: ${node}
     run: test -s ${node.config}
 
+  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+
   leave: { use: chainfire/remove-node, with: { node: "${node}", settle: "${settle}" } }
 
   setting:                                  # with bootstrap it would start a cluster of its own

@@ -42,11 +42,13 @@ steps:
     rollback: none
     because: a removed member has to catch up again; `belay add-node` adds it again
 
-  quiet:
-    act: Stop and disable Chainfire on the node
+  quiet:                                    # without its data, the first node of a cluster would begin another one
+    act: Stop and disable Chainfire on the node, and set bootstrap to false
     at: ${node}
     unreachable: later
-    run: systemctl disable --now ${node.unit}
+    run: |
+      systemctl disable --now ${node.unit} || exit
+      [ ! -e ${node.config} ] || sed -i -E --follow-symlinks 's/^([^#]*bootstrap *= *)true/\1false/' ${node.config}
     rollback: none
     because: a removed member does not start again
 

@@ -30,6 +30,8 @@ steps:
     out: { path: .backup, sum: .sum }
     expect: .backup != null and .sum != null
 
+  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+
   log: { use: common/check-log, with: { node: "${node}", effect: wipe } }   # with an old log, it would vote for a member that is behind
 
   lead:

@@ -18,6 +18,8 @@ steps:
     expect: $before.agreed | not
     otherwise: '"the members agree, and only lack a leader: belay start-members"'
 
+  place: { use: chainfire/check-data-dir, with: { nodes: "${losers}" } }
+
   sound:
     diagnose: ${keep} has logged no corruption
     at: ${keep}

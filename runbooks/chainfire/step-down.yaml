@@ -34,9 +34,9 @@ steps:
     rollback:                               # runs after later steps are undone: restarts the member if its files were restored
       effect: { transfer-leadership: "${node}" }
       run: |
-        systemctl is-enabled --quiet ${node.unit} || exit 0     # it was removed meanwhile
+        systemctl is-active --quiet ${node.unit} || systemctl is-enabled --quiet ${node.unit} || exit 0     # it was removed meanwhile
         since=$(systemctl show -p ActiveEnterTimestamp --value ${node.unit})
-        changed=$(stat -c %Z -- ${node.config} ${node.certs}/* 2>/dev/null | sort -n | tail -n 1)
+        changed=$(stat -L -c %Z -- ${node.config} ${node.certs}/* 2>/dev/null | sort -n | tail -n 1)
         if [ "$changed" -ge "$(date -d "$since" +%s)" ]; then systemctl restart ${node.unit}; fi
         systemctl start ${node.unit}
         tries=0

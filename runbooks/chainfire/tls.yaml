@@ -13,7 +13,7 @@ steps:
       [ ${here.scheme} = https ] || exit 0
       cd ${here.certs} || exit
       for file in ca.crt chainfire-node-${here.node_id}.crt chainfire-node-${here.node_id}.key; do
-        stat -c '%a %U %n' -- "$file" 2>/dev/null || echo "none none $file"
+        stat -L -c '%a %U %n' -- "$file" 2>/dev/null || echo "none none $file"
       done
     parse: { lines: '^(?<mode>\S+) (?<owner>\S+) (?<name>\S+)$' }
     out:

@@ -6,6 +6,8 @@ inputs:
   node: { type: node, state: spare, help: the node that cannot join }
 
 steps:
+  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+
   stop:
     act: Stop Chainfire on it
     at: ${node}

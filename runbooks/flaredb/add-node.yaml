@@ -44,7 +44,8 @@ steps:
       ! systemctl is-active --quiet flaredb || { echo "flaredb is already running" >&2; exit 1; }
       [ -z "$(ls -A -I lost+found -- ${node.data_dir} 2>/dev/null)" ] ||
         { echo "there is data of another store in" ${node.data_dir} >&2; exit 1; }
-      [ -z "$(ss -Hltn "sport = :${node.store_port}")" ] ||
+      sockets=$(ss -Hltn "sport = :${node.store_port}") || exit
+      [ -z "$sockets" ] ||
         { echo "another service listens on port" ${node.store_port} "(PD and Chainfire use 2379 too)" >&2; exit 1; }
 
   unique:                                   # otherwise only PD would notice a duplicate ID

@@ -9,7 +9,8 @@ steps:
     act: Set the owner, make the certificates readable by all, and make the key private
     at: members
     run: |
-      stat -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
+      [ -s ${here.certs}/.modes-before-${run.id} ] ||
+        stat -L -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
       chown -- ${here.user}: ${here.ca_file} ${here.cert_file} ${here.key_file} &&
       chmod 644 -- ${here.ca_file} ${here.cert_file} &&
       chmod 600 -- ${here.key_file}

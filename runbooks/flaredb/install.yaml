@@ -75,5 +75,5 @@ steps:
       openssl verify -CAfile ${node.ca_file} ${node.cert_file} >&2 &&
       openssl x509 -checkend 86400 -noout -in ${node.cert_file} >&2 &&
       [ "$(openssl x509 -noout -pubkey -in ${node.cert_file})" = "$(openssl pkey -pubout -in ${node.key_file})" ] &&
-      [ "$(stat -c '%a %U' ${node.key_file})" = "600 "${node.user} ] || { echo "see: belay diagnose flaredb/tls" >&2; exit 1; }
+      [ "$(stat -L -c '%a %U' ${node.key_file})" = "600 "${node.user} ] || { echo "see: belay diagnose flaredb/tls" >&2; exit 1; }
       request --fail ${node.every_store} >/dev/null      # PD refuses a certificate from another CA

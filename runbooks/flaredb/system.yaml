@@ -54,7 +54,8 @@ observe:
         echo address = ${here.address}:${here.store_port}
         echo id = ${here.store_id}
         echo now = $(date +%s)
-        if [ -n "$(ss -Hltn "sport = :${here.store_port}")" ]; then echo serves = true; else echo serves = false; fi
+        sockets=$(ss -Hltn "sport = :${here.store_port}") || exit
+        if [ -n "$sockets" ]; then echo serves = true; else echo serves = false; fi
         request ${here.metrics_url} >/dev/null 2>&1
         [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
         echo silent = $(for peer in $(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4); do
@@ -78,7 +79,10 @@ observe:
           else error("PD lists a store without id or state") end
         | select(.state != "Tombstone")
         | {id: (.id | tostring), name: (.address // "store \(.id)"), learner: false, address, state, capacity, available,
-           regions: .region_count, pending: null} ] as $stores
+           regions: .region_count, pending: null} ] as $listed
+    # Some versions of PD drop a store from the list before it is empty.
+    | ($listed + [.unfinished.store_peer_count? | objects | to_entries[] | select(.value > 0 and (.key | test("^[0-9]+$") and (IN($listed[].id) | not)))
+        | {id: .key, name: "store \(.key)", learner: false, state: "Offline", regions: .value, pending: null}]) as $stores
     | [$stores[] | select(if .address then .address == $process.address else .id == $process.id end)][0] as $self
     | {
         cluster: "flaredb",

@@ -45,7 +45,7 @@ steps:
       files=$(tar -tf ${backup}) || exit
       printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
         { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
-      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -c %Y -- ${backup}) || exit
+      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit
       newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
       date +%s && echo $((newest < written ? newest : written))   # a copy of the archive has a new date
     parse: { lines: '^(?<time>\d+)$' }
@@ -104,11 +104,14 @@ steps:
     act: Add --single to the unit for the next start
     at: ${survivor}
     run: |
+      unit=$(systemctl cat ledger) || exit
+      command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
+        sed -E 's/\s--(join|single)\b//g; s/\s--(peers|cluster)[= ]+\S+//g')
+      [ -n "$command" ] || fail "belay finds no ExecStart in the unit"
       mkdir -p /run/systemd/system/ledger.service.d &&
-        printf '[Service]\nExecStart=\nExecStart=inferadb-ledger --listen 0.0.0.0:%s --data %s --single\n' \
-          ${survivor.rpc_port} ${survivor.data_dir} > /run/systemd/system/ledger.service.d/single.conf &&
+        printf '[Service]\nExecStart=\nExecStart=%s --single\n' "$command" > /run/systemd/system/ledger.service.d/zz-single.conf &&
         systemctl daemon-reload
-    rollback: { run: rm -f /run/systemd/system/ledger.service.d/single.conf; systemctl daemon-reload }
+    rollback: { run: rm -f /run/systemd/system/ledger.service.d/zz-single.conf; systemctl daemon-reload }
 
   start:
     act: Start Ledger on it as a cluster of its own, and remove --single again
@@ -116,7 +119,7 @@ steps:
     # belay: allow stop-without-effect because the undo stops only the new one-node cluster
     run: |                  # in one act: after a pause, the next start would force a new cluster again
       systemctl start ledger; status=$?
-      rm -f /run/systemd/system/ledger.service.d/single.conf && systemctl daemon-reload && exit $status
+      rm -f /run/systemd/system/ledger.service.d/zz-single.conf && systemctl daemon-reload && exit $status
     rollback: { run: systemctl stop ledger }
     final: true             # clients write to it from then on, and a rollback would put the old data back
 

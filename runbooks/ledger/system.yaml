@@ -49,6 +49,7 @@ before_run: |
       for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&
       systemctl show -P ExecStart ledger) || exit
     data=$(printf '%s\n' "$all" | sed -nE 's#.*(--data[= ]|LEDGER__DATA=)[^/]?(/[[:alnum:]_./@+-]+).*#\2#p' | tail -n 1)
+    case $data,$all in ,*--data[=\ ]* | ,*LEDGER__DATA=*) fail "belay cannot tell which data it starts from. Give --data as a full path, without a variable" ;; esac
     [ -z "$data" ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
   }
 

@@ -39,7 +39,7 @@ steps:
     timeout: 1h
     run: |                  # a copy of the archive has a new date
       tar -tf ${backup} db wal >/dev/null || exit
-      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -c %Y -- ${backup}) || exit
+      list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit
       newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
       echo $((newest < written ? newest : written))
     out: { age: tonumber | now - . | floor, began: now }

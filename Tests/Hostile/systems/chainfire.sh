@@ -163,3 +163,34 @@ case_start_members_with_a_placeholder_for_data() {
   belay 7 start-members n1 --yes
   prints $'n2\nn3' running
 }
+
+case_split_brain_with_another_data_dir() {
+  start 0
+  on n2 'standin fault own-cluster'
+  eventually 30 eval 'client n2 status | grep -x "leader: 2" && client n1 status | grep -x "leader: [13]"'
+  on n2 'sed -i s,/var/lib/chainfire,/var/lib/chainfire-ssd, /etc/centra-cloud/chainfire.toml'
+  recover_all
+  belay 4 "${words[@]}" --set behind=true --yes
+  says 'it would start from /var/lib/chainfire-ssd'
+  belay 4 plan split-brain n1 --set losers=n1,n2,n3
+  says 'You named n1 twice'
+}
+
+case_rollback_on_a_unit_that_is_not_enabled() {
+  start 0
+  on n1 'systemctl disable chainfire'
+  echo '  broken: { verify: It fails, at: n1, run: "false", within: 1s }' >>runbooks/chainfire/tune.yaml
+  belay 5 tune disk --yes
+  # It has started after its file was restored.
+  [ "$(date +%s -d "$(on n1 'TZ=UTC systemctl show -P ActiveEnterTimestamp chainfire')")" -ge "$(on n1 'stat -c %Z /etc/centra-cloud/chainfire.toml')" ]
+}
+
+case_first_node_after_its_removal() {
+  start 1
+  on n1 "grep -x 'bootstrap = true' /etc/centra-cloud/chainfire.toml"
+  belay 0 replace-node n1 --with n4 --yes
+  on n1 "grep -x 'bootstrap = false' /etc/centra-cloud/chainfire.toml"
+  inventory_says n1 spare && inventory_says n4 member
+  belay 2,3,4 plan fix-certs n1
+  says 'not a member'
+}

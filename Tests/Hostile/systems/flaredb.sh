@@ -78,8 +78,12 @@ case_one_replica() {
 case_store_is_dropped_before_it_is_empty() {
   lab 4 0
   on n1 'standin fault without emptying; standin fault stuck'
-  belay 5,6 remove-node n4 --yes --set stalled=3s
+  belay 5 remove-node n4 --yes --set stalled=3s
   prints active on n4 'systemctl is-active flaredb'
+  prints 4 member_count
+  on n1 "curl -q -fsS -X DELETE $(address n1):2379/pd/api/v1/store/4"
+  belay 4 restart-node n2 --yes
+  says one_leaves
 }
 
 case_stores_do_not_reach_each_other() {
@@ -132,4 +136,22 @@ case_two_stores_do_not_reach_each_other() {
   fault n2 drop-from n3
   belay 4 status
   says 'n3 does not reach n2'
+}
+
+case_rollback_of_permissions_behind_a_link() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n2 'cd /etc/centra-cloud/certs && mv flaredb-node-2.key v1.key && ln -s v1.key flaredb-node-2.key'
+  belay 5 run flaredb/cert-permissions --yes --rehearse-failure rolling.n1.restart.stop:before
+  prints 600 on n2 'stat -c %a /etc/centra-cloud/certs/v1.key'
+}
+
+case_store_crashes_during_a_change_of_authority() {
+  STANDIN_PROFILE=documented-tls start 0
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt' && cat new/ca.crt; } > new/ca-bundle.crt
+  killed_after 'ok  *certificates.stores.n1.start.start' rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  on n3 "systemctl stop $service"
+  belay 0 rollback last --yes
+  says 'it must run again'
+  prints 3 eval 'running | wc -l'
 }

@@ -76,7 +76,7 @@ case_the_other_machines_are_gone() {
   says '960 hours old'
   belay 7 "${words[@]}" --set lost=n2,n3 --yes
   prints n1 leader
-  on n1 '! ls /run/systemd/system/ledger.service.d/single.conf'
+  on n1 '! ls /run/systemd/system/ledger.service.d/zz-single.conf'
 }
 
 case_start_that_forces_a_new_cluster() {
@@ -130,4 +130,19 @@ case_broken_spare_is_left_out() {
   belay 7 replace-node n3 --with n4 --yes --set patience=5s
   belay 0 resume last --skip n4 --because broken
   prints 2 member_count
+}
+
+case_split_brain_with_a_unit_of_its_own() {
+  start 0
+  local unit
+  unit=$(on n1 'systemctl show -P FragmentPath ledger')
+  on n1 "sed -i 's,--data /var/lib/ledger,--data \$DATA,' $unit && systemctl daemon-reload"
+  belay 4 backup n1 --yes
+  says 'without a variable'
+  on n1 "sed -i 's,.DATA,/var/lib/ledger,; s,--listen 0.0.0.0,--listen $(address n1),' $unit && systemctl daemon-reload"
+  fault n2 stop-host && fault n3 stop-host
+  eventually 30 prints 0 member_count
+  recover_all
+  belay 7 "${words[@]}" --set lost=n2,n3 --yes
+  on n1 "ss -Hltn | grep -F $(address n1):50051"
 }

@@ -46,6 +46,7 @@ extension EndToEndTests.ChainfireTests {
       let belay = try await lab.chainfire()
       try await lab.standIn("n3", "fault own-cluster")
       try await lab.settled("n3", leads: "3")
+      for node in ["n1", "n2"] { try await lab.settled(node, leads: "[12]") }
       let found = try await belay.run("diagnose", "chainfire/diagnose")
       #expect(found.exit == 4 && found.says("belay split-brain n3 --set losers=n1,n2"), "\(found)")
       // No member may be added or removed meanwhile.

@@ -1,0 +1,14 @@
+runbook: chainfire/check-data-dir
+summary: Check that Chainfire keeps its data where the inventory says. Otherwise belay would save, move or check another directory.
+inputs:
+  nodes: { type: nodes, help: the nodes to check }
+
+steps:
+  same:
+    diagnose: The configuration names the data_dir of the inventory
+    at: ${nodes}
+    run: |
+      text=$(cat -- ${here.config}) || exit
+      next=$(printf '%s\n' "$text" | grep -oE '^[^#]*data_dir *= *./[[:alnum:]_./-]+' | grep -oE '/[[:alnum:]_./-]+$')
+      [ "$next" = ${here.data_dir} ] || [ "$next" -ef ${here.data_dir} ] ||
+        { echo "it would start from $${next:-a directory that its configuration does not name in full}, but data_dir in the inventory is" ${here.data_dir} >&2; exit 1; }
