@@ -125,7 +125,7 @@ case_too_little_memory() {
   redis n1 config set maxmemory 5mb
   belay 4 status
   says 'reached maxmemory'
-  redis n2 config set maxmemory 50mb
+  redis n2 config set maxmemory 50mb maxmemory-policy noeviction
   belay 0 reshard n1 n2 --set slots=1 --yes
   prints 3000 redis n2 dbsize
 }
@@ -212,7 +212,7 @@ case_master_and_replica_differ() {
 
 case_slots_without_a_master() {
   lab 3 0
-  for node in n1 n2 n3; do redis $node config set cluster-require-full-coverage no && redis $node cluster delslotsrange 3000 4000; done
+  for node in n1 n2 n3; do redis $node config set cluster-require-full-coverage no; redis $node cluster delslotsrange 3000 4000; done
   belay 4 status
   says '1001 slots have no master'
 }
@@ -251,7 +251,8 @@ case_reshard_compares_the_masters() {
   for node in n1 n4 n5; do redis "$node" "acl setuser app on '>pw' '~*' +@all"; done
   belay 4 reshard n1 n5 --set slots=5 --yes
   says 'lacks ACL users'
-  redis n1 config set appendonly yes && redis n3 config set appendonly no
+  redis n1 config set appendonly yes
+  redis n3 config set appendonly no
   redis n3 "acl setuser app on '>pw' '~*' +@all"
   belay 4 reshard n4 n6 --set slots=5 --yes
   says 'saves less'
@@ -297,12 +298,14 @@ case_new_replica_would_migrate() {
 case_recover_with_a_replica_that_missed_a_move() {
   start 0
   local node
-  redis n1 mset '{06S}deleted' old '{06S}changed' old && redis n1 set b 1
+  redis n1 mset '{06S}deleted' old '{06S}changed' old
+  redis n1 set b 1
   eventually 20 prints 3 redis n4 dbsize
   hold_back n4
   redis n1 --cluster reshard "$(address n1):6379" --cluster-yes --cluster-slots 1 \
     --cluster-from "$(redis n1 cluster myid)" --cluster-to "$(redis n2 cluster myid)"
-  redis n2 del '{06S}deleted' && redis n2 set '{06S}changed' new
+  redis n2 del '{06S}deleted'
+  redis n2 set '{06S}changed' new
   eventually 20 eval 'redis n4 cluster nodes | grep "connected 0 "'
   for node in n1 n3; do fault "$node" stop-host & done
   wait
@@ -318,7 +321,7 @@ case_reshard_without_room_or_a_path() {
   redis n2 config set repl-backlog-size 32mb maxmemory 30mb maxmemory-policy allkeys-lru
   belay 4 reshard n1 n2 --set slots=1 --yes
   says 'Raise maxmemory'
-  redis n2 config set maxmemory 60mb
+  redis n2 config set maxmemory 60mb maxmemory-policy noeviction
   belay 0 reshard n1 n2 --set slots=1 --yes
   belay 4 reshard n1 n7 --set slots=1 --yes
   says 'n7 is not a member'
@@ -341,7 +344,8 @@ case_master_without_a_hostname() {
 
 case_new_node_while_no_member_is_healthy() {
   start 1
-  on n4 'systemctl stop redis-server' && on n1 'systemctl stop redis-server'
+  on n4 'systemctl stop redis-server'
+  on n1 'systemctl stop redis-server'
   eventually 30 eval '! serving'
   belay 4 add-node n7 --yes
   says 'no member is healthy'
@@ -361,7 +365,8 @@ case_reshard_to_a_master_without_a_name() {
 case_next_master_with_other_rights_keys_or_saves() {
   start 0
   local node
-  redis n2 "config set appendonly no save '1 1'" && redis n3 "config set appendonly no save '86400 1000'"
+  redis n2 "config set appendonly no save '1 1'"
+  redis n3 "config set appendonly no save '86400 1000'"
   belay 4 reshard n2 n3 --set slots=1 --yes
   says 'saves less'
   belay 0 plan reshard n3 n2 --set slots=1
@@ -372,7 +377,8 @@ case_next_master_with_other_rights_keys_or_saves() {
   for node in n1 n4; do redis "$node" acl setuser default -psync; done
   belay 4 move-leader n1 --yes
   says 'may not replicate'
-  redis n2 acl setuser default -@scripting && redis n2 client pause 20000 write
+  redis n2 acl setuser default -@scripting
+  redis n2 client pause 20000 write
   belay 4,10 status
   says 'CLIENT PAUSE'
 }
@@ -396,7 +402,8 @@ case_reshard_that_could_not_finish() {
 case_start_of_a_master_without_its_data() {
   start 0
   redis n4 config set cluster-replica-no-failover yes
-  redis n1 "config set appendonly no save ''" && redis n1 config rewrite
+  redis n1 "config set appendonly no save ''"
+  redis n1 config rewrite
   write_data
   on n1 "systemctl stop $service"
   cat > start.yaml <<END
@@ -437,7 +444,8 @@ case_recover_with_a_master_that_was_cut_off() {
   eventually 60 prints master role n4
   eventually 30 prints OK redis n4 set '{b}new' 1
   eventually 30 prints '{b}new' redis n7 keys '{b}new'
-  on n2 "systemctl stop $service" && on n4 "systemctl stop $service"
+  on n2 "systemctl stop $service"
+  on n4 "systemctl stop $service"
   fault n1 link-up
   eventually 30 prints slave role n1
   belay 4 recover n1,n3,n5,n6,n7 n2,n4 --yes --confirm 'go on without n2,n4 and lose what only they have'
@@ -470,7 +478,8 @@ start_by_runbook() {        # EXIT_CODES NODE
 
 case_stopped_replica_with_the_only_copy() {
   start 0
-  write_data && sleep 5
+  write_data
+  sleep 5
   on n4 "systemctl stop $service"
   start_by_runbook 0 n4
   on n4 "systemctl stop $service"
@@ -486,7 +495,24 @@ case_stopped_replica_with_the_only_copy() {
 case_recover_with_too_few_replicas() {
   start 0
   redis n4 config set min-replicas-to-write 1
-  on n1 "systemctl stop $service" && on n2 "systemctl stop $service"
+  on n1 "systemctl stop $service"
+  on n2 "systemctl stop $service"
   belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
   says 'With min-replicas-to-write 1'
+}
+
+case_old_master_with_newer_writes_than_its_heir() {
+  start 0
+  hold_back n4
+  write_data
+  redis n1 save
+  on n1 "systemctl stop $service"
+  redis n4 cluster failover takeover
+  eventually 60 prints 0 redis n2 scard b
+  sleep 3
+  start_by_runbook 4 n1
+  says 'it has newer writes than'
+  on n1 'cd /var/lib/redis && mkdir /root/kept && mv dump.rdb appendonlydir /root/kept'
+  start_by_runbook 0 n1
+  eventually 30 prints slave role n1
 }

@@ -181,9 +181,11 @@ case_second_master() {
   says 'sentinel auth-pass sessions'
   for node in n4 n5; do on "$node" 'echo sentinel auth-pass sessions other >> /etc/redis/sentinel.conf'; done
   belay 0 replace-node n2 --with n4 --yes
-  inventory_says n2 spare && inventory_says n4 member
+  inventory_says n2 spare
+  inventory_says n4 member
   belay 0 replace-node n1 --with n5 --yes
-  inventory_says n1 spare && inventory_says n5 member
+  inventory_says n1 spare
+  inventory_says n5 member
   for node in n3 n4 n5; do
     sentinel "$node" ckquorum sessions
     prints 2 watched "$node" sessions num-other-sentinels
@@ -202,7 +204,7 @@ case_passwords() {
       echo 'include /etc/redis/login*.conf' >> redis.conf && printf '%s\n' 'requirepass \"a b\\\"c\"' >> sentinel.conf &&
       sed -i '/^user default .*nopass/d' sentinel.conf && systemctl try-restart redis-sentinel"
   done
-  for node in n1 n2 n3; do eventually 30 sentinel "$node" ckquorum orders && on "$node" 'redis-cli -p 26379 ping | grep NOAUTH'; done
+  for node in n1 n2 n3; do eventually 30 sentinel "$node" ckquorum orders; on "$node" 'redis-cli -p 26379 ping | grep NOAUTH'; done
   write_data
   belay 0 replace-node n1 --with n4 --yes
   is_whole 3
@@ -397,7 +399,9 @@ case_what_no_file_has() {
   redis n3 config rewrite
   belay 0 restart-node n3 --yes
   redis n3 acl users | grep -x app
-  redis n3 acl setuser app '\>new' && redis n3 config set appendonly yes maxmemory 200mb && redis n2 config set appendonly yes
+  redis n3 acl setuser app '\>new'
+  redis n3 config set appendonly yes maxmemory 200mb
+  redis n2 config set appendonly yes
   on n3 "printf 'appendonly no\nmaxmemory 2mb\n' >> /etc/redis/redis.conf"
   belay 4 restart-node n3 --yes
   says 'user=app appendonly maxmemory'
@@ -444,7 +448,7 @@ case_next_master_differs_in_any_setting() {
 
 case_user_without_the_rights_for_a_failover() {
   start 0
-  for node in n1 n2 n3; do redis $node "acl setuser operator on '>lab' '~*' '&*' +@all -replicaof '-acl|dryrun'" && redis $node config rewrite; done
+  for node in n1 n2 n3; do redis $node "acl setuser operator on '>lab' '~*' '&*' +@all -replicaof '-acl|dryrun'"; redis $node config rewrite; done
   sed -i 's/"master":"orders"/&,"user":"operator"/' "$BELAY_INVENTORY"
   belay 5 move-leader --yes
   says NOPERM
@@ -494,7 +498,8 @@ case_sentinel_crashes_during_the_failover() {
 
 case_rights_and_logins_that_are_not_saved() {
   start 0
-  redis n2 "acl setuser app on '>pw' '~*' +get" && redis n2 config rewrite
+  redis n2 "acl setuser app on '>pw' '~*' +get"
+  redis n2 config rewrite
   belay 0 plan restart-node n2
   redis n2 acl setuser app +set
   belay 4 restart-node n2 --yes
@@ -507,8 +512,9 @@ case_rights_and_logins_that_are_not_saved() {
 case_dead_server_of_a_second_master() {
   start 0
   local node server='redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes'
-  on n1 "$server" && on n2 "$server --replicaof $(address n1) 6380"
-  for node in n1 n2 n3; do sentinel "$node" monitor sessions "$(address n1)" 6380 2 && sentinel "$node" set sessions down-after-milliseconds 2000; done
+  on n1 "$server"
+  on n2 "$server --replicaof $(address n1) 6380"
+  for node in n1 n2 n3; do sentinel "$node" monitor sessions "$(address n1)" 6380 2; sentinel "$node" set sessions down-after-milliseconds 2000; done
   for node in n1 n2 n3; do eventually 40 prints 1 watched "$node" sessions num-slaves; done
   on n2 'redis-cli -p 6380 shutdown nosave'
   belay 0 remove-node n3 --yes
@@ -556,7 +562,8 @@ case_files_that_differ_from_the_running_server() {
   start 1
   local right
   for right in '&events' '%R~shared' allchannels; do
-    redis n2 "acl setuser app reset on '>pw' '~app' +@all" && redis n2 config rewrite
+    redis n2 "acl setuser app reset on '>pw' '~app' +@all"
+    redis n2 config rewrite
     redis n2 "acl setuser app '$right'"
     belay 4 restart-node n2 --yes
     says user=app
@@ -572,11 +579,11 @@ case_files_that_differ_from_the_running_server() {
 case_sentinel_may_not_rewrite_the_configuration() {
   start 0
   local node
-  for node in n1 n2 n3; do redis "$node" "acl setuser watcher on '>pw' allchannels +@all -config" && redis "$node" config rewrite; done
+  for node in n1 n2 n3; do redis "$node" "acl setuser watcher on '>pw' allchannels +@all -config"; redis "$node" config rewrite; done
   for node in n1 n2 n3; do sentinel "$node" set orders auth-user watcher auth-pass pw; done
   belay 5 move-leader --yes
   says 'config|rewrite'
-  for node in n1 n2 n3; do redis "$node" "acl setuser watcher '+config|rewrite'" && redis "$node" config rewrite; done
+  for node in n1 n2 n3; do redis "$node" "acl setuser watcher '+config|rewrite'"; redis "$node" config rewrite; done
   belay 0 move-leader --to n2 --yes
   prints n2 leader
 }
@@ -656,10 +663,13 @@ case_restart_loads_the_edits() {
   on n3 "echo replicaof $(address n4) 6379 >> /etc/redis/redis.conf"
   belay 4 restart-node n3 --yes
   says 'which is not a member'
-  on n4 "systemctl stop $service" && on n3 "sed -i /$(address n4)/d /etc/redis/redis.conf"
-  redis n2 config set maxmemory-clients 1mb && redis n1 config set min-replicas-to-write 1
+  on n4 "systemctl stop $service"
+  on n3 "sed -i /$(address n4)/d /etc/redis/redis.conf"
+  redis n2 config set maxmemory-clients 1mb
+  redis n1 config set min-replicas-to-write 1
   belay 4 move-leader --to n2 --yes
-  says maxmemory-clients && says like_the_master
+  says maxmemory-clients
+  says like_the_master
   redis n1 config set min-replicas-to-write 0
   for node in n1 n2 n3; do on "$node" 'echo hz 17 >> /etc/redis/redis.conf'; done
   redis n2 config set maxmemory-clients 0
@@ -684,7 +694,8 @@ case_replica_that_skips_writes() {
   done
   on n3 "systemctl restart $service && sed -i /^rename-command/d /etc/redis/redis.conf"
   eventually 30 "$program" status
-  redis n1 set draft 1 && redis n1 rename draft final
+  redis n1 set draft 1
+  redis n1 rename draft final
   belay 4 move-leader --to n3 --yes
   says 'could not apply some writes'
 }
@@ -697,7 +708,8 @@ case_recover_with_a_replica_that_has_evicted() {
   redis n4 config set replica-ignore-maxmemory no maxmemory-policy allkeys-lru maxmemory 1
   eventually 20 prints 0 redis n4 exists orders
   redis n4 config set maxmemory 0
-  takes_writes && sleep 1
+  takes_writes
+  sleep 1
   lose_quorum
   recover_words n3,n4 n1,n2
   belay 4 "${words[@]}" --yes
@@ -714,7 +726,7 @@ crash() {
 case_next_master_crashes_during_the_failover() {
   start 0
   local node
-  for node in n1 n2 n3; do redis $node config set appendonly no repl-diskless-sync-delay 5 && redis $node config rewrite && redis $node save; done
+  for node in n1 n2 n3; do redis $node config set appendonly no repl-diskless-sync-delay 5; redis $node config rewrite; redis $node save; done
   write_data
   redis n1 "eval \"for i = 1, 3000 do redis.call('set', 'pad', string.rep('x', 1000)) end\" 0"
   crash n2
@@ -747,7 +759,8 @@ case_recover_with_a_replica_that_has_skipped_an_update() {
   on n4 "echo 'rename-command INCRBY \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
   redis n1 set stock 1
   eventually 30 prints 1 redis n4 get stock
-  redis n1 incrby stock 100 && sleep 1
+  redis n1 incrby stock 100
+  sleep 1
   lose_quorum
   recover_words n3,n4 n1,n2
   belay 4 "${words[@]}" --yes
@@ -761,7 +774,8 @@ case_recover_with_a_hidden_replica_and_an_included_master() {
   for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
   on n3 "echo replicaof $(address n1) 6379 > /etc/redis/own.conf && sed -i '1i include /etc/redis/own.conf' /etc/redis/redis.conf"
   takes_writes
-  redis n2 config set replica-announced no replica-priority 50 && sleep 11
+  redis n2 config set replica-announced no replica-priority 50
+  sleep 11
   hold_back n2
   write_data
   on n1 'systemctl stop redis-sentinel redis-server'
@@ -781,7 +795,8 @@ case_master_that_announces_another_address() {
   belay 4 move-leader --to n2 --yes
   says 'it announces itself as'
   redis n1 "config set replica-announce-ip ''"
-  redis n1 "acl setuser app on nopass '(~a* +set)' '(~b* +get)'" && redis n2 "acl setuser app on nopass '(~a* +get)' '(~b* +set)'"
+  redis n1 "acl setuser app on nopass '(~a* +set)' '(~b* +get)'"
+  redis n2 "acl setuser app on nopass '(~a* +get)' '(~b* +set)'"
   belay 4 move-leader --to n2 --yes
   says 'lacks ACL users'
   prints n1 leader
@@ -793,7 +808,8 @@ case_recover_after_the_last_key_was_deleted() {
   for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
   write_data
   hold_back n2
-  redis n1 del orders && sleep 1
+  redis n1 del orders
+  sleep 1
   on n1 'systemctl stop redis-sentinel redis-server'
   let_go n2
   recover_words n2,n3 n1
@@ -808,12 +824,14 @@ case_stopped_replica_with_the_only_copy() {
   write_data
   local node
   for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 60000; done
-  redis n3 save && on n3 "systemctl stop $service"
+  redis n3 save
+  on n3 "systemctl stop $service"
   belay 0 restart-node n3 --yes
-  redis n3 save && on n3 "systemctl stop $service"
+  redis n3 save
+  on n3 "systemctl stop $service"
   on n1 "systemctl stop $service && rm -rf /var/lib/redis/* && systemctl start $service"
   eventually 30 prints 2 member_count
-  eventually 30 eval "$program restart-node n3 --yes 2>&1 | tr -s ' \n' ' ' | grep 'has more keys (1) than'"
+  eventually 30 eval "$program restart-node n3 --yes 2>&1 | tr -s ' \n' ' ' | grep 'is from a history that'"
   on n3 'redis-check-rdb /var/lib/redis/dump.rdb | grep "1 keys read"'
 }
 
@@ -821,12 +839,17 @@ case_crashed_replica_with_the_only_append_only_file() {
   start 0
   local node
   for node in n1 n2 n3; do sentinel "$node" set orders down-after-milliseconds 60000; done
-  redis n1 config set appendonly no && redis n1 config rewrite && redis n1 set old 1 && sleep 1
-  redis n3 save && redis n1 save
+  redis n1 config set appendonly no
+  redis n1 config rewrite
+  redis n1 set old 1
+  sleep 1
+  redis n3 save
+  redis n1 save
   write_data
   on n3 "systemctl kill -s KILL $service; systemctl stop $service"
   on n1 "systemctl kill -s KILL $service; systemctl restart $service"
-  eventually 30 prints 2 member_count && sleep 3
+  eventually 30 prints 2 member_count
+  sleep 3
   belay 4 restart-node n3 --yes
   says 'may lack what the append-only file here has'
   fault n3 drop-from n1
