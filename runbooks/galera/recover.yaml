@@ -152,7 +152,8 @@ steps:
         | [$steps.last_members.nodes[] | select((.addresses | any(. == $address)) and (.processes | any(IN($witnesses[])))).node] as $together
         | [$steps.check_data.nodes[] | select(.node != $first.node)
           | select(.was_last or .ran_alone or .voted_out or $first.voted_out
-            or if .view == [] then .node | IN($together[]) | not else .view | length < $all and all(. != $first.self) end).node]
+            or if .view == [] then .node | IN($together[]) | not
+              else .view | all(. != $first.self) and (length < $all or (any(IN($witnesses[])) | not)) end).node]
 
   no_fork:
     diagnose: It has all that the others have

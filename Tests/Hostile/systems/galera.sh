@@ -74,7 +74,8 @@ case_recover_with_lost_machines() {
   write_data
   on n2 'systemctl kill -s STOP mariadb'
   on n3 'systemctl kill -s STOP mariadb'
-  crash n2 && crash n3
+  crash n2
+  crash n3
   fault n2 stop-host
   fault n3 stop-host
   eventually 60 prints non-Primary wsrep n1 cluster_status
@@ -316,7 +317,8 @@ case_recover_after_a_forced_start() {
   on n1 'systemctl stop mariadb'
   sql n2 'insert into writes values (-1)'
   for node in n2 n3; do on $node 'systemctl kill -s STOP mariadb'; done
-  crash n2 && crash n3
+  crash n2
+  crash n3
   on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
   for number in {1..100}; do echo "insert into writes values ($number);"; done | on n1 'mariadb lab'
   on n1 'systemctl stop mariadb'
@@ -449,7 +451,10 @@ case_replacement_that_clients_cannot_use() {
 
 # n1 ends with the highest position, and only n2 and n3 have the rows.
 fork_the_cluster() {
-  fault n1 drop-from n2 && fault n1 drop-from n3 && fault n2 drop-from n1 && fault n3 drop-from n1
+  fault n1 drop-from n2
+  fault n1 drop-from n3
+  fault n2 drop-from n1
+  fault n3 drop-from n1
   eventually 60 prints 2 wsrep n2 cluster_size
   eventually 30 prints non-Primary wsrep n1 cluster_status
   write_data n2
@@ -572,7 +577,8 @@ case_run_without_galera_that_systemd_forgot() {
   on n2 "systemctl disable --now mariadb && sleep 7 && systemd-run -u alone mariadbd --user=mysql --wsrep-on=OFF"
   eventually 30 sql n2 'insert into writes values (-1)'
   on n2 'systemctl stop alone && journalctl --rotate && rm -rf /var/log/journal'
-  fault n2 stop-host && fault n2 start-host
+  fault n2 stop-host
+  fault n2 start-host
   eventually 30 on n2 'systemctl enable mariadb'
   belay 4 restart-node n2 --yes
   says 'has changed after Galera stopped'
@@ -587,7 +593,8 @@ case_run_without_galera_after_a_crash() {
   eventually 60 prints 2 wsrep n1 cluster_size
   belay 4 restart-node n3 --yes
   says 'has run without Galera'
-  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  on n1 'systemctl stop mariadb'
   recover_all
   belay 7 "${words[@]}" --yes
   says '--set overwrite=n3.'
@@ -602,7 +609,9 @@ case_crashed_member_of_a_forced_cluster() {
   belay 0 restart-node n2 --yes
   on n3 'systemctl stop mariadb'
   write_data
-  on n2 'systemctl kill -s STOP mariadb' && crash n1 && crash n2
+  on n2 'systemctl kill -s STOP mariadb'
+  crash n1
+  crash n2
   on n3 "sed -i 's/bootstrap: 0/bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
   belay 4 restart-node n2 --yes
   says 'No member has run since'
@@ -650,7 +659,8 @@ case_stopped_after_a_vote() {
   on n3 'systemctl stop mariadb'
   belay 4 restart-node n3 --yes
   says 'voted it out'
-  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  on n1 'systemctl stop mariadb'
   recover_all
   belay 7 "${words[@]}" --yes
   prints '' running
@@ -708,7 +718,8 @@ case_newer_node_that_stopped_cleanly_before_a_forced_start() {
   start 0
   on n1 'systemctl stop mariadb'
   write_data n2
-  on n2 'systemctl stop mariadb' && on n3 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  on n3 'systemctl stop mariadb'
   on n1 "sed -i 's/^safe_to_bootstrap.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
   belay 4 restart-node n2 --yes
   says 'No member has run since'
@@ -758,12 +769,29 @@ case_recover_after_the_newest_node_has_joined_a_fork() {
   start 0
   on n3 'systemctl stop mariadb'
   sql n1 'insert into writes values (-1)'
-  on n2 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  on n2 'systemctl stop mariadb'
+  on n1 'systemctl stop mariadb'
   on n3 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
   on n1 'cd /var/lib/mysql && rm grastate.dat galera.cache && systemctl start mariadb'
   for number in {1..100}; do echo "insert into writes values ($number);"; done | on n3 'mariadb lab'
-  on n3 'systemctl stop mariadb' && on n1 'systemctl stop mariadb'
+  on n3 'systemctl stop mariadb'
+  on n1 'systemctl stop mariadb'
   recover_all
   belay 7 "${words[@]}" --yes
   says 'but n2 may have taken writes without it'
+}
+
+case_recover_after_a_power_cut_and_a_forced_start() {
+  start 0
+  hold_back n3
+  sql n1 'insert into writes values (-1)'
+  for node in n1 n2 n3; do on $node 'systemctl kill -s STOP mariadb'; done
+  for node in n1 n2 n3; do crash $node; done
+  on n3 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  prints 0 sql n3 'select count(*) from writes'
+  for number in {1..100}; do echo "insert into writes values ($number);"; done | on n3 'mariadb lab'
+  crash n3
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says 'but n1,n2 may have taken writes without it'
 }
