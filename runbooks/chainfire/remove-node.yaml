@@ -13,6 +13,11 @@ steps:
     out: { answers: '$before.members | any(.name == $inputs.node.name and .health != "unknown")' }
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
 
+  place:                                    # a dead member must stay removable, also without its files
+    use: chainfire/check-data-dir
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    with: { nodes: "${node}" }
+
   settled:                                  # each removal leaves a timestamp on the leader
     verify: Enough time has passed since the previous removal
     at: "healthy - ${node}"                 # another one may be dead too

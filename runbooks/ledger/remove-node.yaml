@@ -30,6 +30,12 @@ steps:
     run: |
       log 1s >/dev/null || { echo "the log cannot be read: set logs: none in the inventory, and watch the logs yourself" >&2; exit 1; }
 
+  place:                    # a dead member must stay removable, also without its files
+    diagnose: Its data is where the inventory says
+    when: $inputs.node.pod == "" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: check_data_dir
+
   known:                    # read it now: after the removal, the cluster no longer lists it
     diagnose: Read the member's identifier
     out: { id: $node.member.id }

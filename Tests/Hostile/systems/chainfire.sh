@@ -56,7 +56,8 @@ case_rollback_of_a_promotion_with_a_member_down() {
 case_member_that_is_a_spare_without_a_quorum() {
   start 1
   belay 0 add-node n4 --yes
-  on n1 'systemctl stop chainfire' && on n2 'systemctl stop chainfire'
+  on n1 'systemctl stop chainfire'
+  on n2 'systemctl stop chainfire'
   belay 4 unbootstrap n4 --yes
   says 'lists it as a member'
 }
@@ -147,7 +148,8 @@ case_restore_beside_a_voter_that_is_behind() {
 
 case_certificate_is_gone_while_the_member_serves() {
   STANDIN_PROFILE=tls start 0
-  on n1 'cat /srv/standin/ca/ca.crt' > ca.crt && on n1 'cat /srv/standin/ca/ca.key' > ca.key
+  on n1 'cat /srv/standin/ca/ca.crt' > ca.crt
+  on n1 'cat /srv/standin/ca/ca.key' > ca.key
   belay 0 run chainfire/make-certs --set nodes=n2 --set "out=$PWD/new" --set "ca=$PWD/ca.crt" --set "ca_key=$PWD/ca.key" --yes
   on n2 'rm /etc/centra-cloud/certs/chainfire-node-2.crt'
   belay 4 install-certs n2 --set "certs=$PWD/new" --yes
@@ -181,6 +183,9 @@ case_rollback_on_a_unit_that_is_not_enabled() {
   on n1 'systemctl disable chainfire'
   echo '  broken: { verify: It fails, at: n1, run: "false", within: 1s }' >>runbooks/chainfire/tune.yaml
   belay 5 tune disk --yes
+  on n1 'systemctl is-active chainfire && ! grep 134217728 /etc/centra-cloud/chainfire.toml'
+  prints disabled on n1 'systemctl is-enabled chainfire || true'
+  eventually 30 takes_writes
   # It has started after its file was restored.
   [ "$(date +%s -d "$(on n1 'TZ=UTC systemctl show -P ActiveEnterTimestamp chainfire')")" -ge "$(on n1 'stat -c %Z /etc/centra-cloud/chainfire.toml')" ]
 }
@@ -190,7 +195,16 @@ case_first_node_after_its_removal() {
   on n1 "grep -x 'bootstrap = true' /etc/centra-cloud/chainfire.toml"
   belay 0 replace-node n1 --with n4 --yes
   on n1 "grep -x 'bootstrap = false' /etc/centra-cloud/chainfire.toml"
-  inventory_says n1 spare && inventory_says n4 member
+  inventory_says n1 spare
+  inventory_says n4 member
   belay 2,3,4 plan fix-certs n1
   says 'not a member'
+}
+
+case_removal_with_another_data_dir() {
+  start 0
+  sed -i -E '/^ +n3: /s|vars: \{|& data_dir: /var/lib/other, |' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes
+  says 'data_dir in the inventory is'
+  prints 3 member_count
 }

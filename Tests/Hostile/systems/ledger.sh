@@ -140,9 +140,18 @@ case_split_brain_with_a_unit_of_its_own() {
   belay 4 backup n1 --yes
   says 'without a variable'
   on n1 "sed -i 's,.DATA,/var/lib/ledger,; s,--listen 0.0.0.0,--listen $(address n1),' $unit && systemctl daemon-reload"
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   eventually 30 prints 0 member_count
   recover_all
   belay 7 "${words[@]}" --set lost=n2,n3 --yes
   on n1 "ss -Hltn | grep -F $(address n1):50051"
+}
+
+case_removal_with_another_data_dir() {
+  start 0
+  sed -i -E '/^ +n3: /s|vars: \{|& data_dir: /var/lib/other, |' "$BELAY_INVENTORY"
+  belay 4 remove-node n3 --yes --set least=2
+  says 'data_dir in the inventory is'
+  prints 3 member_count
 }
