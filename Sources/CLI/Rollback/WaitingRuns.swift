@@ -14,14 +14,16 @@ extension Plan {
     var paused: [String] = []
     let joining = changes.added
     for run in store.unfinishedRuns {
-      guard let machine = try? store.replay(run).machine, machine.plan.cluster == cluster,
-        machine.plan.system == system
-      else { continue }
+      guard let replay = try? store.replay(run) else { continue }
+      let machine = replay.machine
+      guard machine.plan.cluster == cluster, machine.plan.system == system else { continue }
       let resume = "belay resume \(run)"
       if machine.isBetweenTurns, let next = machine.openTurns.first {
         paused.append("run \(run) has paused before \(next.node); it goes on with: \(resume)")
       }
-      if let node = machine.leavingMember(of: before?.membership), takesOut(anotherThan: node) {
+      if let node = machine.leavingMember(of: before?.membership), takesOut(anotherThan: node),
+        (try? store.runs(after: replay))?.contains(where: { $0.newMembers.contains(node) }) != true
+      {
         refuse("\(node) is still leaving the cluster, so the guards cannot count on it: first \(resume)")
       }
       for pending in machine.isOnlyWaiting || machine.linePause != nil ? machine.pendingWork : []
@@ -64,6 +66,10 @@ extension RunStore {
   }
 }
 
+extension RunLog.Replay {
+  fileprivate var newMembers: Set<NodeName> { machine.changes.joined.subtracting(machine.changes.gone) }
+}
+
 extension [RunLog.Replay] {
   /// In some systems a node keeps its id when it joins again. Then only the later runs show that it is a new member.
   func refuseNodesThatJoinedAgain(since machine: RunMachine, now: Membership?) throws {
@@ -72,8 +78,7 @@ extension [RunLog.Replay] {
       return machine.lastMembership?.member(of: node).map { $0.id == member.id } ?? true
     }
     for later in self {
-      let changes = later.machine.changes
-      guard let node = changes.joined.subtracting(changes.gone).intersection(nodes).min() else { continue }
+      guard let node = later.newMembers.intersection(nodes).min() else { continue }
       throw Stop(
         .changed, "\(node) has joined again since, in run \(later.start.run); nothing was changed",
         help: "this rollback could harm the new member. To take it out: belay remove-node \(node)")
