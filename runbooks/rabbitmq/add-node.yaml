@@ -122,6 +122,7 @@ steps:
       rabbit '
         Wanted = [Found || Found = {_, _, Nodes, _} <- Now(), not lists:member(node(), Nodes),
           _1 == <<"all">> orelse lists:member(binary_to_atom(_1, utf8), Nodes)],
+        Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]),
         Resize(fun(Nodes) -> lists:member(node(), Nodes) end),
         [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
         [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down],

@@ -34,3 +34,20 @@ steps:
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ may drop messages of \(.names[:5] | join(", ")) when a consumer loses its connection. Raise its delivery-limit or expires, or move the consumers to a node that stays"'
+
+  returned:                                 # messages without an acknowledgement go back into their queue, and meet its limits there
+    diagnose: No queue would drop the messages that consumers on ${node} hold
+    when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      ask 'Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
+        #{names => [Name(Q) || rabbit_channel:list_local() /= [], {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down,
+        Setting("dead-letter-exchange", Q) == undefined, Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
+        Always <- [Setting("message-ttl", Q) =< 1800000 orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
+        Always orelse (Drops andalso is_integer(Most)),
+        false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
+        case catch rabbit_amqqueue:info(Q, [messages, messages_unacknowledged]) of
+          [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
+    parse: json
+    expect: .names == []
+    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Move the consumers to a node that stays"'

@@ -12,6 +12,8 @@ steps:
       settings >/dev/null || exit
       name=$(echo "$variables" | sed -nE 's/^(export +)?(RABBITMQ_)?NODENAME=[^[:alnum:]]?([[:alnum:]_.@-]+).*/\3/p' | head -n 1)
       case ${node.rabbit_name} in "$name"*) ;; *) echo "it would start as $name, not as" ${node.rabbit_name}". Correct NODENAME" >&2; exit 1 ;; esac
+      host=$(uname -n) || exit
+      case $name,${node.rabbit_name}. in *@?*,* | *@"$${host%%.*}".*) ;; *) echo "its hostname is $host, so it would start empty, and not as" ${node.rabbit_name}". Set NODENAME" >&2; exit 1 ;; esac
       data=$(place MNESIA_DIR "$(place MNESIA_BASE '')")
       if [ -z "$data" ]; then is_member; elif [ -n "$(find -H "$data" -maxdepth 2 -name schema.DAT -o -name coordination 2>/dev/null)" ]; then echo yes; fi
     expect: . == "yes"

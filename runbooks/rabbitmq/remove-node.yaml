@@ -13,6 +13,13 @@ steps:
     out:
       count: '[$before.groups[] | select((.members | index($inputs.node.name)) and .members - .down - [$inputs.node.name] == []).count] | add // 0'
 
+  room:
+    diagnose: The members that get its copies have room for them
+    when: $before.members | length > 3
+    at: any(members - ${node})
+    run: rabbit 'Fit(Refills(binary_to_atom(_1, utf8)))' ${node.rabbit_name}
+    timeout: 5m
+
   forget:
     act: Take its copies out of the queues, and remove it from the cluster
     at: any(members - ${node})

@@ -66,9 +66,29 @@ before_run: |
       Until(Seconds, fun() -> At = Positions(Q, Kind, Nodes -- [Except | Down]),
         [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind"] || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
       end || {Q, Kind, Nodes, Down} <- Now(), Kind == quorum orelse Kind == stream], ok end,
+    Alarm = fun() -> [] /= [A || A = {{resource_limit, _, _}, _} <- rabbit_alarm:get_alarms()] end,
+    Fill = fun(Q) -> {_, Ref} = spawn_monitor(rabbit_mirror_queue_misc, sync_queue, [amqqueue:get_name(Q)]),
+      (fun Watch() -> receive {_, Ref, process, _, _} -> ok after 200 -> case Alarm() of false -> Watch(); true ->
+        catch rabbit_mirror_queue_misc:cancel_sync_queue(amqqueue:get_name(Q)),
+        throw(["an alarm began, so belay has stopped filling the mirrors of ", Name(Q), ". Lower its ha-sync-batch-size, or make room"]) end end end)() end,
+    Bytes = fun
+      (Q, stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]),
+        lists:sum([rpc:call(N, filelib, file_size, [File])
+          || File <- rpc:call(N, filelib, wildcard, [filename:join([Place, maps:get(name, amqqueue:get_type_state(Q)), "*"])])]);
+      (Q, quorum, N) -> {ok, {_, #{enqueue_message_bytes := Ready, checkout_message_bytes := Taken}}, _} =
+        ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun rabbit_fifo:overview/1, 2000), Ready + Taken end,
+    Fit = fun(Copies) -> [begin
+      Needed = lists:sum([case [B || N <- From, B <- [catch Bytes(Q, Kind, N)], is_integer(B)] of
+        [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end || {Q, Kind, From, Target} <- Copies, Target == To]),
+      Room = (catch rpc:call(To, rabbit_disk_monitor, get_disk_free, []) - rpc:call(To, rabbit_disk_monitor, get_disk_free_limit, [])),
+      is_number(Room) orelse throw([atom_to_list(To), " does not know its free disk space"]),
+      Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"])
+      end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
+    Refills = fun(Leaving) -> [{Q, Kind, Nodes, Free} || {Q, Kind, Nodes = [_, _ | _], []} <- Now(), lists:member(Leaving, Nodes),
+      Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]] end,
     Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
-      [begin [throw("an alarm keeps the mirrors from filling. End it first") || {{resource_limit, _, _}, _} <- rabbit_alarm:get_alarms()],
-        catch rabbit_mirror_queue_misc:sync_queue(amqqueue:get_name(Q)), ["the mirrors of ", Name(Q), " are not in sync"] end
+      [begin [throw("an alarm keeps the mirrors from filling. End it first") || Alarm()],
+        Fill(Q), ["the mirrors of ", Name(Q), " are not in sync"] end
         || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down] end) end,
     Resize = fun(Done) -> Until(90, fun() -> [["the stream coordinator has not changed its members"] || [Id | _] <- [Coordinators(Raft())],
       case ra:members(Id, 5000) of
@@ -109,6 +129,9 @@ before_run: |
     files=$(systemctl show -P EnvironmentFiles ${here.service}) && unit=$(contents $(printf '%s\n' "$files" | sed 's/ (.*//')) || return
     unit=$(printf '%s\n' "$unit" | sed '/^[#;]/d' && systemctl show -P Environment ${here.service} && systemctl show-environment) || return
     variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    unclear=$(printf '%s\n' "$variables" | grep -E '^([.]|source) |^[^#]*\b(RABBITMQ_)?(CONFIG_FILES?|ADVANCED_CONFIG_FILE|MNESIA_(BASE|DIR))=' |
+      grep -vE "^(export +)?[A-Z_]+=[\"']?/[[:alnum:]_./@*-]+[\"']?( +#.*)?\$")
+    [ -z "$unclear" ] || { echo "belay cannot tell which files it would read. Write full paths, without variables or other scripts, instead of: $unclear" >&2; return 1; }
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
     contents "$${main%.conf}.conf" $more $more/*.conf || return
@@ -132,9 +155,9 @@ before_run: |
         [Call(rabbit_quorum_queue, delete_member, Q, [Old]) || {Q, quorum, [_, _ | _], _} <- Kept()] end,
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
-      Ran = lists:keymember(Old, 1, Raft()),
+      Ran = lists:keymember(Old, 1, Raft()), NewCopies = Refills(Old), Fit(NewCopies),
       [case Kind of quorum -> Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]); stream -> Call(rabbit_stream_queue, add_replica, Q, [Free]) end
-        || {Q, Kind, Nodes = [_, _ | _], []} <- Kept(), Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [[N || {N, _} <- Raft()] -- Nodes]],
+        || {Q, Kind, _, Free} <- NewCopies],
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
       [ok = rpc:call(Old, rabbit, stop, []) || Ran],
       try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
@@ -179,7 +202,7 @@ observe:
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
             ports => lists:usort([element(6, L) || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All]),
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
-            local => [true] == lists:usort([lists:member(element(5, L), [{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}])
+            local => [true] == lists:usort([case element(5, L) of {127, _, _, _} -> true; Address -> Address == {0, 0, 0, 0, 0, 0, 0, 1} end
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
             locked => lists:all(fun(Backend) -> lists:any(fun(Module) -> case application:get_application(Module) of
               {ok, App} -> App /= rabbit andalso not lists:keymember(App, 1, application:which_applications()); _ -> true end end,
@@ -248,6 +271,7 @@ guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
+  mirror_batch: { on: [stop, join], use: rabbitmq/check-mirrors }
 
 guards:
   data_dir:

@@ -4,7 +4,8 @@ last_act=leave.aside
 
 # RabbitMQ declares no queue while a member hangs, so the queues exist before any fault.
 start() {
-  lab 3 "$1" && spares=(n4 n5 n6)
+  lab 3 "$1"
+  spares=(n4 n5 n6)
   on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"all\",\"ha-promote-on-shutdown\":\"always\"}'"
   client n1 "[c.queue_declare(name, durable=True, arguments={'x-queue-type': kind}) for name, kind in
     (('orders', 'quorum'), ('probe', 'quorum'), ('events', 'stream'), ('mirrored', 'classic'))]"
@@ -215,7 +216,7 @@ case_recover_with_a_removed_node_in_the_inventory() {
 
 case_partition_while_all_run() {
   start 0
-  for node in n1 n2; do fault n3 drop-from $node && fault $node drop-from n3; done
+  for node in n1 n2; do fault n3 drop-from $node; fault $node drop-from n3; done
   on n3 "$ctl eval '[erlang:disconnect_node(N) || N <- nodes()].'"
   for node in n1 n2; do on $node "$ctl eval 'erlang:disconnect_node(rabbit@n3).'"; done
   belay 4 status
@@ -476,4 +477,63 @@ case_rolling_restart_with_a_login_that_lacks_its_plugin() {
   says 'clients cannot log in'
   for node in n1 n2 n3; do ! client $node pass 2>/dev/null || count=$((count + 1)); done
   [ $count = 2 ]
+}
+
+case_what_a_restart_would_change_or_drop() {
+  start 0
+  on n3 'hostname n3-prod'
+  belay 4 restart-node n3 --yes
+  says 'its hostname is n3-prod'
+  on n3 "hostname n3; echo 'CONFIG_FILE=\${PLACE}/prod.conf' >> /etc/rabbitmq/rabbitmq-env.conf"
+  belay 4 restart-node n3 --yes
+  says 'cannot tell which files'
+  on n3 'sed -i /PLACE/d /etc/rabbitmq/rabbitmq-env.conf'
+  client n3 "for name, limit in (('small', {'x-max-length-bytes': 99}), ('brief', {'x-message-ttl': 90000}), ('short', {'x-max-length': 10})):
+    c.queue_declare(name, durable=True, arguments={'x-queue-type': 'quorum', **limit}); c.basic_consume(name, lambda *_: None); publish(name, 20)
+if os.fork() == 0: import time; os.setsid(); os.close(1); os.close(2); time.sleep(100)"
+  eventually 30 on n3 "$ctl list_queues | grep 'short.20'"
+  belay 4 restart-node n3 --yes
+  says 'may drop the messages'
+  for queue in small brief short; do says "queue $queue"; done
+  on n3 "echo 'listeners.tcp.default = 127.0.1.1:5672' >> /etc/rabbitmq/rabbitmq.conf && systemctl restart $service"
+  belay 4 status
+  says 'only on localhost'
+}
+
+case_mirror_that_is_too_large_to_fill() {
+  start 0
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"all\",\"queue-mode\":\"lazy\"}'"
+  for _ in {1..10}; do client n1 "[c.basic_publish('', 'mirrored', b'x' * 1000000, pika.BasicProperties(delivery_mode=2)) for _ in range(30)]"; done
+  on n1 "$ctl force_gc && $ctl set_vm_memory_high_watermark absolute 330MB"
+  eventually 60 takes_writes
+  belay 4 restart-node n3 --yes
+  says 'Lower ha-sync-batch-size'
+  belay 0,5,6 restart-node n3 --yes --override mirror_batch --because 'a test' --set patience=90s
+  eventually 60 takes_writes
+}
+
+case_copies_that_do_not_fit() {
+  lab 4 0
+  client n1 "c.queue_declare('big', durable=True, arguments={'x-queue-type': 'stream', 'x-initial-cluster-size': 3})
+[c.basic_publish('', 'big', b'x' * 1000000) for _ in range(30)]"
+  local node
+  for node in n2 n3 n4; do
+    on $node "$ctl eval 'rabbit_disk_monitor:set_min_check_interval(900000), rabbit_disk_monitor:set_max_check_interval(900000),
+      rabbit_disk_monitor:set_disk_free_limit(1), rabbit_disk_monitor:set_disk_free_limit(rabbit_disk_monitor:get_disk_free() - 20000000).'"
+  done
+  belay 4 remove-node n1 --yes
+  says 'has no room above its disk_free_limit'
+  for node in n2 n3 n4; do on $node "$ctl set_disk_free_limit 50MB"; done
+  belay 0 remove-node n1 --yes
+  prints 3 member_count
+}
+
+case_node_of_a_paused_removal_joins_again() {
+  lab 3 0
+  echo '  broken: { verify: It fails, at: n1, run: "false", within: 1s }' >>runbooks/rabbitmq/remove-node.yaml
+  belay 7 remove-node n3 --yes
+  inventory_says n3 spare
+  belay 0 add-node n3 --yes
+  inventory_says n3 member
+  belay 0 plan restart-node n2
 }
