@@ -25,3 +25,40 @@ steps:
     diagnose: ${nodes} can use each database
     expect: $steps.compare.problems == []
     otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales and extensions, and let the user postgres log in to each database"'
+
+  order:                                    # an index is valid only with the order of the machine that has built it
+    diagnose: Sort sample texts with each collation that is in use
+    at: ["${nodes}", "healthy - ${nodes}"]
+    max_failures: 100%
+    run: |
+      query=$(cat) && names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') && cd / || exit
+      printf '%s\n' "$names" | while read -r name; do
+        printf '%s\n' "$query" | PGDATABASE=$name runuser -u postgres -- psql -XAtqw -v ON_ERROR_STOP=1 -p ${here.port} || exit
+      done
+    stdin: |
+      select format('select md5(string_agg(word, chr(10) order by word collate %s, word collate "C")) || %L
+        from generate_series(32, %s) code, unnest(array[chr(code), ''1'' || chr(code) || ''1'', ''a'' || chr(code), chr(code) || ''B'']) word',
+        collnamespace::regnamespace || '.' || quote_ident(collname), ' ' || collname || ' in ' || current_database(),
+        case getdatabaseencoding() when 'UTF8' then 591 else 126 end)
+      from pg_collation where collname = 'default' or oid in (select attcollation from pg_attribute) \gexec
+    parse: { lines: '^(?<digest>[0-9a-f]{32}) (?<name>.+)$' }
+    out: { orders: . }
+    timeout: 5m
+
+  sorted:
+    diagnose: ${nodes} and a healthy leader can use each collation
+    expect: '[$inputs.nodes[].name, ($before.members[] | select(.leads and .healthy).name)] - [$steps.order.nodes[]?.node] == []'
+    otherwise: |
+      [$inputs.nodes[].name, $before.leader | values] - [$steps.order.nodes[]?.node]
+      | "\(join(", ")) could not sort with each collation that a column uses. Install the missing locales there"
+    out:
+      orders: |                             # without a healthy leader, all others are the model
+        [$steps.order.nodes[]?] | (if any(.node == $before.leader) then map(select(.node | IN($inputs.nodes[].name, $before.leader))) else . end)
+        | [.[].orders[]] | unique
+
+  same_order:
+    diagnose: They sort alike
+    expect: $steps.sorted.orders | length > 0 and length == (map(.name) | unique | length)
+    otherwise: |
+      $steps.sorted.orders | group_by(.name) | map(.[1].name // empty)
+      | "The nodes sort differently with the collation \(.[:5] | join(", ")). That damages indexes. Install the versions of glibc and ICU that the leader has"

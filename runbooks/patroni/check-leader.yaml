@@ -20,15 +20,48 @@ steps:
     run: check_tls
 
   hook:
-    diagnose: The next leader has its pre_promote script
+    diagnose: The next leader has the scripts for its promotion
     at: ${to}
     run: |
       all=$(configuration) && user=$(systemctl show -P User ${here.service}) || exit
-      set -f -- $(configured postgresql.pre_promote "$all" | tr -d "\"'")
-      [ $# != 0 ] || exit 0
-      script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
-        fail "it cannot run its pre_promote script $1, so Patroni would not promote it"
-      case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its pre_promote script $2 is missing, so Patroni would not promote it" ;; esac
+      for hook in pre_promote callbacks.on_role_change; do
+        set -f -- $(configured postgresql.$hook "$all" | tr -d "\"'")
+        [ $# != 0 ] || continue
+        script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
+          fail "it cannot run its $hook script $1, which a promotion needs"
+        case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
+      done
+
+  standby_names:                            # ALTER SYSTEM wins over Patroni
+    diagnose: Patroni can choose the synchronous replicas of the next leader
+    at: ${to}
+    run: sql -c "select count(*) from pg_file_settings where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'"
+    expect: . == "0"
+    otherwise: '"Writes could wait for a replica that does not exist. Run ALTER SYSTEM RESET synchronous_standby_names there, and reload it"'
+
+  archive:                                  # as a replica, it no longer archives what is left
+    diagnose: The old leader can archive its log
+    at: ${node}
+    run: |
+      sql -c "select last_failed_wal from pg_stat_archiver where current_setting('archive_mode') = 'on'
+        and last_failed_wal || '.ready' in (select pg_ls_dir('pg_wal/archive_status'))"
+    expect: . == ""
+    otherwise: '"It cannot archive \(.), so the switchover would leave a gap in the archive. Repair archive_command first"'
+
+  slots:
+    diagnose: Read the physical slots that Patroni ignores
+    at: ["${node}", "${to}"]
+    run: |
+      config=$(rest --max-time 4 ${here.api}/config) &&
+        slots=$(sql -c "select coalesce(json_agg(slot_name), '[]') from pg_replication_slots where slot_type = 'physical' and not temporary") &&
+        printf '[%s, %s]' "$config" "$slots"
+    parse: json
+    out: { names: '[.[0].ignore_slots[]?.name] as $ignored | .[1] | map(select(IN($ignored[])))' }
+
+  same_slots:
+    diagnose: The next leader has them too
+    expect: $steps.slots.nodes | map(select(.node == $inputs.node.name))[0].names as $old | all($old - .names == [])
+    otherwise: '"Patroni does not move the slots in ignore_slots. Create them on the next leader: \([$steps.slots.nodes[].names[]] | unique | join(", "))"'
 
   loaded:                                   # the guard `same_access` can only compare the files
     diagnose: The old and the next leader have loaded their files

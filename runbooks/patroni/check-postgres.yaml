@@ -15,10 +15,13 @@ steps:
         echo "select coalesce((select setting from pg_file_settings where name = '$1' and (:'own' = '' or sourcefile like '%/postgresql.auto.conf')
           order by seqno desc limit 1), nullif(:'own', ''), current_setting('$1'))$2" | sql -v ON_ERROR_STOP=1 -v own="$(configured "postgresql.parameters.$1" "$all")"
       }
+      readable() { [ -z "$1" ] || runuser -u postgres -- test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
+      for file in $(configured 'restapi.(cert|key|ca)file' "$all" | grep ^/); do readable "$file"; done
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 -v libraries="$libraries" || exit
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
+      for name in ssl_ca_file ssl_crl_file ssl_dh_params_file; do file=$(next $name) && readable "$file" || exit; done
       case $(stat -Lc %U,%a -- "$key") in postgres,?00 | root,?[04]0) ;; *) fail "PostgreSQL would not start again. It needs $key, with the owner postgres and mode 0600" ;; esac
       public=$(runuser -u postgres -- openssl x509 -noout -pubkey -in "$cert") &&
         { [ -n "$locked" ] || [ "$public" = "$(runuser -u postgres -- openssl pkey -pubout -passin pass: -in "$key")" ]; } ||

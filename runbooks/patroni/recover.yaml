@@ -128,7 +128,9 @@ steps:
   healthy:
     verify: It is the leader, and the remaining replicas follow it
     expect: $cluster.leader == $steps.first.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
-    otherwise: '"The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
+    otherwise: |
+      "The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"
+      + if $cluster.members | any(.strict == true) then ". With synchronous_mode_strict, writes need a replica: start one, or switch that off with patronictl edit-config" else "" end
     within: 5m
     every: 1s
     steady: 3

@@ -119,7 +119,8 @@ before_run: |
     fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
   }
   unusable() {                # prints each database that this member cannot open, and each library that it lacks
-    query="select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> '') used, pg_config place
+    query="select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
+        union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
       where place.name = 'PKGLIBDIR' and not exists (
         select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
         where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)"

@@ -370,7 +370,8 @@ case_commits_that_do_not_wait() {
   says batch
   sql "$old" 'drop role batch'
   set_variable "$old" 'may_differ: synchronous_commit'
-  sql "$old" 'alter system set synchronous_commit = local' && sql "$old" 'select pg_reload_conf()'
+  sql "$old" 'alter system set synchronous_commit = local'
+  sql "$old" 'select pg_reload_conf()'
   on "$old" "runuser -u postgres -- sh -c 'for _ in \$(seq 200); do psql -XAtc \"select setting from pg_settings where name = (\$0)\"; sleep 0.1; done' \
     \"'synchronous_commit'\" > /tmp/seen 2>&1 &"
   belay 0 move-leader --to "$new" --yes
@@ -397,7 +398,8 @@ case_next_leader_with_another_pg_hba() {
   start 0
   local old new file
   old=$(leader) new=$(follower) file=$(sql "$new" 'show hba_file')
-  on "$new" "sed -i '/^host.* replication /d' $file" && sql "$new" 'select pg_reload_conf()'
+  on "$new" "sed -i '/^host.* replication /d' $file"
+  sql "$new" 'select pg_reload_conf()'
   belay 4 move-leader --to "$new" --yes
   says 'no pg_hba.conf entry for replication'
   on "$old" "echo host shop app 192.0.2.0/24 scram-sha-256 >> $file"
@@ -416,7 +418,9 @@ case_next_leader_differs_in_any_setting() {
   start 0
   local new
   new=$(follower)
-  sql "$new" "alter system set statement_timeout = '1h'" && sql "$new" "alter system set work_mem = '9MB'" && sql "$new" 'select pg_reload_conf()'
+  sql "$new" "alter system set statement_timeout = '1h'"
+  sql "$new" "alter system set work_mem = '9MB'"
+  sql "$new" 'select pg_reload_conf()'
   belay 4 move-leader --to "$new" --yes
   says 'other settings: statement_timeout.'
   set_variable "$(leader)" 'may_differ: statement_timeout'
@@ -472,8 +476,10 @@ case_next_leader_with_other_logins_and_custom_settings() {
   start 0
   local old new
   old=$(leader) new=$(follower)
-  on "$old" "echo \"app.tenant = 'a'\" >> $(sql "$old" 'show data_directory')/postgresql.base.conf" && sql "$old" 'select pg_reload_conf()'
-  sql "$new" 'alter system set synchronous_commit = off' && sql "$new" 'select pg_reload_conf()'
+  on "$old" "echo \"app.tenant = 'a'\" >> $(sql "$old" 'show data_directory')/postgresql.base.conf"
+  sql "$old" 'select pg_reload_conf()'
+  sql "$new" 'alter system set synchronous_commit = off'
+  sql "$new" 'select pg_reload_conf()'
   on "$old" "echo apps root app >> $(sql "$old" 'show ident_file')"
   belay 4 move-leader --to "$new" --yes
   says pg_ident.conf
@@ -529,7 +535,8 @@ case_switchover_restarts_the_old_leader() {
   start 0
   local old next
   old=$(leader) next=$(follower)
-  sql "$old" "alter system set shared_preload_libraries = 'pg_stat_statement'" && sql "$old" 'select pg_reload_conf()'
+  sql "$old" "alter system set shared_preload_libraries = 'pg_stat_statement'"
+  sql "$old" 'select pg_reload_conf()'
   belay 4 move-leader --to "$next" --yes
   says 'no library pg_stat_statement'
   sql "$old" "alter system set shared_preload_libraries = 'pg_stat_statements'"
@@ -548,7 +555,8 @@ case_setting_of_the_role_hides_that_of_the_server() {
   next=$(follower)
   sql "$(leader)" 'alter role postgres set statement_timeout = 0'
   belay 0 plan move-leader --to "$next"
-  sql "$next" "alter system set statement_timeout = '500ms'" && sql "$next" 'select pg_reload_conf()'
+  sql "$next" "alter system set statement_timeout = '500ms'"
+  sql "$next" 'select pg_reload_conf()'
   belay 4 move-leader --to "$next" --yes
   says statement_timeout
 }
@@ -587,7 +595,8 @@ case_next_leader_does_not_apply_the_writes() {
   local old next
   old=$(leader) next=$(follower)
   sql "$old" 'create table held ()'
-  sql "$next" 'alter system set max_standby_streaming_delay = -1' && sql "$next" 'select pg_reload_conf()'
+  sql "$next" 'alter system set max_standby_streaming_delay = -1'
+  sql "$next" 'select pg_reload_conf()'
   eventually 20 sql "$next" 'table held'
   on "$next" "systemd-run --uid postgres psql -c 'select pg_sleep(200), count(*) from held'"
   eventually 20 prints 1 sql "$next" "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
@@ -609,7 +618,7 @@ case_settings_that_wait_for_a_start() {
   belay 4 restart-node "$next" --yes
   says 'libdir/missing'
   local node
-  for node in "$old" "$next"; do sql "$node" 'alter system set shared_preload_libraries = pg_stat_statements' && sql "$node" 'select pg_reload_conf()'; done
+  for node in "$old" "$next"; do sql "$node" 'alter system set shared_preload_libraries = pg_stat_statements'; sql "$node" 'select pg_reload_conf()'; done
   on "$old" "patronictl -c $config restart --force orders $old"
   eventually 60 "$program" status
   belay 4 move-leader --to "$next" --yes
@@ -656,7 +665,8 @@ case_next_leader_without_a_locale_or_library() {
   on "$next" 'rm /usr/lib/postgresql/*/lib/pg_trgm.so'
   eventually 20 "$program" status
   belay 4 move-leader --to "$next" --yes
-  says 'cannot open the database shop' && says libdir/pg_trgm
+  says 'cannot open the database shop'
+  says libdir/pg_trgm
   tag "$next" replicatefrom "\"$other\""
   eventually 30 "$program" status
   belay 4 remove-node "$other" --yes
@@ -747,8 +757,13 @@ case_key_and_library_that_a_start_would_not_load() {
   says 'offers no TLS'
   belay 4 restart-node "$next" --yes
   says 'mode 0600'
-  on "$next" "chmod 600 $key" && sql "$next" 'select pg_reload_conf()'
+  on "$next" "chmod 600 $key"
+  sql "$next" 'select pg_reload_conf()'
   belay 0 plan move-leader --to "$next"
+  sql "$next" "alter system set ssl_ca_file = '/etc/shadow'"
+  belay 4 restart-node "$next" --yes
+  says 'cannot read /etc/shadow'
+  sql "$next" 'alter system reset ssl_ca_file'
   on "$next" "echo '  parameters: { shared_preload_libraries: pgaudit }' >> $config"
   belay 4 restart-node "$next" --yes
   says 'there is no library pgaudit'
@@ -768,7 +783,8 @@ case_recover_with_a_replica_that_was_promoted_by_hand() {
   start 0
   local old stale good
   old=$(leader) stale=$(follower) good=$(followers | tail -n 1)
-  configure '{"postgresql": {"use_pg_rewind": false}}' && sleep 5
+  configure '{"postgresql": {"use_pg_rewind": false}}'
+  sleep 5
   sql "$stale" 'select pg_promote()'
   eventually 60 prints t sql "$stale" 'select pg_is_in_recovery()'
   sql "$old" 'create table late as select 1'
@@ -798,10 +814,12 @@ case_recover_with_log_that_a_restarted_replica_has_not_applied() {
   old=$(leader) slow=$(follower)
   on "$slow" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config && systemctl reload $service"
   eventually 30 prints 1h sql "$slow" 'show recovery_min_apply_delay'
-  sql "$old" 'create table early ()' && sql "$old" 'create table late ()'
+  sql "$old" 'create table early ()'
+  sql "$old" 'create table late ()'
   lose_the_leader "$old"
   on "$slow" "systemctl restart $service"
-  eventually 60 sql "$slow" 'select 1' && sleep 5
+  eventually 60 sql "$slow" 'select 1'
+  sleep 5
   belay 4 "${words[@]}" --yes
   says 'log that it has not applied'
 }
@@ -810,12 +828,15 @@ case_settings_from_the_store_the_unit_and_a_role() {
   start 0
   local next other node
   next=$(follower) other=$(followers | tail -n 1)
-  configure '{"postgresql": {"pre_promote": "/usr/local/bin/fence"}}' && sleep 6
+  configure '{"postgresql": {"pre_promote": "/usr/local/bin/fence"}}'
+  sleep 6
   belay 4 move-leader --to "$next" --yes
   says 'cannot run its pre_promote'
   sql "$(leader)" 'alter role postgres set default_transaction_read_only = off'
-  sql "$next" 'alter system set default_transaction_read_only = on' && sql "$next" 'select pg_reload_conf()'
-  configure '{"postgresql": {"pre_promote": null}}' && sleep 6
+  sql "$next" 'alter system set default_transaction_read_only = on'
+  sql "$next" 'select pg_reload_conf()'
+  configure '{"postgresql": {"pre_promote": null}}'
+  sleep 6
   belay 4 move-leader --to "$next" --yes
   says 'has default_transaction_read_only'
   on "$next" "echo '  parameters: { ssl: on, ssl_key_file: /etc/ssl/new.key }' >> $config"
@@ -836,7 +857,8 @@ case_restart_of_an_old_leader_whose_timeline_is_forgotten() {
   on "$old" "systemctl stop $service"
   eventually 60 prints 2 member_count
   eventually 90 eval "on $old 'patronictl -c $config switchover --force; sleep 8; patronictl -c $config history -f tsv' | grep -P '^[2-9]\t'"
-  eventually 60 prints 2 member_count && sleep 5
+  eventually 60 prints 2 member_count
+  sleep 5
   belay 4 restart-node "$old" --yes
   says 'does not know where timeline 1 ended'
 }
@@ -848,8 +870,49 @@ case_restart_of_a_replica_that_is_ahead_of_the_new_leader() {
   on "$old" "iptables -I OUTPUT -p tcp --sport 5432 -d $(address "$behind") -j DROP"
   sql "$old" 'create table late as select 1'
   eventually 10 prints 1 sql "$ahead" 'table late'
-  on "$ahead" "systemctl stop $service" && on "$old" "systemctl kill -s KILL $service; systemctl stop $service"
-  eventually 90 takes_writes && sleep 10
+  on "$ahead" "systemctl stop $service"
+  on "$old" "systemctl kill -s KILL $service; systemctl stop $service"
+  eventually 90 takes_writes
+  sleep 10
   belay 4 restart-node "$ahead" --yes
   says 'it has log that the leader lacks'
+}
+
+case_next_leader_without_a_collation_or_with_another_order() {
+  start 0
+  local node next
+  next=$(follower)
+  for node in n1 n2 n3; do [ $node = "$next" ] || on $node 'cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/de_DE.utf8'; done
+  sql "$(leader)" "create collation german (locale = 'de_DE.utf8'); create table names (name text collate german primary key)"
+  eventually 20 sql "$next" 'table names'
+  belay 4 move-leader --to "$next" --yes
+  says 'could not sort with each collation'
+  on "$next" 'localedef --no-archive -i de_DE -f UTF-8 de_DE.utf8'
+  belay 4 move-leader --to "$next" --yes
+  says 'sort differently with the collation german in postgres'
+}
+
+case_switchover_that_would_leave_something_behind() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  configure '{"ignore_slots": [{"name": "barman"}], "synchronous_mode": true, "synchronous_node_count": 2}'
+  eventually 30 prints 2 sql "$old" "select count(*) from pg_stat_replication where sync_state = 'sync'"
+  sql "$old" "select pg_create_physical_replication_slot('barman')"
+  belay 4 move-leader --to "$next" --yes
+  says 'on the next leader: barman'
+  sql "$old" "alter system set archive_mode = on"
+  sql "$old" "alter system set archive_command = 'false'"
+  on "$old" "curl -fsS -d '{}' http://$(address "$old"):8008/restart"
+  eventually 30 takes_writes
+  sql "$old" 'select pg_switch_wal()'
+  eventually 30 "$program" status
+  belay 4 move-leader --to "$next" --yes
+  says 'gap in the archive'
+  sql "$next" "alter system set synchronous_standby_names = gone"
+  belay 4 move-leader --to "$next" --yes
+  says 'RESET synchronous_standby_names'
+  on "$next" "echo '  callbacks: { on_role_change: /usr/local/bin/vip }' >> $config"
+  belay 4 move-leader --to "$next" --yes
+  says 'on_role_change script /usr/local/bin/vip'
 }
