@@ -28,8 +28,11 @@ steps:
       for name in max-request-bytes max-txn-ops; do
         printf '%s\n' "$all" | tr _ - | sed -nE "s/^[^#]*$name[=: ]+[^0-9]?([0-9]+).*/$name=\\1/Ip" | tail -n 1
       done
+      echo features = $(printf '%s\n' "$all" | sed 's/#.*//' | tr 'A-Z_' 'a-z-' |
+        grep -oE "(enable-v2|(peer-)?client-cert-auth)([=:] *[\"']?[t1]| |\$)" | grep -oE '^[a-z2-]+')
     parse: keys
     out:
+      features: .features // ""
       bytes: '.["max-request-bytes"] // 1572864 | tonumber'
       operations: '.["max-txn-ops"] // 128 | tonumber'
       keeps: 'if .retention | IN(null, "", "0") then "all" else "\(.retention) (\(.mode // "periodic"))" end'
@@ -37,9 +40,11 @@ steps:
   history:
     diagnose: As the leader, it would delete no history that they keep
     expect: |
-      [$steps.compaction.nodes[]?] | map(select(.node == $inputs.node.name))[0] as $own
-      | any(.node != $own.node and ($own.keeps == "all" or .keeps == $own.keeps) and .bytes <= $own.bytes and .operations <= $own.operations)
+      [$steps.compaction.nodes[]? | . + {features: (.features | split(" "))}] | map(select(.node == $inputs.node.name))[0] as $own
+      | any(.node != $own.node and .keeps == $own.keeps and .features - $own.features == [] and .bytes <= $own.bytes and .operations <= $own.operations)
     otherwise: |
-      [$steps.compaction.nodes[]?] | if length < 2 then "No healthy member tells its settings" elif map([.bytes, .operations]) | unique | length > 1
+      [$steps.compaction.nodes[]? | . + {features: (.features | split(" "))}] | if length < 2 then "No healthy member tells its settings" elif map([.bytes, .operations]) | unique | length > 1
       then "It could refuse large requests: \(map("\(.node) takes \(.bytes) bytes and \(.operations) operations") | join(", ")). Make ETCD_MAX_REQUEST_BYTES and ETCD_MAX_TXN_OPS equal"
-      else "As the leader, it would compact the history on all members: \(map("\(.node) keeps \(.keeps)") | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal" end
+      elif map(.keeps) | unique | length == 1
+      then "The members have switched on \([.[].features[]] - map(select(.node == $inputs.node.name))[0].features | unique | join(", ")). Do so on \($inputs.node.name) too"
+      else "The leader decides whether to compact the history on all members: \(map("\(.node) keeps \(.keeps)") | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal" end

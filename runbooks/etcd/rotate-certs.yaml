@@ -21,13 +21,19 @@ steps:
     run: all=$(settings) && printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- ${path}.crt
     out: { for_peers: 'test("(?i)peer") or (test("(?i)(etcd_|--)cert.file") | not)' }   # in a YAML file, the line does not tell
 
+  before:                                   # the HTTP API of etcd logs in to its own server with this certificate
+    diagnose: Read what the old certificates serve for
+    at: members
+    run: openssl x509 -noout -purpose -in ${path}.crt
+    out: { for_clients: 'contains("SSL client : Yes")' }
+
   purposes:                                 # a follower only answers its leader, so a restart does not show this
     diagnose: Each certificate serves for both ends of a connection between members
     at: controller
     each: { peer: members }
     run: openssl x509 -noout -purpose -in ${certs}/${peer.name}.crt
-    expect: 'contains("SSL server : Yes") and (contains("SSL client : Yes") or ($steps.used.nodes | all(.for_peers | not)))'
-    otherwise: '"\($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader"'
+    expect: 'contains("SSL server : Yes") and (contains("SSL client : Yes") or ([$steps.used.nodes[].for_peers, $steps.before.nodes[].for_clients] | any | not))'
+    otherwise: '"\($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader, or serve clients over HTTP"'
 
   names:
     for: { peer: members }

@@ -4,6 +4,15 @@ inputs:
   directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: "where it is saved; needs room for two copies of the data, and 384 MB more" }
 
 steps:
+  old_api:
+    diagnose: The v2 API is off or has no keys
+    at: healthy
+    run: |
+      all=$(settings) || exit
+      printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" || exit 0
+      keys=$(metrics ${here.client_url}'/v2/keys?') || exit    # after the ?, etcd ignores the path that the function adds
+      case $keys in *'"nodes"'*) fail "belay does not support keys of the v2 API: a snapshot would not have them. Use ETCDCTL_API=2 etcdctl backup" ;; esac
+
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
     act: Save a snapshot in ${directory}, and start a separate etcd from it
     at: any(members)

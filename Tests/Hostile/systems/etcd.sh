@@ -103,7 +103,9 @@ case_values_in_the_inventory() {
 case_authentication() {
   start 0
   write_data
-  etcd n1 user add root:secret && etcd n1 user grant-role root root && etcd n1 auth enable
+  etcd n1 user add root:secret
+  etcd n1 user grant-role root root
+  etcd n1 auth enable
   login='--user root:secret'
   belay 0,10 diagnose lab
   never_says critical
@@ -214,7 +216,7 @@ case_recover_while_unreachable_spares_are_members() {
   start 2
   for node in n4 n5; do belay 0 add-node $node --yes; done
   for node in n2 n3; do belay 0 remove-node $node --yes; done
-  for node in n4 n5; do fault n1 drop-from $node && on $node 'systemctl stop ssh'; done
+  for node in n4 n5; do fault n1 drop-from $node; on $node 'systemctl stop ssh'; done
   eventually 30 eval '! etcd n1 put probe 1'
   belay 4 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
   says 'n4, n5'
@@ -296,6 +298,9 @@ case_certificate_only_for_servers() {
   for node in n1 n2 n3; do
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext extendedKeyUsage=serverAuth -keyout certs/$node.key -out certs/$node.crt
   done
+  belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
+  says 'serverAuth and clientAuth'
+  for node in n1 n2 n3; do on $node 'sed -i /PEER_CERT_FILE/s/server.crt/client.crt/ /etc/default/etcd'; done
   belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
   says 'serverAuth and clientAuth'
 }
@@ -413,7 +418,8 @@ case_next_start_with_another_directory_or_quota() {
 case_recover_would_start_from_another_directory() {
   start 0
   on n1 'echo ETCD_DATA_DIR=/var/lib/etcd/new >> /etc/default/etcd'
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   eventually 30 eval '! takes_writes'
   recover_all
   belay 4 "${words[@]}" --yes
@@ -494,7 +500,8 @@ case_rollback_of_recover_when_the_cluster_is_back() {
   eventually 120 on n1 "ls -d $data/member.part-*"
   kill -9 $!
   eventually 30 on n1 "ls -d $data/member.before-*"
-  on n2 "mv $data/away $data/member && systemctl start --no-block etcd" && on n1 'systemctl start etcd'
+  on n2 "mv $data/away $data/member && systemctl start --no-block etcd"
+  on n1 'systemctl start etcd'
   eventually 30 takes_writes
   write_data
   belay 0,6 rollback last --yes
@@ -543,7 +550,8 @@ case_recover_with_a_learner_in_the_snapshot() {
   on n1 'echo ETCD_SNAPSHOT_COUNT=5 >> /etc/default/etcd && systemctl restart etcd'
   eventually 30 any member add n4 --learner "--peer-urls=https://$(address n4):2380"
   write_data
-  sleep 1 && takes_writes
+  sleep 1
+  takes_writes
   for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /root'; done
   sleep 5
   belay 0 recover n1 n2,n3,n4 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3,n4 have'
@@ -553,7 +561,8 @@ case_recover_with_a_learner_in_the_snapshot() {
 
 case_restart_repairs_one_of_two_stopped_members() {
   lab 5 0
-  on n4 'systemctl stop etcd' && on n5 'systemctl stop etcd'
+  on n4 'systemctl stop etcd'
+  on n5 'systemctl stop etcd'
   eventually 30 takes_writes
   belay 0 restart-node n4 --yes --set patience=20s
   belay 6 restart-node n5 --yes --rehearse-failure restart:after
@@ -610,4 +619,37 @@ case_unit_that_reads_other_files() {
   belay 4 restart-node n3 --yes
   says 'with a quota of 1000.'
   prints 3 member_count
+}
+
+case_spare_without_the_settings_of_the_members() {
+  start 1
+  on n4 'sed -i /PEER_CLIENT_CERT_AUTH/d /etc/default/etcd'
+  for node in n1 n2 n3; do on $node 'echo ETCD_ENABLE_V2=true >> /etc/default/etcd && systemctl restart etcd'; done
+  eventually 30 "$program" status
+  belay 4 add-node n4 --yes
+  says 'switched on enable-v2, peer-client-cert-auth'
+  belay 0 plan etcd/snapshot
+  on n1 "cd /etc/etcd/pki && curl -fsS --cacert ca.crt --cert client.crt --key client.key -X PUT -d value=1 https://$(address n1):2379/v2/keys/old"
+  belay 4 run etcd/snapshot --yes
+  says 'keys of the v2 API'
+  for node in n1 n2 n3; do on $node 'sed -i "/PEER_CLIENT_CERT_AUTH/d; s/ENABLE_V2=.*/AUTO_COMPACTION_RETENTION=1/" /etc/default/etcd'; done
+  belay 4 add-node n4 --yes
+  says 'n4 keeps all'
+}
+
+case_restart_that_would_fail_or_stop_more() {
+  start 0
+  on n3 'systemd-run -u database -p Requires=etcd.service sleep 600'
+  for verb in restart-node remove-node; do
+    belay 4 $verb n3 --yes
+    says 'would stop database.service'
+  done
+  on n2 'chown root: /etc/etcd/pki/server.key && chmod 600 /etc/etcd/pki/server.key'
+  belay 4 restart-node n2 --yes
+  says 'cannot read /etc/etcd/pki/server.key'
+  on n2 'chown etcd /etc/etcd/pki/server.key'
+  belay 0 restart-node n1 --yes
+  on n1 'cp -a /var/lib/etcd/default /var/lib/etcd/other && echo ETCD_DATA_DIR=/var/lib/etcd/other >> /etc/default/etcd'
+  belay 4 restart-node n1 --yes
+  says 'would start from /var/lib/etcd/other'
 }
