@@ -95,7 +95,8 @@ case_stores_do_not_reach_each_other() {
 
 case_certificates_and_what_pd_says() {
   STANDIN_PROFILE=actual-tls start 0
-  mkdir own && echo mine > own/ca.crt
+  mkdir own
+  echo mine > own/ca.crt
   belay 4 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/own" --yes
   prints mine cat own/ca.crt
   belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
@@ -120,7 +121,7 @@ case_certificates_and_what_pd_says() {
 case_store_fails_while_the_authority_changes() {
   STANDIN_PROFILE=documented-tls start 0
   belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
-  { on n1 'cat /etc/centra-cloud/certs/ca.crt' && cat new/ca.crt; } > new/ca-bundle.crt
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
   killed_after 'ok  *certificates.stores.n3.stop' rotate-certs --set "certs=$PWD/new" --set authority=new --yes
   on n3 'systemctl stop flaredb; echo junk >> /etc/centra-cloud/flaredb.toml'
   local process
@@ -148,7 +149,7 @@ case_rollback_of_permissions_behind_a_link() {
 case_store_crashes_during_a_change_of_authority() {
   STANDIN_PROFILE=documented-tls start 0
   belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
-  { on n1 'cat /etc/centra-cloud/certs/ca.crt' && cat new/ca.crt; } > new/ca-bundle.crt
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
   killed_after 'ok  *certificates.stores.n1.start.start' rotate-certs --set "certs=$PWD/new" --set authority=new --yes
   on n3 "systemctl stop $service"
   belay 0 rollback last --yes

@@ -185,7 +185,7 @@ case_two_ensembles() {
   start 0
   for node in n1 n3; do fault $node stop-host; done
   belay 7 recover n2 n1,n3 --yes --confirm 'start anew from n2 and lose what only n1,n3 have'
-  for node in n1 n3; do fault n2 drop-from $node && fault $node start-host; done
+  for node in n1 n3; do fault n2 drop-from $node; fault $node start-host; done
   eventually 90 has_two_leaders
   belay 4 diagnose lab
   says 'two clusters'
@@ -309,7 +309,8 @@ case_lost_node_returns_with_other_changes() {
   on n1 "systemctl stop $service"
   restart_with n3 true
   eventually 30 client "z.create('/old')"
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   recover_all
   on n1 "mkdir /srv/logs && cp $config /tmp/kept && echo dataLogDir=/srv/logs >> $config && echo '/srv/disk /srv/logs none bind,nofail 0 0' >> /etc/fstab"
   belay 4 "${words[@]}" --yes
@@ -396,7 +397,8 @@ case_all_files_lose_the_ttl_setting() {
   belay 4 add-node n4 --yes
   says 'would drop the TTL nodes'
   on n1 '/usr/share/zookeeper/bin/zkCli.sh create -t 86400000 /lease x'
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   recover_all
   belay 4 "${words[@]}" --yes
   says 'it would drop the TTL nodes'
@@ -423,7 +425,9 @@ case_recover_behind_a_large_node() {
   client "z.create('/large', b'x' * 3000000)"
   on n1 "systemctl stop $service"
   eventually 30 write_data
-  fault n3 stop-host && fault n4 stop-host && on n2 "systemctl stop $service"
+  fault n3 stop-host
+  fault n4 stop-host
+  on n2 "systemctl stop $service"
   recover_words n1 n2,n3,n4
   belay 4 "${words[@]}" --yes
   says 'n2 has newer data'
@@ -490,19 +494,22 @@ case_recover_from_an_observer_without_a_log() {
 case_certificates_of_the_members_expire() {
   start 0
   local node end=$(($(date +%s) + 90))
-  printf '[ca]\ndefault_ca=ca\ndatabase=list\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\ncommonName=supplied\n' > ca.conf && touch list
+  printf '[ca]\ndefault_ca=ca\ndatabase=list\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\n[names]\ncommonName=supplied\n' > ca.conf
+  touch list
   openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem
   openssl req -newkey rsa:2048 -nodes -subj /CN=server -keyout server.pem -out request
   openssl ca -batch -notext -config ca.conf -cert ca.pem -keyfile ca.key -in request -enddate "$(date -ud @$end +%y%m%d%H%M%SZ)" >> server.pem
   for node in n1 n2 n3; do
-    on $node 'cat > /etc/server.pem' < server.pem && on $node 'cat > /etc/ca.pem' < ca.pem
+    on $node 'cat > /etc/server.pem' < server.pem
+    on $node 'cat > /etc/ca.pem' < ca.pem
     on $node "printf '%s\n' sslQuorum=true ssl.quorum.hostnameVerification=false ssl.quorum.keyStore.location=/etc/server.pem ssl.quorum.trustStore.location=/etc/ca.pem >> $config
       sed -i 's|-cp |-cp $(printf '/usr/share/java/netty-%s.jar:' handler buffer common codec transport)|' \$(systemctl show -P FragmentPath $service)
       systemctl daemon-reload && systemctl restart $service"
   done
   eventually 60 prints 3 member_count
   belay 0 plan restart-node "$(leader)"
-  eventually 100 eval "! openssl x509 -checkend 0 -in server.pem >/dev/null" && sleep 1
+  eventually 100 eval "! openssl x509 -checkend 0 -in server.pem >/dev/null"
+  sleep 1
   belay 4 restart-node "$(leader)" --yes
   says 'its certificate has expired'
   takes_writes
