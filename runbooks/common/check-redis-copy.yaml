@@ -61,4 +61,5 @@ steps:
       last=$(printf '%s\n' "$times" $((ended - 3)) | sort -n | tail -n 1)
       [ $(($(date +%s) - $(field uptime_in_seconds "$its"))) -lt "$last" ] || fail "$master has restarted, and may lack what the append-only file here has. $remedy"
       [ -n "$related" ] || fail "nothing shows that $master has what the append-only file here has. $remedy"
+      [ -n "$(field 'db[0-9]*' "$its")" ] || fail "it has an append-only file, and $master has no keys. $remedy"
     timeout: 10m

@@ -24,8 +24,7 @@ steps:
     when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
-      ask 'Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
-        Consumers = fun(Q) -> try [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] catch _:_ -> [node()] end end,
+      ask 'Consumers = fun(Q) -> try [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] catch _:_ -> [node()] end end,
         #{names => [Name(Q) || rabbit_channel:list_local() /= [], Q <- rabbit_amqqueue:list(), amqqueue:get_exclusive_owner(Q) == none,
         amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined, Expires <- [Setting("expires", Q) =< 60000],
         Expires orelse (amqqueue:get_type(Q) == rabbit_quorum_queue
@@ -40,8 +39,7 @@ steps:
     when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
-      ask 'Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
-        #{names => [Name(Q) || rabbit_channel:list_local() /= [], {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down,
+      ask '#{names => [Name(Q) || rabbit_channel:list_local() /= [], {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down,
         Setting("dead-letter-exchange", Q) == undefined, Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
         Always <- [Setting("message-ttl", Q) =< 1800000 orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),

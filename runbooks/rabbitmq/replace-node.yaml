@@ -23,7 +23,8 @@ steps:
         Short = fun() -> [Found || Found = {_, stream, Nodes, _} <- Now(), length(Nodes) rem 2 == 0, not lists:member(node(), Nodes)] end,
         case Short() of
           [] -> io:put_chars(["not needed: there is no such stream", 10]);
-          Streams -> [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, _, _, _} <- Streams],
+          Streams -> Fit([{Q, stream, Nodes -- Down, node()} || {Q, _, Nodes, Down} <- Streams]),
+            [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, _, _, _} <- Streams],
             Until(60, fun() -> [[Name(Q), " has no copy here yet"] || {Q, _, _, _} <- Short()] end)
         end'
     timeout: ${patience}
