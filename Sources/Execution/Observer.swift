@@ -141,7 +141,19 @@ package struct Observer: Sendable {
       let down = value["down"]?.stringValue
       if let down, value["self"] == nil { return NodeReport(node: node, answer: .noView(down), down: down) }
       var reading = ViewReading(value, system.voting)
-      if var view = reading.memberView(of: node, identifying: self.node(of:)) {
+      var twins: [String] = []
+      let found = reading.memberView(of: node) { member in
+        let fitting = nodes(fitting: member)
+        let members = fitting.filter { $0.state == .member }.map(\.name.rawValue)
+        if members.count > 1 { twins = members }
+        return fitting.first?.name
+      }
+      guard twins.isEmpty else {
+        let names = twins.joined(separator: " and ")
+        return NodeReport(
+          node: node, answer: .noView("the inventory describes \(names) as the same member. Correct it"))
+      }
+      if var view = found {
         let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
         if !problems.isEmpty { view.problems = problems }
         if view.isHealthy {
@@ -213,11 +225,11 @@ package struct Observer: Sendable {
     return commands
   }
 
-  private func node(of member: Value) -> NodeName? {
-    cluster.nodes.first { node in
+  private func nodes(fitting member: Value) -> [Node] {
+    cluster.nodes.filter { node in
       let bindings: [String: Value] = ["member": member, "node": .object(nodes[node.name] ?? [:])]
       return (try? identify.isTrue(.null, bindings)) == true
-    }?.name
+    }
   }
 }
 

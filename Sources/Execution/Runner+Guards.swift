@@ -37,7 +37,8 @@ extension Runner {
       isUndo || step.isFinal == true
       ? nil : plan.undeclaredStart(by: task, of: step, on: context.scope.node(at: task.place), observer.units)
     for effect in [declared, start].compactMap(\.self) {
-      let calls = plan.calls(of: observer.system.guardRunbooks, before: effect, now: context.scope.now)
+      let calls = plan.calls(
+        of: observer.system.guardRunbooks, before: effect, now: context.scope.now, isUndo: isUndo)
       if let reason = refusal(of: effect, among: await verdicts(of: calls), key, isUndo) { return reason }
     }
     return nil

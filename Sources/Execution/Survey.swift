@@ -43,7 +43,8 @@ package struct Survey: Sendable {
       return "belay has not loaded \(name)"
     }
     let planner = Planner(
-      runbook: runbook, cluster: observer.cluster, system: observer.system, inputs: call.inputs,
+      runbook: runbook, cluster: observer.cluster, system: observer.system,
+      inputs: call.inputs(units: observer.units),
       origin: Plan.Origin(runbook: name, inventories: []), sources: [:])
     do {
       return try await plan(with: planner, PlanningFacts(observation: call.observation)).refusals.first?

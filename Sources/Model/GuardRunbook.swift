@@ -7,6 +7,8 @@ package struct GuardRunbook: Sendable {
     /// The members that may lead next.
     case to
     case effect
+    /// `observe.service` of the node; empty if the system has none.
+    case unit
   }
 
   package var name: String

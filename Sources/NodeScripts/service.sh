@@ -13,6 +13,7 @@ case $1 in
 act)
   now=$(systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$u")
   case $now in *LoadState=not-found*) echo "systemd has no unit $u" >&2; exit 1 ;; esac
+  case $now in *UnitFileState=generated*) now="$now UnitFileState=$(systemctl is-enabled -- "$u" 2>/dev/null || true)" ;; esac   # an init script
   mkdir -p -- "$d"
   rm -f -- "$f.undone"
   [ -e "$f" ] || { printf '%s\n' "$now" > "$f.new"; sync "$f.new"; mv -- "$f.new" "$f"; sync "$d"; }

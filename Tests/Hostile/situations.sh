@@ -131,3 +131,34 @@ case_failure_in_the_last_step() {
   is_whole "$count"
   [ "$code" = 5 ] || { belay 0 resume last && is_whole "$count"; }
 }
+
+case_service_that_stops_with_it() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "printf '[Unit]\nRequires=$service.service\n' > /etc/systemd/system/shop.target && systemctl daemon-reload"
+  on "$node" 'systemd-run -u pooler -p BindsTo=shop.target sleep 600'
+  belay 4 "$restart" "$node" --yes
+  says 'would stop pooler.service'
+  on "$node" 'systemctl is-active pooler'
+}
+
+# upgrade_that_does_not_start PACKAGE: for the systems that come as packages.
+upgrade_that_does_not_start() {
+  start 0
+  local count node old place=/etc/systemd/system/$service.service.d
+  count=$(member_count)
+  write_data
+  for node in $(members); do
+    old=$(on "$node" "standin offer $1")
+    on "$node" "mkdir -p $place && cat > $place/broken.conf && systemctl daemon-reload" <<END
+[Service]
+ExecStartPre=+/bin/sh -c '! dpkg-query -W $1 | grep -F +lab'
+END
+  done
+  belay 5,7 rolling-upgrade --set "version=$old+lab" --set patience=90s --yes
+  says .upgrade.install
+  never_says 'NOT UNDONE'
+  for node in $(members); do on "$node" "! dpkg-query -W $1 | grep -F +lab"; done
+  is_whole "$count"
+}

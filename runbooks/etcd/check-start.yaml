@@ -2,7 +2,6 @@ runbook: etcd/check-start
 summary: Check that a member would join its cluster again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
-  effect: { type: string, help: what happens to it }
 
 steps:
   check:
@@ -30,12 +29,6 @@ steps:
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
     out: { quota: .quota | tonumber }
-
-  dependents:
-    diagnose: No other service stops with it
-    when: $inputs.effect != "start"
-    at: ${node}
-    run: check_dependents
 
   sizes:
     diagnose: Read how much data the other members have

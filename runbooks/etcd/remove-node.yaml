@@ -13,7 +13,6 @@ steps:
     at: ${node}
     run: |
       [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
-      check_dependents
 
   heir:
     diagnose: Choose a healthy voter as the next leader

@@ -89,12 +89,6 @@ before_run: |
     line=$(settings "$@" | grep -E '^\s*ETCD_(NAME|DATA_DIR|WAL_DIR)=.*#')
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
-  check_dependents() {
-    units=$(systemctl show -p RequiredBy -p BoundBy -p ConsistsOf etcd) || exit
-    for other in $(printf '%s\n' "$units" | grep -oE '[^= ]+[.]service'); do
-      ! systemctl is-active --quiet "$other" || fail "systemd would stop $other together with etcd. Stop it yourself first, or use Wants= in its unit"
-    done
-  }
   check_env_file() {          # what belay writes there must have an effect
     all=$(settings) || exit
     case $all in *=${here.env_file}" "*) ;; *) fail "the unit etcd does not read" ${here.env_file}": correct env_file in the inventory" ;; esac
@@ -183,6 +177,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
+  unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
 
 guards:

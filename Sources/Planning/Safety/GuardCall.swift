@@ -8,11 +8,11 @@ package struct GuardCall: Sendable {
   /// `$before` of the runbook.
   package var observation: Observation?
 
-  package var inputs: [String: InputValue] {
+  package func inputs(units: [NodeName: String]) -> [String: InputValue] {
     let others = observation?.membership?.healthyVoters.compactMap(\.node).filter { $0 != effect.node }
     let all: [GuardRunbook.Input: InputValue] = [
       .node: .node(effect.node), .to: .nodes(effect.other.map { [$0] } ?? others ?? []),
-      .effect: .value(.string(effect.kind.rawValue)),
+      .effect: .value(.string(effect.kind.rawValue)), .unit: .value(.string(units[effect.node] ?? "")),
     ]
     return Dictionary(uniqueKeysWithValues: all.map { ($0.key.rawValue, $0.value) })
       .filter { declared.runbook?.inputs.map(\.name).contains($0.key) == true }
@@ -21,15 +21,19 @@ package struct GuardCall: Sendable {
 
 extension Plan {
   /// The calls that are due right before an act or an undo with this effect.
-  package func calls(of guards: [GuardRunbook], before effect: PlannedEffect, now: Observation?)
+  package func calls(
+    of guards: [GuardRunbook], before effect: PlannedEffect, now: Observation?, isUndo: Bool = false
+  )
     -> [GuardCall]
   {
-    guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
+    let member = now?.membership?.member(of: effect.node)
+    // The undos after this one repair what has kept the member from starting. Its next start is judged then.
+    let endsAFailedStart = isUndo && effect.kind == .stop && member?.health != .healthy
+    return guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
       // A start must be possible without a quorum, so it is judged by the cluster before the run.
-      if declared.effects.contains(.start), leadsToAStart(effect) {
+      if declared.effects.contains(.start), leadsToAStart(effect), !endsAFailedStart {
         return GuardCall(declared: declared, effect: effect, observation: before)
       }
-      let member = now?.membership?.member(of: effect.node)
       let changesAMember =
         effect.kind == .transferLeadership ? member?.leads == true : member != nil || effect.kind.addsAMember
       guard effect.kind != .start, declared.effects.cover(effect.kind), changesAMember else { return nil }

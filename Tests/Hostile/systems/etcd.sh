@@ -653,3 +653,5 @@ case_restart_that_would_fail_or_stop_more() {
   belay 4 restart-node n1 --yes
   says 'would start from /var/lib/etcd/other'
 }
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start etcd-server; }
