@@ -42,9 +42,7 @@ steps:
   archive:                                  # as a replica, it no longer archives what is left
     diagnose: The old leader can archive its log
     at: ${node}
-    run: |
-      sql -c "select last_failed_wal from pg_stat_archiver where current_setting('archive_mode') = 'on'
-        and last_failed_wal || '.ready' in (select pg_ls_dir('pg_wal/archive_status'))"
+    run: unarchived
     expect: . == ""
     otherwise: '"It cannot archive \(.), so the switchover would leave a gap in the archive. Repair archive_command first"'
 
@@ -56,7 +54,10 @@ steps:
         slots=$(sql -c "select coalesce(json_agg(slot_name), '[]') from pg_replication_slots where slot_type = 'physical' and not temporary") &&
         printf '[%s, %s]' "$config" "$slots"
     parse: json
-    out: { names: '[.[0].ignore_slots[]?.name] as $ignored | .[1] | map(select(IN($ignored[])))' }
+    out:
+      names: |                              # an entry without a name matches by its other keys
+        [.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name] as $ignored
+        | .[1] - [$before.members[].id | ascii_downcase | gsub("[-.]"; "_")] | map(select(IN($ignored[]) or ($ignored | any(. == null))))
 
   same_slots:
     diagnose: The next leader has them too

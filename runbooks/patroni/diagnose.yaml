@@ -47,6 +47,14 @@ steps:
     out: { list: . }
     timeout: 10s
 
+  archive:
+    diagnose: Check whether archive_command fails
+    needs: []
+    at: members
+    run: unarchived
+    out: { file: . }
+    timeout: 10s
+
   store:
     diagnose: Patroni reaches its store
     needs: []
@@ -150,6 +158,11 @@ findings:
     when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.status == "lost")]'
     means: the slot ${it.name} has lost WAL that its consumer needs, so the consumer needs a new copy of the data
     evidence: $it.status
+  archive_fails:
+    severity: critical
+    when: '[$steps.archive.nodes[] | select(.ok and .file != "")]'
+    means: ${it.node} cannot archive its log, so the backups lack the newest writes
+    evidence: '"archive_command fails for \($it.file)"'
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'

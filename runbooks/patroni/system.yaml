@@ -118,6 +118,10 @@ before_run: |
     done
     fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
   }
+  unarchived() {              # prints the log file at which archive_command fails
+    sql -c "select last_failed_wal from pg_stat_archiver where current_setting('archive_mode') = 'on'
+      and last_failed_wal || '.ready' in (select pg_ls_dir('pg_wal/archive_status'))"
+  }
   unusable() {                # prints each database that this member cannot open, and each library that it lacks
     query="select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
         union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
@@ -304,6 +308,7 @@ unsupported:
 
 guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
   caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }

@@ -41,7 +41,7 @@ steps:
     run: |
       ask '#{names => [Name(Q) || rabbit_channel:list_local() /= [], {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down,
         Setting("dead-letter-exchange", Q) == undefined, Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
-        Always <- [Setting("message-ttl", Q) =< 1800000 orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
+        Always <- [is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),
         false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
         case catch rabbit_amqqueue:info(Q, [messages, messages_unacknowledged]) of

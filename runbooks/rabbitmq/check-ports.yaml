@@ -14,3 +14,14 @@ steps:
       [$before.members[].ports[]?] - [$cluster.members[] | select(.name == $inputs.node.name).ports[]?] | unique | map(tostring)
       | "\($inputs.node.name) does not listen on port \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
     within: 10s
+
+  addresses:
+    verify: Clients find it at the usual addresses
+    expect: |
+      def sockets: [.members[] | select(.name == $inputs.node.name).sockets[]?];
+      ($cluster | sockets) as $now | $before | sockets | all(. as $old | (.port | tostring | IN("\($inputs.node.may_close)" | splits("[, ]")))
+        or ($now | any(.port == $old.port and (.address | IN($old.address, "::", "0.0.0.0")))))
+    otherwise: |
+      [$cluster.members[] | select(.name == $inputs.node.name).sockets[]? | "\(.address) port \(.port)"]
+      | "\($inputs.node.name) now listens only on \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
+    within: 10s

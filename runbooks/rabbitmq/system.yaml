@@ -202,6 +202,8 @@ observe:
             drained => true == (catch rabbit_maintenance:is_being_drained_local_read(node())),
             suspended => [] /= [I || M <- [ranch:info()], is_map(M), I = #{status := suspended} <- maps:values(M)],
             ports => lists:usort([element(6, L) || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All]),
+            sockets => [#{address => list_to_binary(inet:ntoa(element(5, L))), port => element(6, L)}
+              || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, is_tuple(element(5, L))],
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             local => [true] == lists:usort([case element(5, L) of {127, _, _, _} -> true; Address -> Address == {0, 0, 0, 0, 0, 0, 0, 1} end
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
@@ -237,7 +239,7 @@ observe:
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               unsaved: (.unsaved // []), ports, kinds: ([.groups[].kind] | unique),
+               unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -246,7 +248,7 @@ observe:
       } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
-  compare: '{version, drained, ports}'
+  compare: '{version, drained, ports, sockets: (.sockets // [] | sort)}'
 
 unsupported:
   queue_type:
@@ -270,6 +272,7 @@ unsupported:
 
 guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   mirror_batch: { on: [stop, join], use: rabbitmq/check-mirrors }

@@ -481,6 +481,7 @@ case_next_leader_with_other_logins_and_custom_settings() {
   sql "$new" 'alter system set synchronous_commit = off'
   sql "$new" 'select pg_reload_conf()'
   on "$old" "echo apps root app >> $(sql "$old" 'show ident_file')"
+  sql "$old" 'select pg_reload_conf()'
   belay 4 move-leader --to "$new" --yes
   says pg_ident.conf
   says custom_settings
@@ -901,6 +902,9 @@ case_switchover_that_would_leave_something_behind() {
   sql "$old" "select pg_create_physical_replication_slot('barman')"
   belay 4 move-leader --to "$next" --yes
   says 'on the next leader: barman'
+  configure '{"ignore_slots": [{"type": "physical"}]}'
+  belay 4 move-leader --to "$next" --yes
+  says 'on the next leader: barman'
   sql "$old" "alter system set archive_mode = on"
   sql "$old" "alter system set archive_command = 'false'"
   on "$old" "curl -fsS -d '{}' http://$(address "$old"):8008/restart"
@@ -909,6 +913,8 @@ case_switchover_that_would_leave_something_behind() {
   eventually 30 "$program" status
   belay 4 move-leader --to "$next" --yes
   says 'gap in the archive'
+  belay 4 diagnose lab
+  says 'cannot archive its log'
   sql "$next" "alter system set synchronous_standby_names = gone"
   belay 4 move-leader --to "$next" --yes
   says 'RESET synchronous_standby_names'
@@ -916,3 +922,5 @@ case_switchover_that_would_leave_something_behind() {
   belay 4 move-leader --to "$next" --yes
   says 'on_role_change script /usr/local/bin/vip'
 }
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start patroni; }

@@ -488,7 +488,7 @@ case_what_a_restart_would_change_or_drop() {
   belay 4 restart-node n3 --yes
   says 'cannot tell which files'
   on n3 'sed -i /PLACE/d /etc/rabbitmq/rabbitmq-env.conf'
-  client n3 "for name, limit in (('small', {'x-max-length-bytes': 99}), ('brief', {'x-message-ttl': 90000}), ('short', {'x-max-length': 10})):
+  client n3 "for name, limit in (('small', {'x-max-length-bytes': 99}), ('brief', {'x-message-ttl': 9000000}), ('short', {'x-max-length': 10})):
     c.queue_declare(name, durable=True, arguments={'x-queue-type': 'quorum', **limit}); c.basic_consume(name, lambda *_: None); publish(name, 20)
 if os.fork() == 0: import time; os.setsid(); os.close(1); os.close(2); time.sleep(100)"
   eventually 30 on n3 "$ctl list_queues | grep 'short.20'"
@@ -537,3 +537,15 @@ case_node_of_a_paused_removal_joins_again() {
   inventory_says n3 member
   belay 0 plan restart-node n2
 }
+
+case_rolling_restart_that_moves_the_listeners() {
+  start 0
+  local node count=0
+  for node in n1 n2 n3; do on $node "ip address add 192.0.2.1/32 dev lo && echo 'listeners.tcp.default = 192.0.2.1:5672' >> /etc/rabbitmq/rabbitmq.conf"; done
+  belay 6,7 rolling-restart --yes
+  says 'listens only on 192.0.2.1 port 5672'
+  for node in n1 n2 n3; do ! client $node pass 2>/dev/null || count=$((count + 1)); done
+  [ $count = 2 ]
+}
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start rabbitmq-server; }
