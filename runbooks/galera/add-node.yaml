@@ -13,28 +13,7 @@ steps:
     out:
       todo: '"If a tool writes the configuration of MariaDB, add \($inputs.node.address) to wsrep_cluster_address there too"'
 
-  own_id:                                   # MariaDB enables a copied event on each server with the server_id of its creator
-    diagnose: No scheduled event would run on ${node} too
-    at: ${node}
-    run: setting 'server[_-]id'
-    expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // 0) == 0 or .server_id != $id)'
-    otherwise: '"Scheduled events could run twice: \($inputs.node.name) has the server_id of a member that runs them. Give it its own"'
-
-  donor:                                    # only a backup tool copies while the donor goes on
-    diagnose: Copying the data does not block the only member that takes writes
-    at: ${node}
-    run: |
-      method=$(setting 'wsrep[_-]sst[_-]method') && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
-      [ "$method" != skip ] || fail "with wsrep_sst_method=skip, it would not copy the data"
-      printf 'method=%s\ndonors=%s\n' "$method" "$donors"
-    parse: keys
-    expect: |
-      [$before.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
-      | (.method | contains("backup")) or ($writers | length) != 1 or ($all | length) == 1
-      or .donors != "" and (.donors | split(",") | all(IN("", $writers[0].id, $writers[0].node_name) | not))
-    otherwise: |
-      "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="
-      + ([$before.members[] | select(.healthy and .closed != null) | .node_name] | join(","))
+  donor: { use: galera/check-copy, with: { node: "${node}", empty: true } }
 
   reach:
     diagnose: It reaches every healthy member
@@ -53,6 +32,11 @@ steps:
       [ -n "$(peers)" ] || fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
       check_joins
       check_data_dir
+      places=$(other_data_dirs) || exit
+      for place in $places; do
+        case $place in /*) ;; *) continue ;; esac
+        [ "$place" -ef ${node.data_dir} ] || [ ! -e "$place/ibdata1" -a ! -e "$place/ib_logfile0" ] || fail "InnoDB has old files in $place. Move them away, and keep them"
+      done
       filters
     expect: split("\n") - [$before.members[].filters[]?] == []
     otherwise: '"A filter would keep its writes from the other members: \(split("\n") | join(", "))"'

@@ -5,6 +5,13 @@ inputs:
   effect: { type: string, help: what happens to it }
 
 steps:
+  settings:
+    diagnose: MariaDB accepts its settings
+    at: ${node}
+    run: |
+      said=$(try_settings) ||
+        fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
+
   history:                                  # Galera would add the missing changes, and keep those that only this node has
     diagnose: It has taken no writes outside of the cluster
     at: ${node}
@@ -20,8 +27,8 @@ steps:
       check_data_dir && state=$([ ! -e ${node.data_dir}/grastate.dat ] || cat -- ${node.data_dir}/grastate.dat) || exit
       case $state in *'safe_to_bootstrap: 1'*) fail "it was the last member of a cluster, and may have rows that the others lack. $remedy" ;; esac
       if [ -z "$state" ]; then
-        table=$([ ! -d ${node.data_dir} ] || { cd ${node.data_dir} && find . -name '*.ibd' ! -path './mysql/*' -print -quit; }) || exit
-        [ -n "$table" ] || exit 0
+        data=$(has_data) || exit
+        [ "$data" = yes ] || exit 0
         fail "it has tables and no grastate.dat, so it may have rows of its own. $remedy"
       fi
       alone=$(voted_out && run_without_galera) || exit
@@ -58,6 +65,11 @@ steps:
     run: |
       own=$(own_rows) || exit
       [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
+
+  copy:
+    use: galera/check-copy
+    when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
+    with: { node: "${node}" }
 
   role:                                     # for the undo of a removal. The guard `saved_role` judges a restart
     diagnose: It would be read-only again

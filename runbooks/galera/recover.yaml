@@ -32,7 +32,7 @@ steps:
     when: $inputs.lost // [] | length > 0
     at: ${lost}
     max_failures: 100%
-    run: check_data_dir && if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
+    run: has_data
     out: { data: . }
 
   really_lost:
@@ -62,7 +62,11 @@ steps:
     diagnose: Read which cluster their data is from
     at: ${nodes}
     run: |
-      check_data_dir && cat -- ${here.data_dir}/grastate.dat || exit
+      data=$(has_data) || exit
+      [ "$data" = yes ] || fail "it has no data. Name it as lost"
+      [ -e ${here.data_dir}/grastate.dat ] ||
+        fail "it has tables and no grastate.dat, so belay cannot compare its data. Put that file back. To give the data up, move it away, and name the node as lost"
+      cat -- ${here.data_dir}/grastate.dat || exit
       alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && last_view
     parse: keys
     out:
@@ -141,6 +145,17 @@ steps:
     parse: { lines: '^(?<process>\S+) (?<address>.*)$' }
     out: { addresses: '[.[].address]', processes: '[.[].process]' }
     timeout: 10m
+
+  unnamed:                                  # an arbitrator has no address
+    diagnose: Find the members that have served as long as the newest node
+    out:
+      addresses: |
+        [$steps.last_members.nodes[] | select(.node == $steps.first.name).addresses[]] - ["", $inputs.nodes[].address, $inputs.lost[]?.address]
+
+  all_named:
+    diagnose: You named each of them
+    expect: $steps.unnamed.addresses == []
+    otherwise: '"\($steps.unnamed.addresses | join(", ")) was a member when \($steps.first.name) stopped, and may have newer data. Recover again, and name that node too"'
 
   forks:
     diagnose: Find the nodes that have served without the newest one
@@ -221,6 +236,16 @@ steps:
     within: 2m
     every: 1s
 
+  donors:                                   # without a comma at the end of that list, Galera takes no other donor
+    verify: Each node that needs a full copy accepts a donor that runs
+    at: ${nodes}
+    run: setting 'wsrep[_-]sst[_-]donor'
+    expect: |
+      . == "" or $cluster.id == $steps.position.nodes[0].cluster or ($here.name | IN($cluster.members[].name))
+      or (split(",") | any(IN("", ($cluster.members[] | .id, .node_name))))
+    otherwise: '"\($steps.first.name) serves, but \($here.name) copies only from \(.). Add a comma at the end of its wsrep_sst_donor, and resume"'
+    within: 5s
+
   others:
     act: Start the others one at a time; they copy the missing data
     at: ${nodes}
@@ -254,3 +279,9 @@ steps:
     otherwise: |
       "The cluster serves, but scheduled events may run twice: \([$cluster.members[] | "\(.events // "unknown") on \(.name)"] | join(", ")). "
       + "On all members but one, run: SET wsrep_on = OFF; ALTER EVENT … DISABLE ON SLAVE. Give each member its own server_id"
+
+  writer:
+    verify: A member takes writes
+    expect: $cluster.members | any(.healthy and .arbitrator != true and .closed == null)
+    otherwise: '"The cluster serves, but each member is read-only. Switch read_only off on one, also in its configuration, and resume"'
+    within: 5s

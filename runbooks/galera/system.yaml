@@ -27,10 +27,19 @@ before_run: |
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
   other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir'; }; }
-  is_member() {               # remove-node leaves the data, and disables the unit
-    state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
+  has_data() {                # prints yes or no. Operators delete grastate.dat to make a node start
     check_data_dir
-    if [ -e ${here.data_dir}/grastate.dat ]; then echo yes; else echo no; fi
+    found=$([ ! -d ${here.data_dir} ] || { cd ${here.data_dir} &&
+      find -L . -maxdepth 2 \( -path ./grastate.dat -o -name '*.frm' ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' \) -print -quit; }) || exit
+    if [ -n "$found" ]; then echo yes; else echo no; fi
+  }
+  is_member() {               # remove-node leaves the data. Such a node is disabled, and has left a cluster that went on
+    state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in
+      not-found | *'No such file'*) echo no; return ;;
+      disabled | masked*) check_data_dir; grep -qsE '^(seqno: *-1|safe_to_bootstrap: *1)' ${here.data_dir}/grastate.dat || { echo no; return; } ;;
+      *) fail "$state" ;;
+    esac
+    has_data
   }
   connects() {                # HOST PORT. A probe that fails for another reason than the network is no answer
     why=$(LC_ALL=C timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2" 2>&1) && return
@@ -43,10 +52,14 @@ before_run: |
     [ -e "$view" ] || [ ! -e ${here.data_dir}/grastate.dat ] || view=$(kept_view)
     [ ! -e "$view" ] || awk '/^(view_id|my_uuid):/; /^member:/ { all = all " " $2 } END { print "view:" all }' "$view"
   }
+  plugins() {                 # the options that load those from INSTALL PLUGIN. Without them, the server rejects their settings
+    { sql -NBe 'set session wsrep_on = off; select dl from mysql.plugin' 2>/dev/null || grep -saoE '[a-z0-9_]+[.]so' ${here.data_dir}/mysql/plugin.MAD; } |
+      sort -u | sed 's/^/--plugin-load-add=/'
+  }
   last_members() (            # COLUMN, for a server that is stopped. A clean stop deletes gvwstate.dat, but the data has the same list
     place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
     echo "select $1 from mysql.wsrep_cluster_members into outfile '$place/list';" |
-      runuser -u mysql -- mariadbd --bootstrap --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
+      runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
     runuser -u mysql -- cut -d : -f 1 "$place/list" || echo unknown
   )
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
@@ -94,12 +107,15 @@ before_run: |
       sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; saved[name] = substr($0, length(name) + 2); next }
       NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
   }
+  try_settings() (            # an option has many spellings, so the server itself reads them. It opens no data for that
+    user=$(systemctl show -P User ${here.service}) && cd / || exit
+    runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables $(plugins) --help --verbose 2>&1
+  )
   check_joins() {
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
     [ "$readable" = "$(my_print_defaults --mysqld)" ] ||
       fail "it could start as a second cluster: the user $user reads other settings than root. Let it read each file in" ${here.config_dir}
-    # An option has many spellings, so the server itself reads them. It opens no data for that.
-    values=$(cd / && runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables --help --verbose 2>&1)
+    values=$(try_settings)    # the guard `next_start` judges the exit status
     value() { printf '%s\n' "$values" | sed -n "s/^wsrep-$1  *//p"; }
     [ -n "$(value on)" ] || fail "MariaDB does not accept its settings: $(printf '%s\n' "$values" | tail -n 2)"
     value cluster-address | grep -E '^gcomm://[[:alnum:][]' | grep -qvE '^gcomm://(0[.]0[.]0[.]0|.::0?.)([,:?]|$)' ||
@@ -119,7 +135,7 @@ before_run: |
     printf '%s\n' "$options" | grep -E '^--(loose[_-])?(binlog|replicate)[_-](wild[_-])?(do|ignore)[_-](db|table)=.' | sed 's/^--//'
   }
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
-    filters && cd ${here.data_dir} || return
+    filters && cd ${here.data_dir} && find . -maxdepth 1 -type l -xtype d || return
     find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
@@ -160,9 +176,14 @@ observe:
           from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
         sql -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
+        # A change of the schema stops all commits, and a few waiting clients cause no flow control.
+        sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
+          and (state like '%certification%' or user = 'system user' and info rlike '^ *(alter|create|optimize) ')" || exit
+        feeds=$(sql -NBe 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
+        echo "FEEDS=$${feeds:+yes}"
         list=$(filters) || exit
         echo FILTERS=$list
-        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l -name '*.M[AY][DI]' \)) || exit
+        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
@@ -195,6 +216,7 @@ observe:
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members"
+            elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE. See SHOW PROCESSLIST"
             # belay itself comes through the socket, and root has a connection of its own.
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
             elif [.BIND_ADDRESS // "", $node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] == [true, false]
@@ -212,7 +234,7 @@ observe:
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
           peers: (.PEERS | split(" ") | unique),
-          replicates: (.SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
+          replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
             | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" as $mode
               | [$status.WSREP_MODE, $status.NEXT_MODE] | all(. // "" | ascii_upcase | contains($mode)) | not)]
@@ -232,12 +254,13 @@ unsupported:
     means: A member has pc.ignore_sb or pc.ignore_quorum, so two parts of the cluster can take writes. Switch these options off
   data_directory:
     found: .outside
-    means: A table has its own DATA DIRECTORY, and a full copy may leave it out. Move it into the data directory of MariaDB
+    means: A table has its own DATA DIRECTORY, or a database is a link. A full copy may leave it out. Move it into the data directory of MariaDB
     on: [join, stop, remove, wipe]
 
 guard_runbooks:               # `recover` writes the addresses, and compares the histories of all nodes
   starts_alone: { on: start, use: galera/check-joins, overridable: false, except: galera/recover }
   next_start: { on: start, use: galera/check-start, except: galera/recover }
+  unit: { on: [stop, remove], use: common/check-unit }
   clients: { on: start, use: galera/check-clients }
 
 guards:                       # `stop` includes `restart`

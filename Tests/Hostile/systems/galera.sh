@@ -795,3 +795,80 @@ case_recover_after_a_power_cut_and_a_forced_start() {
   belay 7 "${words[@]}" --yes
   says 'but n1,n2 may have taken writes without it'
 }
+
+case_recover_that_would_leave_out_the_newest_data() {
+  start 0
+  for node in n1 n2; do on $node 'systemctl stop mariadb'; done
+  write_data n3
+  on n3 'systemctl disable --now mariadb'
+  inventory_says n3 spare
+  recover n1,n2
+  belay 4 "${words[@]}" --yes
+  says 'n3 has the data of a member'
+  on n3 'mv /var/lib/mysql/grastate.dat /tmp'
+  belay 6,7 "${words[@]}" --yes
+  says "$(address n3) was a member when n2 stopped"
+  inventory_says n3 member
+  recover n1,n2 n3
+  belay 4 "${words[@]}" --yes
+  says 'The data of n3 is still there'
+  on n3 'mv /tmp/grastate.dat /var/lib/mysql'
+  recover_all
+  belay 0 "${words[@]}" --yes
+  is_whole 3
+}
+
+case_recover_of_readers_that_name_a_lost_donor() {
+  start 0
+  write_data
+  for node in n1 n2; do on $node "systemctl stop mariadb && printf '[mysqld]\nread_only\nwsrep_sst_donor=n3\n' >> $config"; done
+  on n3 'systemctl stop mariadb && rm -r /var/lib/mysql/*'
+  recover n1,n2 n3
+  belay 7 "${words[@]}" --yes
+  says 'n1 copies only from n3'
+  on n1 "echo wsrep_sst_donor=n3, >> $config"
+  belay 7 resume last
+  says 'each member is read-only'
+  as_root n1 'set global read_only = 0'
+  belay 0 resume last
+  is_whole 2
+}
+
+case_restart_with_a_misspelled_option() {
+  start 0
+  as_root n3 "install soname 'server_audit'"
+  on n3 "printf '[mysqld]\nserver_audit_events=connect\ninnodb_bufer_pool_size=64M\n' >> $config"
+  belay 4 restart-node n3 --yes
+  says innodb_bufer_pool_size
+  on n3 "sed -i /bufer/d $config"
+  belay 0 restart-node n3 --yes
+  on n3 'systemctl stop mariadb'
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  belay 0 restart-node n3 --yes
+  on n3 'systemctl stop mariadb'
+  as_root n1 'create table lab.large (id int primary key, text longtext)'
+  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  belay 4 restart-node n3 --yes
+  says 'events could run twice'
+}
+
+case_long_alter_a_stopped_feed_and_data_elsewhere() {
+  start 1
+  on n4 "mkdir /srv/inno && touch /srv/inno/ibdata1 && printf '[mysqld]\ninnodb_data_home_dir=/srv/inno\n' >> $config"
+  belay 4 add-node n4 --yes
+  says 'old files in /srv/inno'
+  as_root n3 "change master to master_host = '$(address n4)'"
+  belay 4 remove-node n3 --yes
+  says 'server outside the cluster'
+  on n2 'ln -s /srv /var/lib/mysql/archive'
+  belay 4 restart-node n2 --yes
+  says 'a database is a link'
+  as_root n1 'create table lab.big (n int primary key); insert into lab.big select seq from lab.seq_1_to_900'
+  belay 0 status
+  on n1 "systemd-run mariadb -e 'alter table lab.big add h char(128) as (sha2(repeat(n, 5000000), 512)) stored'"
+  eventually 20 eval '! takes_writes'
+  belay 4 status
+  says 'as during ALTER TABLE'
+}
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start mariadb-server; }

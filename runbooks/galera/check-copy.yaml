@@ -1,0 +1,41 @@
+runbook: galera/check-copy
+summary: Check that a full copy to a node would not block the writes, or run a scheduled event twice.
+inputs:
+  node: { type: node, help: the node that starts }
+  empty: { type: bool, default: false, help: whether it starts without data }
+
+steps:
+  position:                                 # after a crash it is -1
+    diagnose: Check whether ${node} may need a full copy
+    when: $inputs.empty | not
+    at: ${node}
+    run: "[ ! -e ${node.data_dir}/grastate.dat ] || sed -n 's/^seqno: *//p' ${node.data_dir}/grastate.dat"
+    out:
+      is_cached: |
+        (if . == "" then -1 else tonumber end) as $own | [$before.members[] | select(.healthy and .arbitrator != true)]
+        | $own >= 0 and (any(.cached_from <= $own + 1) or all(.position <= $own))
+
+  own_id:                                   # MariaDB enables a copied event on each server with the server_id of its creator
+    diagnose: No scheduled event would run on ${node} too
+    when: $steps.position.is_cached != true
+    at: ${node}
+    run: setting 'server[_-]id'
+    expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // 0) == 0 or .server_id != $id)'
+    otherwise: '"Scheduled events could run twice: \($inputs.node.name) has the server_id of a member that runs them. Give it its own"'
+
+  donor:                                    # only a backup tool copies while the donor goes on
+    diagnose: Copying the data does not block the only member that takes writes
+    when: $steps.position.is_cached != true
+    at: ${node}
+    run: |
+      method=$(setting 'wsrep[_-]sst[_-]method') && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      [ "$method" != skip ] || fail "with wsrep_sst_method=skip, it would not copy the data"
+      printf 'method=%s\ndonors=%s\n' "$method" "$donors"
+    parse: keys
+    expect: |
+      [$before.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
+      | (.method | contains("backup")) or ($writers | length) != 1 or ($all | length) == 1
+      or .donors != "" and (.donors | split(",") | all(IN("", $writers[0].id, $writers[0].node_name) | not))
+    otherwise: |
+      "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="
+      + ([$before.members[] | select(.healthy and .closed != null) | .node_name] | join(","))
