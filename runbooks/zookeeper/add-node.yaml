@@ -16,7 +16,7 @@ steps:
     when: $inputs.role == "participant"
     at: leader
     effect: { join: "${node}" }
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant;'${node.port}
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant;'${node.listen}':'${node.port}
     timeout: 2m
     idempotent: true
     rollback:

@@ -21,9 +21,8 @@ steps:
     at: healthy - ${node}
     empty: ok
     run: |
-      directories && user=$(systemctl show -P User ${here.service}) || exit
-      has_room "$snapshots" 65536 && runuser -u "$${user:-root}" -- test -w "$snapshots" ||
-        fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
+      directories
+      can_write "$snapshots" || fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
       facts=$(ask mntr) || exit
       size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
       [ -n "$size" ] || fail "it does not tell the size of its data"

@@ -53,3 +53,10 @@ steps:
       if $steps.compare.names == null then "belay could not read the settings of \($inputs.node.name)" else
       "\($inputs.node.name) has other settings than the members: \($steps.compare.names | join(", ")). Make them equal, or name them in the variable may_differ of the inventory"
       + if $steps.compare.names | any(startswith("jute")) then ". jute.maxbuffer works only as a Java property (-D)" else "" end end
+
+  buffer:                                   # a tool may have changed the files of all members
+    diagnose: It could read the largest node that the members accept now
+    when: $inputs.node.may_differ | contains("jute.maxbuffer") | not
+    expect: |
+      ([$steps.read.nodes[]? | select(.node == $inputs.node.name)][0].values["jute.maxbuffer"] // "1048575" | tonumber) >= ([$before.members[].buffer | values] | min // 0)
+    otherwise: '"The members run with a higher jute.maxbuffer than the files of \($inputs.node.name) have. Raise it, or name it in the variable may_differ of the inventory"'

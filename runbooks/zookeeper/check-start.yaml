@@ -13,6 +13,16 @@ steps:
       data=$(setting dataDir) || exit
       [ "$(cat "$data/myid")" = ${node.server_id} ] || fail "$data/myid does not hold" ${node.server_id}". Mount its disk, or correct dataDir"
 
+  logs:                                     # each name ends in a transaction ID, whose lower half is 1 for the first one of a leader
+    diagnose: Its logs begin where its newest snapshot ends
+    at: ${node}
+    run: |
+      data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
+      numbers() { for file; do [ ! -s "$file" ] || echo $((0x0$(basename -- "$file" | sed -E 's/^[a-z]+[.]([0-9a-f]*).*/\1/'))); done | sort -n; }
+      snapshot=$(numbers "$data"/version-2/snapshot.* | tail -n 1) log=$(numbers "$${logs:-$data}"/version-2/log.* | head -n 1)
+      [ -z "$log" ] || [ "$log" -le $((snapshot + 1)) ] || [ $((log % 4294967296)) = 1 ] ||
+        fail "a transaction log is missing, so it would start without some of its data. Remove this member, and add it again"
+
   saved:                                    # the guard `saved` compares more exactly, but only for a server that serves
     diagnose: The configuration of ${node} lists the members
     at: ${node}

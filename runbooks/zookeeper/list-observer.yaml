@@ -8,7 +8,7 @@ steps:
     act: Add it as an observer
     at: leader
     effect: { add-learner: "${node}" }
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer;'${node.port}
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer;'${node.listen}':'${node.port}
     timeout: 2m
     idempotent: true
     rollback:

@@ -45,7 +45,7 @@ steps:
     when: $inputs.keep.name | IN($steps.named.voters[]?) | not
     at: ${keep}
     run: |
-      process=$(systemctl show -P MainPID ${keep.service}) && lines=$(properties) || exit
+      find_server && lines=$(properties) || exit
       [ "$process" != 0 ] || exit 0
       words=$(tr '\0' '\n' < "/proc/$process/cmdline") || exit
       ! printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false' ||
@@ -136,7 +136,7 @@ steps:
     rollback:
       run: |
         set -e
-        [ "$(systemctl show -P MainPID ${keep.service})" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first, or keep it"
+        find_server && [ "$process" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first, or keep it"
         [ ! -e ${keep.members_file}.before-${run.id} ] || mv -- ${keep.members_file}.before-${run.id} ${keep.members_file}
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}

@@ -46,7 +46,7 @@ steps:
 
   well:
     verify: The others still serve
-    expect: $cluster.leader != null
-    otherwise: '"The ensemble has no leader"'
+    expect: $cluster.leader != null and ($cluster.members | all(.unsaved != true))
+    otherwise: '"The ensemble has no leader, or a member could not save the new list. See belay diagnose"'
     within: 1m
     steady: 3

@@ -10,6 +10,11 @@ steps:
     expect: $before.leader != null and ($before.members | all(.id != "\($inputs.node.server_id)"))
     otherwise: 'if $before.leader == null then "The ensemble has no leader" else "A member has the server_id \($inputs.node.server_id) already" end'
 
+  exposed:
+    diagnose: It would accept clients on no more addresses than the members
+    expect: $inputs.node.listen != "0.0.0.0" or ($before.members | any(.line | test(";0[.]0[.]0[.]0:|;.[0:]+.:[0-9]+$") or (contains(";") | not)))
+    otherwise: '"Each member accepts clients on one address only. Set listen for \($inputs.node.name) in the inventory, such as \($inputs.node.address)"'
+
   allowed:
     diagnose: belay may change the members
     at: leader
@@ -38,7 +43,7 @@ steps:
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
 
-  settings: { use: zookeeper/check-settings, with: { node: "${node}" } }
+  settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 
   ttl: { use: zookeeper/check-ttl, with: { node: "${node}" } }
 
@@ -49,7 +54,7 @@ steps:
     out:
       list: |
         [$before.members[].line]
-        + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer;\(.port)"] | join("\n")
+        + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer;\(.listen):\(.port)"] | join("\n")
 
   configure:                                # ZooKeeper itself changes both files as soon as it runs
     act: Write the member list to its configuration
@@ -69,10 +74,10 @@ steps:
   start:
     act: Start and enable ZooKeeper on it
     at: ${node}
-    run: systemctl enable --now ${node.service}
+    run: systemctl enable ${node.service} && systemctl start ${node.service}   # --now does nothing for an init script
     rollback:
       # belay: allow stop-without-effect because it has no vote
-      run: systemctl disable --now ${node.service} && move_data '' .set-aside-${run.id} >/dev/null
+      run: systemctl disable ${node.service} && systemctl stop ${node.service} && move_data '' .set-aside-${run.id} >/dev/null
 
   copied:
     verify: It has copied the data

@@ -7,6 +7,7 @@ standard_guards: [same_node, one_at_a_time, rest_connected]
 node:                         # defaults for every node; the inventory can override them
   server_id: 0                # the number in `myid`, different for each node: write it into the inventory
   port: 2181
+  listen: 0.0.0.0             # where a new node accepts clients
   peer_port: 2888
   election_port: 3888
   service: zookeeper
@@ -53,13 +54,18 @@ before_run: |
   has_room() {                # DIRECTORY BYTES
     free=$(stat -f -c '%a %S %c %d' -- "$1") && set -- $free "$2" && [ $(($1 * $2)) -ge "$5" ] && { [ "$3" = 0 ] || [ "$4" -ge 4 ]; }
   }
-  can_save() {                # ZooKeeper only logs that it cannot save a new list of members, and goes on
-    user=$(systemctl show -P User ${here.service}) || return
-    process=$(systemctl show -P MainPID ${here.service}) || return
-    has_room "$(dirname -- ${here.config_file})" 65536 || return
-    if [ "$process" = 0 ]; then set --; else set -- nsenter --target "$process" --mount; fi    # its unit may make /etc read-only
-    "$@" setpriv --reuid "$${user:-root}" --regid "$(id -g "$${user:-root}")" --init-groups test -w "$(dirname -- ${here.config_file})"
+  find_server() {             # sets `process` (0 if it is stopped) and `user`. systemd knows neither for Debian's init script
+    process=$(systemctl show -P MainPID ${here.service}) && user=$(systemctl show -P User ${here.service}) &&
+      script=$(systemctl show -P SourcePath ${here.service}) && sockets=$(ss -Hltnp "sport = :${here.election_port}") || return
+    case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
+    if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
+  can_write() {               # DIRECTORY
+    find_server && has_room "$1" 65536 || return
+    set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w "$1"
+    if [ "$process" = 0 ]; then "$@"; else nsenter --target "$process" --mount "$@"; fi    # its unit may make that read-only
+  }
+  can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
   dump() (                    # TOOL FILE. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
     . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
     java -Djute.maxbuffer=1000000000 -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
@@ -114,7 +120,10 @@ observe:
     commit:                   # a new session is a change that a majority must log. `srvr` answers even while a disk hangs
       run: |
         before=$(ask srvr) || exit
-        case $before in *'Mode: leader'* | *'Mode: follower'*) ;; *) exit 0 ;; esac
+        case $before in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*) ;; *) exit 0 ;; esac
+        # With each change, a server compares the digest of its data with the leader's.
+        mismatches() { ask mntr 2>/dev/null | sed -n 's/^zk_digest_mismatches_count.//p'; }
+        seen=$(mismatches)
         since=$(date +%s.%N -d '-0.02 seconds') logs=$(setting dataLogDir)
         [ -n "$logs" ] || logs=$(setting dataDir)
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
@@ -122,6 +131,9 @@ observe:
           [ "$(setting localSessionsEnabled)" != true ] || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
+        now=$(mismatches)
+        [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs
+        case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
         [ -d "$logs/version-2" ] || logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
         [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
@@ -131,8 +143,10 @@ observe:
       run: |
         lines=$(properties) || exit
         printf '%s\n' "$lines" | grep -E '^(dataDir|dataLogDir|reconfigEnabled|oraclePath|leaderServes)='
-        process=/proc/$(systemctl show -P MainPID ${here.service})
-        ! grep -qsa -e -Dzookeeper.leaderServes=no "$process/cmdline" "$process/environ" || echo leaderServes=no
+        find_server || exit
+        ! grep -qsa -e -Dzookeeper.leaderServes=no "/proc/$process/cmdline" "/proc/$process/environ" || echo leaderServes=no
+        size=$(grep -hsaoE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' "/proc/$process/environ" "/proc/$process/cmdline" | sed -n '$s/.*=//p')
+        echo "buffer=$(($${size:-1048575}))"
         echo "saved=$(saved_members)"
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
@@ -155,10 +169,13 @@ observe:
         members: [$members[] | . + {learner: .observer}],
         own: { node: $node.name, mixed_up: ($conf.serverId != "\($node.server_id)"), mode: $mode,
                version: ($state | capture("version: (?<number>[^-,]+)").number),
+               differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
+               trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest" else null end),
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
                unseen: (.links // "" | split("\n") | sort),
+               buffer: ($file.buffer // "0" | tonumber),
                cannot_save: ($file.can_save == "no"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
                unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[] | "\(.id)=\(.name)"] | unique) as $now
@@ -188,9 +205,15 @@ unsupported:
 
 guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   election: { on: [stop, join, remove], use: zookeeper/check-election }
 
 guards:
+  same_data:
+    on: [stop, join, add-learner, remove]
+    require: $target.member.joining or ($cluster.members | all(.differs != true))
+    because: the members have different data, and belay cannot tell whose is right. Compare them. Then remove the wrong ones with this guard overridden, and add them again
+    evidence: '[$cluster.members[] | "\(.name) has \(.znodes // "an unknown number of") znodes"] | join(", ")'
   data_dir:
     on: [join, add-learner, remove]
     require: $cluster.members | all(.directories == .expected)

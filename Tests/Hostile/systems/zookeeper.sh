@@ -3,7 +3,7 @@ service=zookeeper
 last_act=leave.aside
 config=/etc/zookeeper/conf/zoo.cfg
 
-mode() { on "$1" 'printf srvr | nc -w 2 127.0.0.1 2181' 2>/dev/null | sed -n 's/^Mode: //p'; }
+mode() { on "$1" "printf srvr | nc -w 2 $(address "$1") 2181" 2>/dev/null | sed -n 's/^Mode: //p'; }
 # in_mode PATTERN: the nodes whose mode matches.
 in_mode() { for node in $(jq -r '.nodes[].name' "$scratch/cluster/lab.json"); do [[ ! $(mode "$node") =~ $1 ]] || echo "$node"; done; }
 leader() { in_mode leader; }
@@ -558,3 +558,77 @@ case_recover_with_a_node_named_twice_or_a_cut_snapshot() {
   belay 0 "${words[@]}" --yes
   data_is_whole
 }
+
+case_deleted_transaction_logs() {
+  start 0
+  local node
+  node=$(follower)
+  write_data
+  restart_with "$node" 'touch /tmp/before'
+  takes_writes
+  on "$node" 'cd /var/lib/zookeeper/version-2 && ls -l . && find . -name "snapshot.*" -newer /tmp/before -delete'
+  on "$node" 'find /var/lib/zookeeper* -name "log.*" | sort | head -n 1 | xargs rm'
+  belay 4 restart-node "$node" --yes
+  says 'a transaction log is missing'
+  belay 6,7 restart-node "$node" --yes --override next_start --because test --set patience=20s
+  belay 4 status
+  says 'other data than the leader'
+  belay 4 remove-node "$(leader)" --yes
+  says same_data
+  belay 0 remove-node "$node" --yes --override same_data --because test
+  is_whole 2
+}
+
+# Debian's package zookeeperd has an init script, and no unit.
+use_an_init_script() {
+  on "$1" 'cat > /etc/init.d/zookeeper && chmod +x /etc/init.d/zookeeper' <<END
+#!/bin/sh
+### BEGIN INIT INFO
+# Provides: zookeeper
+# Default-Start: 2 3 4 5
+### END INIT INFO
+case \$1 in
+  start) start-stop-daemon -S -b -m -p /run/zookeeper.pid -c zookeeper -x /usr/bin/java -- $(on "$1" "systemctl cat $service" | sed -n 's,^ExecStart=/usr/bin/java ,,p') ;;
+  stop) start-stop-daemon -K -R 20 -p /run/zookeeper.pid ;;
+esac
+END
+  on "$1" "systemctl disable --now $service && rm \$(systemctl show -P FragmentPath $service) && systemctl daemon-reload"
+}
+
+case_init_script() {
+  start 1
+  use_an_init_script n4
+  belay 0 add-node n4 --yes --set patience=60s
+  inventory_says n4 member
+  on n4 'chown root: /etc/zookeeper/conf/'
+  belay 4 remove-node n1 --yes
+  says can_save
+  on n4 'chown root: /var/lib/zookeeper/version-2'
+  belay 4 restart-node n1 --yes
+  says 'cannot write to /var/lib/zookeeper/version-2'
+  on n4 "chown zookeeper /var/lib/zookeeper/version-2 && systemctl stop $service && /etc/init.d/zookeeper start"
+  eventually 60 serves n4
+  belay 4 restart-node n4 --yes
+  says 'the unit zookeeper is inactive'
+}
+
+case_bound_addresses_a_lowered_buffer_and_a_copied_number() {
+  start 1
+  local unit=/usr/lib/systemd/system/zookeeper.service
+  reboot_with "sed -i -E 's/^(server.[0-9]+=([^:]+):.*;)0.0.0.0/\1\2/' $config* && sed -i 's/-Xmx/-Djute.maxbuffer=8000000 &/' $unit && systemctl daemon-reload"
+  belay 4 add-node n4 --yes
+  says 'Set listen for n4'
+  sed -i -E "/^ +n4: /s|vars: \{|& listen: $(address n4), |" "$BELAY_INVENTORY"
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n4 "ss -Hltn | grep -E '$(address n4).?:2181'"
+  for node in $(members); do on "$node" "sed -i 's/-Djute.maxbuffer=8000000//' $unit && systemctl daemon-reload"; done
+  belay 4 restart-node n1 --yes
+  says 'run with a higher jute.maxbuffer'
+  on n1 "systemctl stop $service"
+  sed -i -E '/^ +n1: /s/(server_id"?: *"?)1/\12/' "$BELAY_INVENTORY"
+  belay 4 remove-node n1 --yes
+  says 'n1 and n2 as the same member'
+}
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start zookeeper; }
