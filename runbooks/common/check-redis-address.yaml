@@ -18,6 +18,10 @@ steps:
         host=$(setting ${file} "$key") || exit
         is_own || fail "it would announce itself as $host, but its address is" ${node.address}". Correct $${key#*+} in" ${file}
       done
+      for key in replica-announce-port slave-announce-port cluster-announce-port; do
+        port=$(setting ${file} "$key") || exit
+        case $port in '' | 0 | ${node.port}) ;; *) fail "it would announce port $port, but its port is" ${node.port}". Correct $key in" ${file} ;; esac
+      done
       host=$(setting ${file} cluster-announce-hostname) || exit
       is_own || echo "$host"
       said=$(redis config get replica-announce-ip 2>&1) || case $said in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$said" ;; esac

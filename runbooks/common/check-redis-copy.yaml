@@ -1,5 +1,5 @@
 runbook: common/check-redis-copy
-summary: Check that a stopped Redis replica has no data that its master lacks. The master may have restarted without it.
+summary: Check that a Redis replica without a link has no data that its master lacks. The master may have restarted without it.
 inputs:
   node: { type: node, help: the server that starts }
 
@@ -8,12 +8,12 @@ steps:
     diagnose: Read the shard of ${node}
     at: ${node}
     run: |
-      ! redis ping >/dev/null 2>&1 || exit 0
+      case $(redis info replication 2>&1) in *master_link_status:up*) exit 0 ;; esac
       sharded=$(setting ${node.config_file} cluster-enabled) || exit
       [ "$sharded" = yes ] || { echo all; exit; }
       directory=$(setting ${node.config_file} dir) && list=$(setting ${node.config_file} cluster-config-file) && cd "$${directory:-.}" || exit
       awk '$3 ~ /myself/ { shard = $4 == "-" ? $1 : $4 } $9 ~ /^[0-9]/ { first[$1] = $9 + 0 } END { print first[shard] }' "$${list:-nodes.conf}"
-    out: { slot: . }                        # empty if it runs, or has no slots
+    out: { slot: . }                        # empty if it follows a master, or has no slots
 
   source:                                   # also an old master follows the master that has its slots now
     diagnose: Find the master that ${node} would copy
@@ -32,12 +32,21 @@ steps:
     out: { place: '$steps.source.masters[0].place // ""' }
 
   copy:
-    diagnose: That master has the data that is on the disk of ${node}
+    diagnose: That master has the data of ${node}
     when: $steps.source.masters // [] | any(.name != $inputs.node.name and .failed != true)
     at: ${node}
     # belay: allow text-may-run because the value is an address from the observation
     run: |
       master=${steps.master.place} && its=$(at "$master" info 2>&1) || fail "belay could not compare its data with that of the master. $its"
+      if redis ping >/dev/null 2>&1; then
+        own=$(redis info) || exit
+        case $(field master_replid "$own") in
+          "$(field master_replid "$its")") exit 0 ;;
+          "$(field master_replid2 "$its")") [ "$(field master_repl_offset "$own")" -ge "$(field second_repl_offset "$its")" ] || exit 0 ;;
+        esac
+        [ -z "$(field 'db[0-9]*' "$own")" ] || fail "it has data that $master may lack, and a restart would replace it. Save it with redis-cli --rdb, then override this guard"
+        exit 0
+      fi
       directory=$(setting ${node.config_file} dir) && file=$(setting ${node.config_file} dbfilename) && cd "$${directory:-.}" || exit
       remedy="A start would replace that data. Move its snapshot and append-only files out of $PWD first, and keep them"
       saved_at=0 related=

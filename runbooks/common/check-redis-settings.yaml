@@ -18,10 +18,12 @@ steps:
           events=$(at "$1" config get notify-keyspace-events) && echo "notify-keyspace-events=$(echo "$events" | sed 1d)" || exit
         fi
         pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-        printf '%s\n' "$pairs" | awk 'NR % 2 { name = $0; next } name ~ /^(save|unixsocket|tls-port|cluster-announce-hostname)$/ { $0 = $0 != "" && $0 != "0" }
+        printf '%s\n' "$pairs" | awk -v aof="$aof" 'NR % 2 { name = $0; next }
+          name == "save" && aof == 1 || name ~ /^(unixsocket|tls-port|cluster-announce-hostname)$/ { $0 = $0 != "" && $0 != "0" }
           name ~ /hostname$|^maxmemory-clients/ || name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
         echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)
       }
+      info=$(at ${next.address}:${next.port} info persistence) && aof=$(field aof_enabled "$info") || exit
       own=$(settings_of ${node.address}:${node.port}) && theirs=$(settings_of ${next.address}:${next.port}) || exit
       printf '%s\n' "$own" "$theirs" | sort -u | cut -d = -f 1 | uniq -d |
         if [ ${shards} = true ]; then sed '/^save$/d'; else cat; fi   # `reshard` accepts a master that saves more

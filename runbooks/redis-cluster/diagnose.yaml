@@ -56,3 +56,10 @@ findings:
     when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
     means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER
     evidence: $it.names
+  replica_too_small:
+    severity: critical
+    when: |
+      [$cluster.members[] | select(.role == "master") as $master | $cluster.members[] | select(.role == "slave" and .shard == $master.shard
+        and .maxmemory > 0 and .memory > .maxmemory and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory))]
+    means: after a failover, ${it.name} would drop keys or refuse writes. Raise its maxmemory
+    evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'

@@ -42,7 +42,10 @@ steps:
     out:
       short: |
         [$before.members[] | select(.id == $inputs.from.member.shard) | .memory][0] as $data
-        | [$before.members[] | select(.shard == $inputs.to.member.shard and .maxmemory > 0)
+        | [$before.members[] | select(.id == $inputs.to.member.shard) | .memory][0] as $there
+        # The nodes of a shard that gives all its slots away become replicas of the second one.
+        | [$before.members[] | (select(.shard == $inputs.to.member.shard),
+             (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
            | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor else $data + .free_backlog end)) as $needed
            | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")

@@ -23,6 +23,16 @@ steps:
     expect: $steps.replica.follows | . - [$cluster.members[].id] != .
     otherwise: '"It would replace its data with that of \($steps.replica.follows[0]), which is not a member. Correct replicaof in \($inputs.node.config_file)"'
 
+  unlisted:                                 # the guards `saved` and `stays_a_replica` see only the servers that the master lists
+    diagnose: If it runs without a link, its files have its users and settings
+    when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
+    at: ${node}
+    run: |
+      info=$(redis info 2>&1) || case $info in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$info" ;; esac
+      [ -n "$(follows)" ] || fail "it would start as a second master. Write replicaof into" ${node.config_file}
+      lost=$(unsaved "$info") || exit
+      [ -z "$lost" ] || fail "it would lose users or settings in a restart:" $lost". Save them with CONFIG REWRITE, or ACL SAVE for an aclfile"
+
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 
   copy:
@@ -36,7 +46,9 @@ steps:
 
   keys:                                     # a restart would erase the evidence
     use: common/check-redis-keys
-    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .role == "slave"))
+    when: |
+      $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .role == "slave")
+      or ($before.nodes | any(.name == $inputs.node.name and .why == "its link to the master is down")))
     with: { nodes: "${node}" }
 
   commands:

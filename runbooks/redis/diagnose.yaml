@@ -36,6 +36,9 @@ findings:
     severity: critical
     when: '[$cluster.members[] | select(.leader and .starts_as_master == false)]'
     means: after a restart, ${it.name} would be a replica, and could copy old data. Delete replicaof from its configuration, also from included files
+  replica_starts_as_master:
+    when: '[$cluster.members[] | select(.role == "slave" and .starts_as_master)]'
+    means: after a restart, ${it.name} would be a second master. Write replicaof into its configuration, and let Redis change that file
   no_master:                                # a replica that serves has a master, even if belay cannot reach that one
     severity: critical
     when: $cluster.leader == null and ($cluster.nodes | any(.state == "down") and all(.state != "serves"))
@@ -95,3 +98,10 @@ findings:
     when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
     means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER
     evidence: $it.names
+  replica_too_small:
+    severity: critical
+    when: |
+      [$cluster.members[] | select(.role == "master") as $master | $cluster.members[] | select(.role == "slave" and .priority != 0
+        and .maxmemory > 0 and .memory > .maxmemory and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory))]
+    means: after a failover, ${it.name} would drop keys or refuse writes. Raise its maxmemory
+    evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'

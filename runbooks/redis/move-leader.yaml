@@ -43,7 +43,8 @@ steps:
     expect: |
       $cluster.leader == $steps.heir.name and [$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] == []
     otherwise: |
-      if $cluster.leader != $steps.heir.name then "\($steps.heir.name) is not the master"
+      if $cluster.leader == null then "belay finds no master. See belay status"
+      elif $cluster.leader != $steps.heir.name then "\($steps.heir.name) is not the master"
       else "Not healthy: \([$before.members[] | select(.healthy) | .name] - [$cluster.members[] | select(.healthy) | .name] | join(", "))" end
     within: 2m
     every: 1s
@@ -51,4 +52,6 @@ steps:
     out:
       todo: |
         if $cluster.members | any(.leader and .starts_as_master == false)
-        then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files" else "" end
+        then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files"
+        elif $cluster.members | any(.name == $inputs.node.name and .role == "slave" and .starts_as_master)
+        then "After a restart, \($inputs.node.name) would be a second master. Write replicaof into its configuration" else "" end

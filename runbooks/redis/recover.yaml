@@ -38,6 +38,15 @@ steps:
       [$steps.replicas.nodes[].addresses[]] - [$inputs.left[], $inputs.lost[] | .address] | unique
       | "\(join(", ")) is a replica too, and may have newer data. Name it as left or as lost"
 
+  forgotten:                                # remove-node makes them forget a node. A disabled unit alone proves nothing
+    diagnose: The sentinels know no spare that you did not name
+    at: ${left}
+    each: { spare: "spares - ${left} - ${lost}" }
+    empty: ok
+    run: table ip master ${here.master} && table ip replicas ${here.master}
+    expect: split("\n") | all(. != $each.address)
+    otherwise: '"\($each.name) is a member too, and may have newer data. Name it as left or as lost"'
+
   writable:
     diagnose: Enough replicas are left for min-replicas-to-write
     at: ${left}

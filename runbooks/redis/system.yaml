@@ -32,7 +32,11 @@ before_run: |                 # passwords stay on the node
   }
   setting() {                 # FILE KEY: the last value, without quotes
     found=$(values "$1" "$2") || exit
-    [ -z "$found" ] || printf '%s\n' "$found" | sed -nE "\$!d; s/^'(.*)'$/\1/p; t; /^\"/ { s/^\"(.*)\"$/\1/; s/\\\\(.)/\1/g; }; p"
+    [ -z "$found" ] || printf '%s\n' "$found" | LC_ALL=C awk 'function digit(at) { return index("123456789abcdef", tolower(substr(rest, RSTART + at, 1))) }
+      END { rest = /^(".*"|\047.*\047)$/ ? substr($0, 2, length($0) - 2) : $0
+        for (; /^"/ && match(rest, /\\(x[0-9a-fA-F][0-9a-fA-F]|.)/); rest = substr(rest, RSTART + RLENGTH))
+          printf "%s%c", substr(rest, 1, RSTART - 1), RLENGTH == 4 ? digit(2) * 16 + digit(3) : substr(rest, RSTART + 1, 1)
+        print rest }'
   }
   follows() {                 # the master after the next start
     lines=$(setting ${here.config_file} replicaof && setting ${here.config_file} slaveof) || exit
@@ -454,6 +458,7 @@ unsupported:
 
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }
 
 guards:                       # `stop` includes `restart`
@@ -504,6 +509,14 @@ guards:                       # `stop` includes `restart`
         and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1)))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
+  keep_room:                  # the run may have stopped the target by now
+    on: remove
+    require: |
+      [$cluster.members[] | select(.healthy and .priority != 0)] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
+      | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory and ($most == 0 or .maxmemory < $most)).name] as $small
+      | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
+      or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
+    because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
   saved:
     on: stop
     require: ($target.member.unsaved // "") == ""

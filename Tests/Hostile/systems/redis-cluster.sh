@@ -516,3 +516,26 @@ case_old_master_with_newer_writes_than_its_heir() {
   start_by_runbook 0 n1
   eventually 30 prints slave role n1
 }
+
+case_emptied_shard_that_is_too_small_for_a_replica() {
+  start 1
+  on n7 'echo cluster-announce-port 7000 >> /etc/redis/redis.conf'
+  belay 4 add-node n7 --set beside=n1 --yes
+  says 'would announce port 7000'
+  redis n1 setrange b 20000000 x
+  redis n6 config set maxmemory 8mb
+  belay 4 reshard n3 n1 --set slots=5461 --yes
+  says 'n6 may need'
+  redis n6 cluster replicate "$(redis n1 cluster myid)"
+  for node in n4 n6; do redis $node config set cluster-allow-replica-migration no; done
+  eventually 60 prints 1 redis n6 dbsize
+  belay 4 diagnose lab
+  says 'n6 would drop keys'
+  belay 4 remove-node n4 --yes
+  says keep_room
+  redis n6 config set maxmemory 0 cluster-replica-no-failover yes
+  belay 4 remove-node n4 --yes
+  says keep_an_heir
+}
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start redis-server; }

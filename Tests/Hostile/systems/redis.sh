@@ -888,3 +888,47 @@ case_recover_and_stop_a_lost_node_without_a_sentinel() {
   prints disabled on n1 "systemctl is-enabled $service || true"
   data_is_whole
 }
+
+case_restart_of_a_running_replica_without_a_link() {
+  start 0
+  write_data
+  hold_back n3
+  redis n3 'acl setuser shop on nopass +get'
+  belay 4 restart-node n3 --yes
+  says 'would lose users or settings in a restart: user=shop'
+  redis n3 acl deluser shop
+  belay 0 restart-node n3 --yes
+  hold_back n3
+  for node in n1 n2 n3; do sentinel $node set orders down-after-milliseconds 60000; done
+  on n1 "systemctl stop $service && rm -r /var/lib/redis/* && systemctl start $service"
+  eventually 30 prints 2 member_count
+  belay 4 restart-node n3 --yes
+  says 'a restart would replace it'
+  prints 1000 redis n3 scard orders
+}
+
+case_rare_saves_a_locked_file_and_a_password_with_escapes() {
+  start 0
+  for node in n1 n2 n3; do redis $node "config set appendonly no save '1 1'"; done
+  redis n2 "config set save '86400 1000'"
+  belay 4 move-leader --to n2 --yes
+  says 'other settings: save'
+  on n1 'cat >> /etc/redis/redis.conf && chown root /etc/redis/redis.conf' <<<'requirepass "\x6ca\x62"'
+  belay 0 move-leader --to n3 --yes
+  says 'n1 would be a second master'
+  belay 0,4 diagnose lab
+  says 'n1 would be a second master'
+}
+
+case_recover_with_a_disabled_member_that_is_a_spare() {
+  start 0
+  lose_quorum
+  on n2 "systemctl disable $service"
+  inventory_says n2 spare
+  eventually 60 eval 'sentinel n3 replicas orders | grep s_down'
+  recover_words n3 n1
+  belay 4 "${words[@]}" --yes
+  says 'n2 is a member too'
+}
+
+case_upgrade_that_does_not_start() { upgrade_that_does_not_start redis-server; }
