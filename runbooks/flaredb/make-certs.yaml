@@ -43,7 +43,11 @@ steps:
           umask 077 && cd -- ${certs} || exit
           for pair in flaredb-node-${store.store_id}=${store.address} placement-driver=${store.pd_address}; do
             name=$${pair%%=*} address=$${pair#*=} kind=DNS
-            [ ! -e "$name.crt" ] || continue
+            if [ -e "$name.crt" ]; then
+              grep -qsxF -- "$name" .made-${run.id}-* || openssl x509 -in "$name.crt" -noout -checkend $((30 * 86400)) >/dev/null ||
+                { echo "$name.crt exists, and expires within 30 days. Move it away to get a new one" >&2; exit 1; }
+              continue
+            fi
             case $address in *:* | *.*[0-9]) kind=IP ;; esac
             echo "$name" >>.made-${run.id}-${store.name} &&
             openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" \
@@ -51,6 +55,7 @@ steps:
             openssl x509 -req -in "$name.csr" -CA ca.crt -CAkey ca.key -set_serial "0x$(openssl rand -hex 8)" \
               -copy_extensions copy -days ${days} -out "$name.crt" && rm -f -- "$name.csr" || exit
           done
+          [ -e .made-${run.id}-${store.name} ] || echo "not needed: they exist already"
         rollback:
           run: |
             cd -- ${certs} && [ -e .made-${run.id}-${store.name} ] || exit 0

@@ -57,6 +57,12 @@ steps:
       [($before.nodes[] | select(.spare | not).name), ($steps.spares.nodes[]? | select(.runs).node)] - [$inputs.stores[].name]
       | "PD does not answer, so belay cannot check the other stores. Name \(join(", ")) in stores too"
 
+  pd_settings:
+    diagnose: PD would start with the settings that it runs with
+    when: $before.agreed
+    at: pd
+    run: check_pd_settings
+
   outage:
     approve: 'These stores and PD restart at once, and do not serve meanwhile. Start now?'
 
@@ -78,8 +84,15 @@ steps:
     copy: { from: "${certs}/placement-driver.key", path: "${here.certs}/placement-driver.key", mode: "0600" }
   pd_start:
     act: Start PD again
+    when: $before.agreed
     at: pd
     service: { name: placement-driver, state: started }
+  pd_revive:
+    act: Start PD again
+    when: $before.agreed | not
+    at: pd
+    service: { name: placement-driver, state: started }
+    final: true                             # the old certificates would bring the outage back
 
   stores:
     for: { store: "${stores}" }
@@ -104,6 +117,7 @@ steps:
   serve:
     verify: These stores serve again
     expect: '[$stores[].name] - [$cluster.members[] | select(.healthy) | .name] == []'
+    otherwise: '"Not serving: \([$stores[].name] - [$cluster.members[] | select(.healthy) | .name] | join(", ")). See belay status"'
     within: ${patience}
     every: 500ms
     steady: 2

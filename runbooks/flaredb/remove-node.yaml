@@ -8,6 +8,11 @@ inputs:
   stalled: { type: duration, default: 2m, help: fail if no region moves for this long }
 
 steps:
+  place:                                    # its data is set aside. A dead store must stay removable, also without its files
+    use: flaredb/check-start
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    with: { node: "${node}" }
+
   drain:
     act: Tell PD to empty and remove the store
     at: any(members)

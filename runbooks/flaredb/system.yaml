@@ -26,6 +26,13 @@ node:                         # defaults for every node; the inventory can overr
   key_file: ${certs}/flaredb-node-${store_id}.key
 
 before_run: |
+  check_pd_settings() {
+    since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
+    for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
+      [ "$(stat -Lc %Y -- "$file")" -le "$(date -d "$since" +%s)" ] ||
+        { echo "$file has changed since PD started, so PD may not start again. Check the change, and restart PD first" >&2; exit 1; }
+    done
+  }
   request() {                 # to PD, or for the metrics of a store
     curl --silent --show-error --max-time 5 --cacert ${here.ca_file} --cert ${here.cert_file} --key ${here.key_file} "$@"
   }
@@ -101,10 +108,16 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   connected: { on: stop, use: flaredb/check-paths }
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
+  unlisted:                 # the other guards judge only a store that PD lists
+    on: [stop, remove, wipe]
+    require: $target.member != null or ($cluster.members | all(.name != .address or .state != "Up"))
+    because: PD lists a store under an address that the inventory lacks, and that may be ${target}. Write this address into the inventory
+    evidence: '[$cluster.members[] | select(.name == .address).name] | join(", ")'
   same_replicas:
     on: [stop, remove, wipe]
     require: $cluster.members | all(.replicas == null or "\(.replicas)" == "\($target.replicas)")

@@ -50,12 +50,7 @@ steps:
   pd_settings:
     diagnose: PD would start with the settings that it runs with
     at: pd
-    run: |
-      since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
-      for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
-        [ "$(stat -Lc %Y -- "$file")" -le "$(date -d "$since" +%s)" ] ||
-          { echo "$file has changed since PD started, so PD may not start again. Check the change, and restart PD first" >&2; exit 1; }
-      done
+    run: check_pd_settings
 
   stop_pd:
     act: Stop PD

@@ -99,6 +99,9 @@ case_certificates_and_what_pd_says() {
   echo mine > own/ca.crt
   belay 4 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/own" --yes
   prints mine cat own/ca.crt
+  belay 0 run flaredb/make-certs --set stores=n1,n2 --set "certs=$PWD/short" --set days=3 --yes
+  belay 5 run flaredb/make-certs --set stores=n1,n2 --set "certs=$PWD/short" --yes
+  says 'expires within 30 days'
   belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
   local used=/etc/centra-cloud/certs/placement-driver.crt
   on n1 "cp -p $used /root/used && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=pd -addext subjectAltName=DNS:pd.example -keyout /root/key -out $used"
@@ -155,4 +158,13 @@ case_store_crashes_during_a_change_of_authority() {
   belay 0 rollback last --yes
   says 'it must run again'
   prints 3 eval 'running | wc -l'
+}
+
+case_removal_with_another_data_dir() {
+  start 1
+  sed -i -E '/^ +n3: /s|vars: \{|& data_dir: /var/lib/other, |' "$BELAY_INVENTORY"
+  belay 0 add-node n4 --yes
+  belay 4 remove-node n3 --yes
+  says 'expects its data in /var/lib/other'
+  prints 4 member_count
 }

@@ -74,7 +74,7 @@ extension FlareDBTable {
           "cp /srv/standin/made/new/flaredb-node-\(node.dropFirst()).* /etc/centra-cloud/certs/ && systemctl restart flaredb && sleep 3",
           on: node)
       },
-      rollback: .shown(by: "a failure once every store has started again"),
+      rollback: .shown(by: "a failure in a cluster that worked before"),
       faults: [
         ProcedureFault(
           what: "the operator says no", more: ["--deny", "outage"], exit: 4, says: ["outage"],
@@ -85,20 +85,27 @@ extension FlareDBTable {
           says: ["flaredb-node-1.crt is not for"]),
         ProcedureFault(
           what: "a failure once every store has started again",
-          more: ["--approve", "outage", "--rehearse-failure", "stores.n3.start:after"], exit: 6,
-          says: ["a failure was rehearsed"]),
+          more: ["--approve", "outage", "--rehearse-failure", "stores.n3.start:after"], exit: 7,
+          says: ["a failure was rehearsed"], unchanged: false),
       ]),
     Procedure(
       runbook: "flaredb/reissue-certs",
       command: [
         "run", "flaredb/reissue-certs", "--set", "stores=n2", "--set", "certs={new}", "--approve", "outage",
       ],
-      rollback: .shown(by: "a failure once every store has started again"),
+      rollback: .shown(by: "a failure in a cluster that worked before"),
       faults: [
         ProcedureFault(
           what: "the other stores do not trust the new CA", exit: 4,
           says: ["name n1 in stores too, or make the certificates with the CA in use"],
-          calls: ["flaredb-server": 0])
+          calls: ["flaredb-server": 0]),
+        ProcedureFault(
+          what: "a failure in a cluster that worked before",
+          command: [
+            "run", "flaredb/reissue-certs", "--set", "stores=n2", "--set", "certs={same}", "--approve",
+            "outage",
+            "--rehearse-failure", "stores.n2.start:after",
+          ], exit: 5, says: ["a failure was rehearsed"]),
       ]),
   ]
 }
