@@ -48,6 +48,13 @@ steps:
     expect: |
       ([$inputs.keep, $inputs.losers[]] | map(.peer_url)) as $named | length > 0 and all(.[]; .url | IN($named[]))
 
+  voter:
+    diagnose: The kept member can be elected
+    at: ${keep}
+    run: client ${keep.client_url} member-list
+    expect: split("\n") | any(contains("[\($inputs.keep.peer_url)]") and contains("IsLearner=false"))
+    otherwise: '"\($inputs.keep.name) has no vote, so it could not lead. Keep a voter"'
+
   able:
     diagnose: There is room for the archives
     needs: []
@@ -61,7 +68,7 @@ steps:
   # belay: allow all-at-once, stop-without-effect because no quorum can be counted while two leaders write
   stop:
     act: Stop all members at once, without a quorum check, to end the conflicting writes
-    needs: [sound, ahead, everybody, able]
+    needs: [sound, ahead, voter, able]
     at: ["${keep}", "${losers}"]
     service: { name: "${here.unit}", state: stopped }
 

@@ -101,6 +101,7 @@ dialects:
 
 guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

@@ -7,10 +7,17 @@ steps:
   joins:
     diagnose: ${node} finds its data, and does not start with --single
     when: |
-      $inputs.node.pod == "" and $inputs.node.container == ""
-      and ($before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name))
+      $inputs.node.pod == "" and ($before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name))
     at: ${node}
     run: |
+      if [ -n ${node.container} ]; then       # a container keeps its command, and the host sees its process
+        for command in $(grep -lszx -e '--singl[e]' /proc/[0-9]*/cmdline); do
+          ! grep -qs ledger "$command" || fail "It would start a cluster of its own. Create its container again without --single"
+        done
+        exit 0
+      fi
       check_data_dir
+      script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
+      [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
       [ -s ${node.data_dir}/node_id ] || fail "There is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory"

@@ -24,6 +24,13 @@ steps:
     at: ["${survivor}", "${others} - ${lost}"]
     run: check_data_dir
 
+  kept:
+    diagnose: ${survivor} has data
+    when: $inputs.backup == ""
+    at: ${survivor}
+    run: |
+      [ -s ${survivor.data_dir}/node_id ] || fail "There is no data in" ${survivor.data_dir}". Mount its disk, or name a backup with --set backup=FILE"
+
   most:                     # read before anything is stopped; an index that cannot be read is unknown
     diagnose: No other node has more data than ${survivor}
     when: $inputs.backup == ""

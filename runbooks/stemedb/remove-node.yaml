@@ -11,6 +11,11 @@ steps:
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
 
+  listed:                                   # members that restart together forget one that is down
+    diagnose: The members still know what the node holds
+    expect: $before.members | any(.name == $inputs.node.name)
+    otherwise: '"No member lists \($inputs.node.name), so it may have assertions that they lack. Start it first, or give them up with belay force-remove"'
+
   remove:
     act: Tell the cluster to move the node's shards and then remove the node
     at: any(members - ${node})

@@ -133,6 +133,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: stemedb/check-start }
+  unit: { on: [stop, remove], use: common/check-unit }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

@@ -208,3 +208,12 @@ case_removal_with_another_data_dir() {
   says 'data_dir in the inventory is'
   prints 3 member_count
 }
+
+case_split_brain_that_keeps_a_learner() {
+  start 1
+  belay 0 add-node n4 --set way=learner-only --yes
+  inventory_says n4 member
+  on n1 'standin fault own-cluster behind'
+  belay 4 split-brain n4 --set losers=n1,n2,n3 --set behind=true --yes --confirm 'discard what only n1,n2,n3 have written and keep n4'
+  says 'n4 has no vote'
+}

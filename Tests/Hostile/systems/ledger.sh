@@ -155,3 +155,19 @@ case_removal_with_another_data_dir() {
   says 'data_dir in the inventory is'
   prints 3 member_count
 }
+
+case_start_script_and_an_empty_survivor() {
+  start 0
+  local node place=/etc/systemd/system/ledger.service.d
+  node=$(follower)
+  on "$node" "echo 'exec inferadb-ledger --single' > /usr/local/bin/run-ledger && mkdir -p $place"
+  on "$node" "printf '[Service]\nExecStart=\nExecStart=/usr/local/bin/run-ledger\n' > $place/zz.conf && systemctl daemon-reload"
+  belay 4 backup "$node" --yes
+  says 'out of /usr/local/bin/run-ledger'
+  on n1 'systemctl stop ledger && rm -r /var/lib/ledger/*'
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  belay 4 "${words[@]}" --set lost=n2,n3 --yes
+  says 'name a backup'
+}

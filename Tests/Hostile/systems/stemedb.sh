@@ -183,7 +183,21 @@ case_last_copy_on_a_forgotten_member() {
   for node in n1 n2; do on "$node" "systemctl start $service"; done
   eventually 60 eval "$program status | grep 'n3.*missing'"
   belay 4 remove-node n3 --yes
-  says "--confirm 'discard shard-00 on n3'"
+  says 'No member lists n3'
   belay 4 replace-node n3 --with n4 --yes
   says "--confirm 'discard shard-00 on n3'"
+  belay 5 replace-node n3 --with n4 --yes --confirm 'discard shard-00 on n3'
+  says 'No member lists n3'
+  belay 4 force-remove n3 --yes --confirm 'lose what only n3 holds'
+  says "discard shard-00 on n3"
+  belay 0 force-remove n3 --yes --confirm 'lose what only n3 holds' --confirm 'discard shard-00 on n3'
+}
+
+case_removal_of_a_member_that_the_others_forgot() {
+  start 0
+  for node in n3 n2 n1; do on $node "systemctl stop $service"; done
+  for node in n1 n2; do on $node "systemctl start $service"; done
+  eventually 30 prints 2 member_count
+  belay 4 remove-node n3 --yes
+  says 'No member lists n3'
 }
