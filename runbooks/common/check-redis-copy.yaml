@@ -42,7 +42,7 @@ steps:
         own=$(redis info) || exit
         case $(field master_replid "$own") in
           "$(field master_replid "$its")") exit 0 ;;
-          "$(field master_replid2 "$its")") [ "$(field master_repl_offset "$own")" -ge "$(field second_repl_offset "$its")" ] || exit 0 ;;
+          "$(field master_replid2 "$its")") if [ "$(field master_repl_offset "$own")" -lt "$(field second_repl_offset "$its")" ]; then exit 0; fi ;;
         esac
         [ -z "$(field 'db[0-9]*' "$own")" ] || fail "it has data that $master may lack, and a restart would replace it. Save it with redis-cli --rdb, then override this guard"
         exit 0

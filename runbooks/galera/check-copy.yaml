@@ -13,7 +13,7 @@ steps:
     out:
       is_cached: |
         (if . == "" then -1 else tonumber end) as $own | [$before.members[] | select(.healthy and .arbitrator != true)]
-        | $own >= 0 and (any(.cached_from <= $own + 1) or all(.position <= $own))
+        | $own >= 0 and (any(.cached_from != null and .cached_from <= $own + 1) or length > 0 and all(.position != null and .position <= $own))
 
   own_id:                                   # MariaDB enables a copied event on each server with the server_id of its creator
     diagnose: No scheduled event would run on ${node} too

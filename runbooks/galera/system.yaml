@@ -30,7 +30,7 @@ before_run: |
   has_data() {                # prints yes or no. Operators delete grastate.dat to make a node start
     check_data_dir
     found=$([ ! -d ${here.data_dir} ] || { cd ${here.data_dir} &&
-      find -L . -maxdepth 2 \( -path ./grastate.dat -o -name '*.frm' ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' \) -print -quit; }) || exit
+      find -L . -maxdepth 2 \( -path ./grastate.dat -o \( -name '*.frm' -o -name '*.ibd' \) ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' \) -print -quit; }) || exit
     if [ -n "$found" ]; then echo yes; else echo no; fi
   }
   is_member() {               # remove-node leaves the data. Such a node is disabled, and has left a cluster that went on
