@@ -21,7 +21,7 @@ extension Workspace {
     let all = known.map(\.name)
     return try names.map { name in
       guard let declared = known.first(where: { $0.name == name }) else {
-        if [MemberGroups.guardName, Membership.answersGuardName].contains(name) {
+        if [MemberGroups.guardName, Membership.answersGuardName, Membership.listedGuardName].contains(name) {
           return GuardOverride(guardName: name, because: because)
         }
         let near = didYouMean(name, among: all)

@@ -9,6 +9,12 @@ inputs:
 steps:
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
+  voters:                                   # `restore` compares them
+    diagnose: The members agree on the voters
+    expect: $before.agreed
+    otherwise: '"Find out why with belay diagnose"'
+    out: { ids: '[$before.voters[].id] | sort | join(",")' }
+
   lead:
     use: chainfire/step-down
     when: $before.leader == $inputs.node.name
@@ -25,11 +31,13 @@ steps:
     act: Write the backup
     at: ${node}
     timeout: 1h
+    # belay: allow text-may-run because the ids are numbers
     run: |
       umask 077 && mkdir -p -- ${node.backups} && cd -- "$(dirname -- ${node.data_dir})" || exit
+      echo ${steps.voters.ids} > ${node.backups}/${run.id}.tar.gz.voters || exit
       tar -chzf ${node.backups}/${run.id}.part "$(basename -- ${node.data_dir})" && mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
     idempotent: true
-    rollback: { run: "rm -f -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz" }
+    rollback: { run: "rm -f -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz ${node.backups}/${run.id}.tar.gz.voters" }
 
   start:
     act: Start it again

@@ -5,6 +5,7 @@ covers: [CF12]
 inputs:
   node: { type: node, state: member, help: the member whose data is damaged }
   backup: { type: string, default: "", pattern: '(/[A-Za-z0-9/_.-]+\.tar\.gz)?', help: "the path of the backup on the node; by default the newest backup" }
+  same_voters: { type: bool, default: false, help: you know that the voters have not changed since the backup }
   patience: { type: duration, default: 10m, help: how long it may take to catch up }
   stalled: { type: duration, default: 30s, help: fail if the node's lag does not drop for this long }
   max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
@@ -32,7 +33,16 @@ steps:
 
   place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
 
-  log: { use: common/check-log, with: { node: "${node}", effect: wipe } }   # with an old log, it would vote for a member that is behind
+  members:                                  # the data includes the member list. With an old one, it could elect itself
+    diagnose: The cluster had the same voters at the time of the backup
+    when: $inputs.same_voters | not
+    at: ${node}
+    run: '[ ! -e ${steps.backup.path}.voters ] || cat -- ${steps.backup.path}.voters'
+    expect: $before.agreed and . == ([$before.voters[].id] | sort | join(","))
+    otherwise: |
+      if . == "" then "belay did not write this backup, so it cannot tell. If the voters have not changed since, add --set same_voters=true"
+      else "The backup has the voters \(.), so the member could start a cluster of its own" end
+      + ". belay rejoin \($inputs.node.name) needs no backup"
 
   lead:
     use: chainfire/step-down

@@ -113,11 +113,6 @@ guard_runbooks:
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
-  unlisted:                 # the other guards judge only a store that PD lists
-    on: [stop, remove, wipe]
-    require: $target.member != null or ($cluster.members | all(.name != .address or .state != "Up"))
-    because: PD lists a store under an address that the inventory lacks, and that may be ${target}. Write this address into the inventory
-    evidence: '[$cluster.members[] | select(.name == .address).name] | join(", ")'
   same_replicas:
     on: [stop, remove, wipe]
     require: $cluster.members | all(.replicas == null or "\(.replicas)" == "\($target.replicas)")

@@ -171,6 +171,11 @@ guards:
         .name as $from | (.sees // {}) | to_entries[] | select(.value != "UP" and .key != $target.member.id)
           | "\($from) calls \(.key) \(.value)"
       else "\(.name) is \(.health)" end] | join(", ")
+  none_forgotten:           # members that restart together forget one that is down
+    on: stop
+    require: $cluster.missing == [] or $target.member.healthy != true or ($before.members | all(.name != $target.name))
+    because: a member is missing, so ${target} may have the last copy of its shards. Start it, or make it a spare in the inventory
+    evidence: $cluster.missing | join(", ")
   majority:
     on: stop
     severity: warning

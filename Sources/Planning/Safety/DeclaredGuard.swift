@@ -112,7 +112,23 @@ extension Plan {
     }
     let groups = membership.groups?.judge(effect, on: membership).map(overriding)
     let answers = effect.kind == .start ? nil : membership.verdictOnAnswers.map(overriding)
-    return declared + [groups, verdictOnData(effect, on: membership), answers].compactMap(\.self)
+    let listed = verdictOnListing(effect, on: membership).map(overriding)
+    return declared + [groups, verdictOnData(effect, on: membership), answers, listed].compactMap(\.self)
+  }
+
+  /// The other guards let any node stop that is not a member. But the cluster may list it under another address.
+  private func verdictOnListing(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
+    let strangers = membership.members.filter { $0.node == nil && !$0.isArbitrator }
+    guard [.stop, .restart, .wipe, .remove].contains(effect.kind), !strangers.isEmpty,
+      membership.member(of: effect.node) == nil, before?.membership?.member(of: effect.node) == nil,
+      let report = before?.report(of: effect.node), report.down == nil, report.state != .unreachable,
+      report.isSpare != true, !changes.added.contains(effect.node)
+    else { return nil }
+    return DeclaredVerdict(
+      guardName: Membership.listedGuardName, decision: .refuse,
+      reason: "the cluster lists a member that the inventory lacks, and that may be \(effect.node). "
+        + "Write the address of this member into the inventory",
+      evidence: strangers.map(\.label))
   }
 
   /// Nil if the effect gives up no data.
@@ -174,6 +190,7 @@ extension NodeName {
 
 extension Membership {
   package static let answersGuardName = "answers"
+  package static let listedGuardName = "listed"
 
   /// A guard would read a missing fact as "nothing found". Nil if no fact is missing.
   fileprivate var verdictOnAnswers: DeclaredVerdict? {

@@ -37,7 +37,10 @@ extension Plan {
       let changesAMember =
         effect.kind == .transferLeadership ? member?.leads == true : member != nil || effect.kind.addsAMember
       guard effect.kind != .start, declared.effects.cover(effect.kind), changesAMember else { return nil }
-      return GuardCall(declared: declared, effect: effect, observation: now)
+      let isAWipe = declared.effects.contains(.wipe) && effect.kind == .stop && swapsData(of: effect.node)
+      return GuardCall(
+        declared: declared, effect: isAWipe ? PlannedEffect(kind: .wipe, node: effect.node) : effect,
+        observation: now)
     }
   }
 
@@ -99,6 +102,12 @@ extension Plan {
       !own.contains(.remove) && before?.membership?.member(of: effect.node)?.health == .healthy
       && steps.contains { $0.effect == effect && $0.undo.acts }
     return (mayBeUndone || own.contains(where: \.startsAServer)) && !getsOtherData(effect.node)
+  }
+
+  /// Whether a member keeps its vote, and starts with other data. It may then lack writes that it has confirmed.
+  private func swapsData(of node: NodeName) -> Bool {
+    !changes.added.contains(node) && !changes.removed.contains(node)
+      && steps.contains { $0.isActiveAct && $0.setsDataAside(on: node) }
   }
 
   /// Whether the node is new, or an act takes its data away. `end`: the last step that counts.

@@ -217,3 +217,30 @@ case_split_brain_that_keeps_a_learner() {
   belay 4 split-brain n4 --set losers=n1,n2,n3 --set behind=true --yes --confirm 'discard what only n1,n2,n3 have written and keep n4'
   says 'n4 has no vote'
 }
+
+case_backup_of_other_voters() {
+  start 1
+  belay 4 restore n2 --yes
+  says 'belay did not write this backup'
+  belay 0 backup n2 --yes
+  belay 0 plan restore n2
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  belay 4 restore n2 --yes
+  says 'The backup has the voters 1,2,3'
+  prints 4 member_count
+}
+
+case_late_rollback_of_a_repair() {
+  start 0
+  local node other
+  node=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$(follower)")
+  belay 0 repair "$node" --yes
+  on n1 "standin fault learner-stalls $other"
+  client "$(leader)" put precious 1
+  eventually 20 prints 1 on "$node" 'jq -r .kv.precious /var/lib/chainfire/raft.json'
+  on "$node" 'systemctl stop chainfire'
+  belay 4,6 rollback last --yes
+  says 'have caught up'
+  prints 1 on "$node" 'jq -r .kv.precious /var/lib/chainfire/raft.json'
+}

@@ -168,3 +168,16 @@ case_removal_with_another_data_dir() {
   says 'expects its data in /var/lib/other'
   prints 4 member_count
 }
+
+case_store_under_a_host_name() {
+  start 0
+  local node old
+  old=$(address n2):2479
+  for node in n1 n2 n3; do on $node "echo $(address n2) store2 >> /etc/hosts"; done
+  on n2 "systemctl stop $service && sed -i s/$old/store2:2479/ /etc/centra-cloud/flaredb.toml"
+  eventually 30 on n2 "sed -i s/$old/store2:2479/ /srv/standin/truth.json && sleep 1 && grep -q store2 /srv/standin/truth.json"
+  on n2 "systemctl start $service"
+  on n3 "systemctl stop $service"
+  belay 4 restart-node n2 --yes
+  says 'that may be n2'
+}

@@ -200,4 +200,6 @@ case_removal_of_a_member_that_the_others_forgot() {
   eventually 30 prints 2 member_count
   belay 4 remove-node n3 --yes
   says 'No member lists n3'
+  belay 4 backup n1 --yes
+  says 'none_forgotten'
 }

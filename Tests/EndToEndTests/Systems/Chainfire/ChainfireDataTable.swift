@@ -40,7 +40,9 @@ extension ChainfireTable {
       ]),
     Procedure(
       runbook: "chainfire/restore",
-      command: ["restore", "{follower}", "--set", "patience=4s", "--set", "stalled=2s"],
+      command: [
+        "restore", "{follower}", "--set", "patience=4s", "--set", "stalled=2s", "--set", "same_voters=true",
+      ],
       prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("start"),
       faults: [
         ProcedureFault(
