@@ -122,8 +122,8 @@ observe:
         before=$(ask srvr) || exit
         case $before in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*) ;; *) exit 0 ;; esac
         # With each change, a server compares the digest of its data with the leader's.
-        mismatches() { ask mntr 2>/dev/null | sed -n 's/^zk_digest_mismatches_count.//p'; }
-        seen=$(mismatches)
+        mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.//p'; }
+        seen=$(mismatches) || exit
         since=$(date +%s.%N -d '-0.02 seconds') logs=$(setting dataLogDir)
         [ -n "$logs" ] || logs=$(setting dataDir)
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
@@ -131,7 +131,7 @@ observe:
           [ "$(setting localSessionsEnabled)" != true ] || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
-        now=$(mismatches)
+        now=$(mismatches) || exit
         [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs
         case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"

@@ -210,7 +210,9 @@ case_configuration_cannot_be_written() {
   on n2 'chown root: /etc/zookeeper/conf/.'
   belay 4 replace-node n1 --with n4 --yes
   says 'would forget the new members'
-  belay 0 add-node n4 --yes --override can_save --because 'to see what follows'
+  belay 5 add-node n4 --yes --override can_save --because 'to see what follows'
+  says 'could not save the new list'
+  on n1 "/usr/share/zookeeper/bin/zkCli.sh reconfig -add 'server.4=$(address n4):2888:3888:observer;2181'" >/dev/null
   belay 4 restart-node n2 --yes
   says 'lists other members'
   belay 4 diagnose lab
