@@ -31,16 +31,7 @@ steps:
     at: ["${nodes}", "healthy - ${nodes}"]
     max_failures: 100%
     run: |
-      query=$(cat) && names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') && cd / || exit
-      printf '%s\n' "$names" | while read -r name; do
-        printf '%s\n' "$query" | PGDATABASE=$name runuser -u postgres -- psql -XAtqw -v ON_ERROR_STOP=1 -p ${here.port} || exit
-      done
-    stdin: |
-      select format('select md5(string_agg(word, chr(10) order by word collate %s, word collate "C")) || %L
-        from generate_series(32, %s) code, unnest(array[chr(code), ''1'' || chr(code) || ''1'', ''a'' || chr(code), chr(code) || ''B'']) word',
-        collnamespace::regnamespace || '.' || quote_ident(collname), ' ' || collname || ' in ' || current_database(),
-        case getdatabaseencoding() when 'UTF8' then 591 else 126 end)
-      from pg_collation where collname = 'default' or oid in (select attcollation from pg_attribute) \gexec
+      said=$(sort_samples) && case $said in *'cannot open the database'*) exit 1 ;; esac && printf '%s\n' "$said"
     parse: { lines: '^(?<digest>[0-9a-f]{32}) (?<name>.+)$' }
     out: { orders: . }
     timeout: 5m
@@ -50,7 +41,7 @@ steps:
     expect: '[$inputs.nodes[].name, ($before.members[] | select(.leads and .healthy).name)] - [$steps.order.nodes[]?.node] == []'
     otherwise: |
       [$inputs.nodes[].name, $before.leader | values] - [$steps.order.nodes[]?.node]
-      | "\(join(", ")) could not sort with each collation that a column uses. Install the missing locales there"
+      | "\(join(", ")) could not sort with each collation that the schema uses. Install the missing locales there"
     out:
       orders: |                             # without a healthy leader, all others are the model
         [$steps.order.nodes[]?] | (if any(.node == $before.leader) then map(select(.node | IN($inputs.nodes[].name, $before.leader))) else . end)

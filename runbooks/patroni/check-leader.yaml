@@ -43,26 +43,39 @@ steps:
     diagnose: The old leader can archive its log
     at: ${node}
     run: unarchived
+    timeout: 90s
     expect: . == ""
     otherwise: '"It cannot archive \(.), so the switchover would leave a gap in the archive. Repair archive_command first"'
 
   slots:
-    diagnose: Read the physical slots that Patroni ignores
+    diagnose: Read the physical slots of clients
     at: ["${node}", "${to}"]
     run: |
       config=$(rest --max-time 4 ${here.api}/config) &&
-        slots=$(sql -c "select coalesce(json_agg(slot_name), '[]') from pg_replication_slots where slot_type = 'physical' and not temporary") &&
+        slots=$(sql -c "select coalesce(json_agg(json_build_object('name', slot_name, 'position', restart_lsn - '0/0', 'behind', case when not pg_is_in_recovery()
+            then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end)), '[]')
+          from pg_replication_slots where slot_type = 'physical' and not temporary") &&
         printf '[%s, %s]' "$config" "$slots"
     parse: json
     out:
-      names: |                              # an entry without a name matches by its other keys
-        [.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name] as $ignored
-        | .[1] - [$before.members[].id | ascii_downcase | gsub("[-.]"; "_")] | map(select(IN($ignored[]) or ($ignored | any(. == null))))
+      list: |                               # an entry without a name matches by its other keys
+        [.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name] as $ignored | (.[0].slots // {} | keys) as $permanent
+        | .[1] | map(select(.name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) | not)
+          | . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | select(.ignored or (.name | IN($permanent[]))))
 
   same_slots:
-    diagnose: The next leader has them too
-    expect: $steps.slots.nodes | map(select(.node == $inputs.node.name))[0].names as $old | all($old - .names == [])
-    otherwise: '"Patroni does not move the slots in ignore_slots. Create them on the next leader: \([$steps.slots.nodes[].names[]] | unique | join(", "))"'
+    diagnose: The next leader has those that Patroni ignores
+    expect: $steps.slots.nodes | [.[] | select(.node == $inputs.node.name).list[] | select(.ignored).name] as $old | all($old - [.list[].name] == [])
+    otherwise: '"Patroni does not move the slots in ignore_slots. Create them on the next leader: \([$steps.slots.nodes[].list[] | select(.ignored).name] | unique | join(", "))"'
+    out:
+      behind: |                             # before 3.2, Patroni makes a permanent slot anew at the promotion
+        $steps.slots.nodes as $all | [$all[] | select(.node == $inputs.node.name).list[] | select(.behind and .position != null)
+          | . as $old | select($all | all(.list | any(.name == $old.name and .position != null and .position <= $old.position)) | not).name]
+
+  kept_log:
+    diagnose: It keeps the log that their clients still need
+    expect: $steps.same_slots.behind == []
+    otherwise: '"Only the old leader keeps the log for the slot \($steps.same_slots.behind | join(", ")). Let its client connect and catch up first"'
 
   loaded:                                   # the guard `same_access` can only compare the files
     diagnose: The old and the next leader have loaded their files
@@ -114,3 +127,15 @@ steps:
     diagnose: The next leader has the same settings
     expect: $steps.compare.differences == []
     otherwise: '"\($steps.compare.differences[0]). Make them equal, or name them in the variable may_differ of the inventory"'
+
+  limits:                                   # a replica with less than its leader stops
+    diagnose: The other replicas have its limits
+    expect: |
+      [$before.members[] | select(.healthy and .name != $inputs.node.name)] as $replicas
+      | [$replicas[] | select(.name | IN($inputs.to[].name)).limits | to_entries[] | . as $next | $replicas[] | .limits[$next.key] >= $next.value] | all
+    otherwise: '"A replica would stop, because the next leader has a higher max_connections or a similar limit. First run: belay rolling-restart --set only=pending"'
+
+  files:                                    # a reload that fails keeps the old rules
+    for: { next: "${to}" }
+    steps:
+      one: { use: patroni/check-postgres, with: { node: "${next}" } }

@@ -14,7 +14,9 @@ steps:
       [$before.members[] | "\(.host):\(.port)"] as $places | any(.Host | ., "\(.):5432" | IN($places[]))
     otherwise: |
       "With \($inputs.node.config_file) and the variables of its unit, it does not find the members, so it would start as a second primary. Check scope, namespace and the store there"
-    out: { timeline: '[.[].TL | numbers] | max // 0' }
+    out:
+      timeline: '[.[].TL | numbers] | max // 0'
+      other_leader: any(.Role == "Leader" and .Member != $inputs.node.member_name)
 
   name:                                     # under the name of the leader, it would take the leader's lock for its own
     diagnose: It would start with its own name and data
@@ -31,7 +33,7 @@ steps:
   own_writes:                               # Patroni would rewind it to the point where the next leader took over
     diagnose: It has no writes that the leader lacks
     at: ${node}
-    # belay: allow text-may-run because the value is a number
+    # belay: allow text-may-run because the values are a number and a boolean
     run: |
       [ -e ${node.data_dir}/global/pg_control ] || exit 0
       control=$(LC_ALL=C ${node.bin_dir}/pg_controldata ${node.data_dir}) || exit
@@ -42,8 +44,19 @@ steps:
       [ -n "$timeline" ] || fail "pg_controldata shows no timeline, so belay could not check its log"
       like_the_unit && history=$(timeout 30 patronictl -c ${node.config_file} history -f tsv) || exit
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
-      [ "0$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p')" -ge "$timeline" ] || [ ${steps.finds.timeline} -gt "$timeline" ] || exit 0    # its timeline has not ended
       remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
+      ended=$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p') newest=${steps.finds.timeline}
+      [ "$${ended:-0}" -lt "$newest" ] || newest=$((ended + 1))
+      if [ ${steps.finds.other_leader} = true ]; then
+        # A server that was promoted by hand takes the next number too, but has left the old timeline at another point.
+        set -- $(grep -s '^[0-9]' ${node.data_dir}/pg_wal/$(printf %08X "$timeline").history | tail -n 1 | cut -f 1,2 | tr / ' ') 0 0 0
+        begin=$(printf '%s\n' "$history" | awk -v old="$1" '$1 == old { print $2 }')
+        case $(value 'Database cluster state') in *'in archive recovery' | 'shut down in recovery') most=$newest ;; *) most=$((newest - 1)) ;; esac
+        [ ! -e ${node.data_dir}/backup_label ] || most=$newest    # a new copy has the state of the leader
+        [ "$timeline" -le "$most" ] && { [ -z "$begin" ] || [ "$begin" = $((0x$2 * 4294967296 + 0x$3)) ]; } ||
+          fail "it has been a second primary, and may have writes of its own. $remedy"
+      fi
+      [ "$timeline" -lt "$newest" ] || exit 0
       [ -z "$writing" ] || fail "PostgreSQL runs there as a second primary, and may have writes of its own. $remedy"
       [ -n "$fork" ] || fail "Patroni does not know where timeline $timeline ended (see max_timelines_history), so it may have writes of its own. $remedy"
       last=$(value 'Latest checkpoint location') && own=$(next_transaction "$timeline" "$fork") || exit

@@ -41,8 +41,8 @@ steps:
     run: |
       sql -c "
         select coalesce(json_agg(json_build_object('name', slot_name, 'active', active, 'status', wal_status,
-          'bytes', pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn))), '[]')
-        from pg_replication_slots where not pg_is_in_recovery()"
+          'bytes', case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - restart_lsn)), '[]')
+        from pg_replication_slots"
     parse: json
     out: { list: . }
     timeout: 10s
@@ -53,7 +53,7 @@ steps:
     at: members
     run: unarchived
     out: { file: . }
-    timeout: 10s
+    timeout: 90s
 
   store:
     diagnose: Patroni reaches its store
@@ -150,19 +150,19 @@ findings:
     evidence: '"in the databases \($it.unlogged)"'
   slot_keeps_wal:
     severity: critical
-    when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.bytes != null and .bytes > $inputs.wal_limit)]'
-    means: the replication slot ${it.name} keeps WAL, which fills the leader's disk
+    when: '[$steps.slots.nodes[] | select(.ok) | {node} + .list[] | select(.bytes != null and .bytes > $inputs.wal_limit)]'
+    means: the replication slot ${it.name} keeps WAL, which fills the disk of ${it.node}
     evidence: '"\($it.bytes) bytes, " + (if $it.active then "in use" else "unused" end)'
   slot_lost:
     severity: critical
-    when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.status == "lost")]'
+    when: '[$steps.slots.nodes[] | select(.ok and .node == $cluster.leader) | .list[] | select(.status == "lost")]'
     means: the slot ${it.name} has lost WAL that its consumer needs, so the consumer needs a new copy of the data
     evidence: $it.status
   archive_fails:
     severity: critical
     when: '[$steps.archive.nodes[] | select(.ok and .file != "")]'
     means: ${it.node} cannot archive its log, so the backups lack the newest writes
-    evidence: '"archive_command fails for \($it.file)"'
+    evidence: '"\($it.file) has waited 30 s for archive_command"'
   disk_full:
     severity: critical
     when: '[$steps.disk.nodes[] | select(.ok and .used >= $inputs.disk_limit)]'

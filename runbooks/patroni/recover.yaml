@@ -70,6 +70,7 @@ steps:
     expect: .state == "running" and .timeline != null and .xlog.received_location != null and .now - .dcs_last_seen <= 30
     otherwise: |
       if .now - .dcs_last_seen > 30 then "Patroni does not reach its store (etcd). Repair that first"
+      elif .state == "running" and .timeline == null then "Patroni does not know the timeline of \($here.name). It asks with the replication user: let this user log in, or configure another one"
       else "\($here.name) is not a running replica with a known position: Patroni says \(.role), \(.state)" end
     out:
       position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]'
@@ -113,6 +114,36 @@ steps:
     otherwise: |
       "\($steps.first.name) would lead, but the nodes differ in pg_hba.conf, pg_ident.conf or default_transaction_read_only. "
       + "Make them equal, or name pg_hba in the variable may_differ of the inventory"
+
+  orders:
+    diagnose: Sort sample texts with each collation that is in use
+    when: $inputs.left | length > 1 and (any(.may_differ | contains("collation")) | not)
+    at: ${left}
+    run: sort_samples
+    parse: { lines: '^(?<digest>[0-9a-f]{32}) (?<name>.+)$' }
+    out: { digests: . }
+    timeout: 5m
+
+  same_order:
+    diagnose: They sort alike
+    when: $inputs.left | length > 1 and (any(.may_differ | contains("collation")) | not)
+    expect: '[$steps.orders.nodes[].digests[]] | unique | length == (map(.name) | unique | length)'
+    otherwise: |
+      "The nodes sort differently, so \($steps.first.name) could damage indexes as the leader. Stop Patroni on those with another glibc or ICU than the old leader, and name them as lost. "
+      + "Or name collation in the variable may_differ of the inventory, and run REINDEX before clients write"
+
+  same_library:                             # the old leader cannot be asked. Since version 15, PostgreSQL records its library
+    diagnose: It sorts text with the library that has built the indexes
+    when: $inputs.left | any(.may_differ | contains("collation")) | not
+    at: ${left}
+    run: sql -v ON_ERROR_STOP=1
+    stdin: |
+      select 'select datname from pg_database where datallowconn and datcollversion <> pg_database_collation_actual_version(oid)'
+      where current_setting('server_version_num')::int >= 150000 \gexec
+    expect: . == "" or $here.name != $steps.first.name
+    otherwise: |
+      "The databases \(split("\n") | join(", ")) were made with another version of glibc or ICU, so writes could damage their indexes. "
+      + "To go on, name collation in the variable may_differ of the inventory, and run REINDEX before clients write"
 
   promote:                                  # Patroni itself refuses a replica that is far behind or was not synchronous
     act: Tell Patroni to make ${steps.first.name} the leader

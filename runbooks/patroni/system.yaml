@@ -118,20 +118,37 @@ before_run: |
     done
     fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
   }
-  unarchived() {              # prints the log file at which archive_command fails
-    sql -c "select last_failed_wal from pg_stat_archiver where current_setting('archive_mode') = 'on'
-      and last_failed_wal || '.ready' in (select pg_ls_dir('pg_wal/archive_status'))"
+  unarchived() {              # prints the log file that waits for archive_command. pg_stat_archiver misses a command that is killed or not found
+    oldest="select replace(min(file), '.ready', '') from pg_ls_dir('pg_wal/archive_status') file
+      where file like '%.ready' and current_setting('archive_mode') <> 'off' and not pg_is_in_recovery()"
+    first=$(sql -c "$oldest") || exit
+    for _ in $(seq 30); do
+      now=$(sql -c "$oldest") || exit
+      [ -n "$now" ] && [ "$now" = "$first" ] || return 0
+      sleep 1
+    done
+    echo "$first"
+  }
+  each_database() {           # QUERY
+    names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
+    printf '%s\n' "$names" | while read -r name; do
+      printf '%s\n' "$1" | (cd / && PGDATABASE=$name runuser -u postgres -- psql -XAtqw -v ON_ERROR_STOP=1 -p ${here.port}) || echo "cannot open the database $name"
+    done
+  }
+  sort_samples() {            # prints a digest for each collation that the schema uses or defines
+    each_database "select format('select md5(string_agg(word, chr(10) order by word collate %s, word collate \"C\")) || %L
+        from generate_series(32, %s) code, unnest(array[chr(code), ''1'' || chr(code) || ''1'', ''a'' || chr(code), chr(code) || ''B'']) word',
+        collnamespace::regnamespace || '.' || quote_ident(collname), ' ' || collname || ' in ' || current_database(),
+        case getdatabaseencoding() when 'UTF8' then 591 else 126 end)
+      from pg_collation where collencoding in (-1, pg_char_to_encoding(getdatabaseencoding())) and (collname = 'default' or collnamespace <> 'pg_catalog'::regnamespace
+        or oid in (select attcollation from pg_attribute union select refobjid from pg_depend where refclassid = 'pg_collation'::regclass and deptype <> 'p')) \gexec"
   }
   unusable() {                # prints each database that this member cannot open, and each library that it lacks
-    query="select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
+    each_database "select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
         union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
       where place.name = 'PKGLIBDIR' and not exists (
         select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
         where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)"
-    names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
-    printf '%s\n' "$names" | while read -r name; do
-      (cd / && PGDATABASE=$name runuser -u postgres -- psql -XAtqw -p ${here.port} -c "$query" </dev/null) || echo "cannot open the database $name"
-    done
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
     command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit
@@ -199,6 +216,7 @@ observe:
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
+        waiting="select 'waiting=' || min(query_start) from pg_stat_activity where wait_event = 'SyncRep' and query_start < now() - interval '3 s' having count(*) > 0"
         facts=$(sql -c "
           select 'recovery=' || pg_is_in_recovery()
           union all $read_only
@@ -208,6 +226,9 @@ observe:
             and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
           union all $access
+          union all $waiting
+          union all select 'delays=' || (current_setting('synchronous_commit') = 'remote_apply' and current_setting('recovery_min_apply_delay') <> '0')
+          union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
@@ -221,6 +242,8 @@ observe:
               from pg_ls_dir('pg_tblspc') space, pg_ls_dir('pg_tblspc/' || space, true, false) version
               where version like 'PG%') places (place), pg_ls_dir(place || '/' || d.oid, true, false) file where right(file, 5) = '_init')
           union all select 'data_dir=' || current_setting('data_directory')") || exit
+        # belay: allow fixed-sleep because a long statement waits for a moment too
+        if since=$(printf '%s\n' "$facts" | grep '^waiting=') && sleep 1 && [ "$(sql -c "$waiting")" = "$since" ]; then echo stuck=true; fi
         printf '%s\ndata_dir=%s\n' "$facts" "$(realpath -m -- "$${facts##*data_dir=}")"
       parse: keys
   view: |
@@ -276,8 +299,10 @@ observe:
           can_be_synchronous: (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          access: $postgres.access,
+          access: $postgres.access, delays: ($postgres.delays == "true"),
+          limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
+            elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server" else null end),
           local_commits: ($postgres.local_commits // ""),
@@ -362,6 +387,11 @@ guards:                       # `stop` includes `restart`
       or ($target.member | . == null or .health == "unhealthy" and .role != "sync_standby" and .role != "quorum_standby")
       or any(.healthy and (.leads | not) and .name != $target.name and .can_be_synchronous != false)
     because: with synchronous_mode_strict, writes would wait. No other replica can be synchronous
+  delayed_replica:
+    on: [stop, remove, wipe, transfer-leadership]
+    require: $cluster.members | all(.name == $target.name or (.delays and .synchronous_mode and .can_be_synchronous | not))
+    because: with remote_apply, each commit would wait for a delayed replica if it becomes synchronous. Give it the tag nosync
+    evidence: '[$cluster.members[] | select(.delays and .can_be_synchronous).name] | join(", ")'
   next_synchronous:           # a switchover restarts PostgreSQL on the old leader
     on: transfer-leadership
     require: |

@@ -884,7 +884,7 @@ case_next_leader_without_a_collation_or_with_another_order() {
   local node next
   next=$(follower)
   for node in n1 n2 n3; do [ $node = "$next" ] || on $node 'cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/de_DE.utf8'; done
-  sql "$(leader)" "create collation german (locale = 'de_DE.utf8'); create table names (name text collate german primary key)"
+  sql "$(leader)" "create collation german (locale = 'de_DE.utf8'); create table names (name text check (name = lower(name collate german)))"
   eventually 20 sql "$next" 'table names'
   belay 4 move-leader --to "$next" --yes
   says 'could not sort with each collation'
@@ -906,7 +906,7 @@ case_switchover_that_would_leave_something_behind() {
   belay 4 move-leader --to "$next" --yes
   says 'on the next leader: barman'
   sql "$old" "alter system set archive_mode = on"
-  sql "$old" "alter system set archive_command = 'false'"
+  sql "$old" "alter system set archive_command = 'not-installed'"
   on "$old" "curl -fsS -d '{}' http://$(address "$old"):8008/restart"
   eventually 30 takes_writes
   sql "$old" 'select pg_switch_wal()'
@@ -924,3 +924,99 @@ case_switchover_that_would_leave_something_behind() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start patroni; }
+
+case_recover_with_another_sort_order() {
+  start 0
+  local first node
+  first=$(leader)
+  for node in n1 n2 n3; do on $node 'cp -a /usr/lib/locale/C.utf8 /usr/lib/locale/de_DE.utf8'; done
+  sql "$first" "create database shop template template0 locale_provider icu icu_locale de encoding utf8"
+  sql "$first" "update pg_database set datcollversion = '1.0' where datname = 'shop'"
+  sql "$first" "create collation german (locale = 'de_DE.utf8')"
+  sleep 3
+  for node in $(followers); do hold_back "$node"; done
+  write_data
+  fault "$first" stop-host
+  for node in $(members | grep -vx "$first"); do let_go "$node"; done
+  sleep 30
+  words=(recover "$(members | grep -vx "$first" | paste -sd ,)" "$first" --yes --confirm "go on without $first and lose what only they have")
+  belay 4 "${words[@]}"
+  says 'The databases shop were made'
+  on "$node" 'rm -r /usr/lib/locale/de_DE.utf8 && localedef --no-archive -i de_DE -f UTF-8 de_DE.utf8'
+  belay 4 "${words[@]}"
+  says 'The nodes sort differently'
+  set_variable "$node" 'may_differ: collation'
+  belay 0 "${words[@]}"
+  takes_writes
+}
+
+case_restart_of_a_replica_that_was_promoted_by_hand() {
+  start 0
+  local node control='runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D /var/lib/postgresql/15/* -l /tmp/log'
+  node=$(followers | tail -n 1)
+  on "$node" "systemctl stop patroni && $control start && $control promote"
+  sql "$node" 'create table precious as select generate_series(1, 500)'
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  on "$node" "$control stop"
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  # The cluster takes the same number for its next timeline, and then leaves it behind.
+  write_data
+  for _ in 1 2; do belay 0 move-leader --yes; done
+  belay 4 restart-node "$node" --yes
+  says 'second primary'
+  on "$node" "$control start"
+  prints 500 sql "$node" 'select count(*) from precious'
+}
+
+case_slots_of_clients_that_are_away() {
+  start 0
+  local next
+  next=$(follower)
+  configure '{"slots": {"dr": {"type": "physical"}}, "ignore_slots": [{"name": "barman"}]}'
+  eventually 30 prints 1 sql "$(leader)" "select count(*) from pg_replication_slots where slot_name = 'dr'"
+  sleep 3
+  sql "$next" "select pg_create_physical_replication_slot('barman', true)"
+  write_data
+  belay 4 move-leader --to "$next" --yes
+  says 'keeps the log for the slot dr'
+  belay 4 diagnose lab --set wal_limit=10MiB
+  says "barman keeps WAL, which fills the disk of $next"
+}
+
+case_next_leader_with_a_failed_reload_or_a_higher_limit() {
+  start 0
+  local next file
+  next=$(follower) file=$(sql "$next" 'show hba_file')
+  on "$next" "echo 'host replication replicator 10.9.9.9 scram-sha-256' >> $file"
+  sql "$next" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says 'invalid IP mask'
+  on "$next" "sed -i /10.9.9.9/d $file"
+  configure '{"postgresql": {"parameters": {"max_connections": 180}}}'
+  sleep 5
+  belay 0 restart-node "$next" --yes
+  belay 4 move-leader --to "$next" --yes
+  says 'A replica would stop'
+  belay 0 rolling-restart --set only=pending --yes
+}
+
+case_delayed_replica_with_remote_apply() {
+  start 0
+  local first delayed synchronous
+  first=$(leader)
+  configure '{"synchronous_mode": true, "postgresql": {"parameters": {"synchronous_commit": "remote_apply"}}}'
+  eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
+  synchronous=$(listed '.role == "sync_standby"') delayed=$(listed '.role == "replica"')
+  on "$delayed" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config; systemctl reload patroni"
+  eventually 30 prints 1h sql "$delayed" 'show recovery_min_apply_delay'
+  belay 4 restart-node "$synchronous" --yes
+  says 'Give it the tag nosync'
+  on "$synchronous" 'systemctl stop patroni'
+  eventually 60 prints "$delayed" listed '.role == "sync_standby"'
+  sql "$first" 'create table late ()' &
+  sleep 6
+  belay 4 status
+  says 'commits wait for a synchronous replica'
+}
