@@ -101,8 +101,8 @@ import Testing
     #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
-        "join.reach", "join.vacant", "join.settings.quota", "join.settings.compaction",
-        "join.settings.history", "join.paths.data_dir", "join.seeds", "join.configure",
+        "join.reach", "join.vacant", "join.settings.quota", "join.settings.read",
+        "join.settings.same", "join.paths.data_dir", "join.seeds", "join.configure",
         "join.join",
         "join.start",
         "join.caught_up",
@@ -118,12 +118,12 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.reach", "trial.empty", "trial.settings.quota", "trial.settings.compaction",
-        "trial.settings.history", "trial.start", "dead.paths.data_dir", "dead.heir",
+        "trial.reach", "trial.empty", "trial.settings.quota", "trial.settings.read",
+        "trial.settings.same", "trial.start", "dead.paths.data_dir", "dead.heir",
         "dead.remove",
         "dead.quiet",
         "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.settings.quota",
-        "join.settings.compaction", "join.settings.history", "join.paths.data_dir",
+        "join.settings.read", "join.settings.same", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",
       ])

@@ -29,7 +29,7 @@ import Testing
     #expect(
       even.unknown
         == [
-          "reach", "vacant", "settings.quota", "settings.compaction", "settings.history", "paths.data_dir",
+          "reach", "vacant", "settings.quota", "settings.read", "settings.same", "paths.data_dir",
           "seeds", "configure", "caught_up", "promote",
           "healthy",
         ].map { StepID($0) })

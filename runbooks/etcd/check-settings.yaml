@@ -19,32 +19,23 @@ steps:
         [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] ||
         fail "it would accept clients without a certificate. Set ETCD_TRUSTED_CA_FILE and ETCD_CLIENT_CERT_AUTH in" ${here.env_file}
 
-  compaction:                               # the leader compacts for all members
-    diagnose: Read how much history it and the members keep
+  read:                                     # all but those that belong to one node. The last value wins
+    diagnose: Read its settings and those of the members
     at: ["${node}", healthy]
     run: |
       all=$(settings) || exit
-      for name in retention mode; do printf '%s\n' "$all" | sed -nE "s/^[^#]*auto.compaction.$name[=: ]+[^[:alnum:]]?([[:alnum:].]*).*/$name=\\1/Ip" | tail -n 1; done
-      for name in max-request-bytes max-txn-ops; do
-        printf '%s\n' "$all" | tr _ - | sed -nE "s/^[^#]*$name[=: ]+[^0-9]?([0-9]+).*/$name=\\1/Ip" | tail -n 1
-      done
-      echo features = $(printf '%s\n' "$all" | sed 's/#.*//' | tr 'A-Z_' 'a-z-' |
-        grep -oE "(enable-v2|(peer-)?client-cert-auth)([=:] *[\"']?[t1]| |\$)" | grep -oE '^[a-z2-]+')
-    parse: keys
-    out:
-      features: .features // ""
-      bytes: '.["max-request-bytes"] // 1572864 | tonumber'
-      operations: '.["max-txn-ops"] // 128 | tonumber'
-      keeps: 'if .retention | IN(null, "", "0") then "all" else "\(.retention) (\(.mode // "periodic"))" end'
+      printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/^ *([a-z0-9-]+): +/--\\1=/; s/(--[a-z0-9-]+) +([[:alnum:]/])/\\1=\\2/g; s/=(--|ETCD_)/ \\1/" |
+        awk '{ for (i = 1; i <= NF; i++) if (sub(/^(--|ETCD_)/, "", $i) && $i ~ /^[a-zA-Z]/) {
+            name = value = $i; sub(/=.*/, "", name); gsub(/-/, "_", name)
+            values[toupper(name)] = sub(/^[^=]*=/, "", value) ? value : "true" } }
+          END { for (name in values) if (values[name] != "" && name "=" values[name] !~ /(V2|_AUTH|_TLS)=false$|RETENTION=0$/ &&
+            name !~ /^(NAME$|INITIAL_CLUSTER|DISCOVERY|LOG|DEBUG|QUOTA|FORCE|UNSUPPORTED)|_(URLS|FILE|DIR)$|PASS|SECRET/) print "ETCD_" name "=" values[name] }' | sort
+    out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | split("\n") | map(select(split("=")[0] | IN($free[]) | not)) | join(" ")' }
 
-  history:
-    diagnose: As the leader, it would delete no history that they keep
-    expect: |
-      [$steps.compaction.nodes[]? | . + {features: (.features | split(" "))}] | map(select(.node == $inputs.node.name))[0] as $own
-      | any(.node != $own.node and .keeps == $own.keeps and .features - $own.features == [] and .bytes <= $own.bytes and .operations <= $own.operations)
+  same:                                     # as the leader, it decides for all members, for example how much history they keep
+    diagnose: It has the same settings as a member
+    expect: '[$steps.read.nodes[]?] | map(select(.node == $inputs.node.name))[0] as $own | any(.node != $own.node and .lines == $own.lines)'
     otherwise: |
-      [$steps.compaction.nodes[]? | . + {features: (.features | split(" "))}] | if length < 2 then "No healthy member tells its settings" elif map([.bytes, .operations]) | unique | length > 1
-      then "It could refuse large requests: \(map("\(.node) takes \(.bytes) bytes and \(.operations) operations") | join(", ")). Make ETCD_MAX_REQUEST_BYTES and ETCD_MAX_TXN_OPS equal"
-      elif map(.keeps) | unique | length == 1
-      then "The members have switched on \([.[].features[]] - map(select(.node == $inputs.node.name))[0].features | unique | join(", ")). Do so on \($inputs.node.name) too"
-      else "The leader decides whether to compact the history on all members: \(map("\(.node) keeps \(.keeps)") | join(", ")). Make ETCD_AUTO_COMPACTION_RETENTION and its mode equal" end
+      [$steps.read.nodes[]?] | sort_by(.node != $inputs.node.name) | if length < 2 then "No healthy member tells its settings" else
+      ([.[:2], [.[1], .[0]] | .[0].node as $name | map(.lines | split(" ")) | .[0] - .[1] | select(. != []) | "Only \($name) has \(join(", ")). "] | add)
+      + "Make them equal in \($inputs.node.env_file), or name them in the variable may_differ of the inventory" end

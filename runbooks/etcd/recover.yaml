@@ -54,20 +54,28 @@ steps:
       | ($kept | length + 1) * 2 <= ($kept + $members + [$inputs.keep.name] - $learners | unique | length)
     otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
 
+  logs:                                     # on each node: client_url may be a loopback address
+    diagnose: Read the log position of each member
+    at: ["${keep}", "${lost}"]
+    max_failures: 100%
+    run: |
+      etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'
+    out: { index: . }
+
   most:
     diagnose: No other member has a newer log than ${keep}
     at: ${keep}
     each: { peer: "${lost}" }
-    run: |
-      index() { etcdctl --endpoints="$1" --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'; }
-      echo own = $(index ${keep.client_url})
-      echo other = $(index ${peer.client_url} 2>/dev/null)
-    parse: keys
+    run: |                                  # for a member that belay does not reach
+      etcdctl --endpoints=${peer.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p'
     expect: |
-      if .own != "" and .other != "" then (.own | tonumber) >= (.other | tonumber)
+      def position($name): [$steps.logs.nodes[]? | select(.node == $name).index][0];
+      {own: (position($inputs.keep.name) // ""), other: (position($each.name) // .)}
+      | if .own != "" and .other != "" then (.own | tonumber) >= (.other | tonumber)
       else .other == "" and ($each.name as $name | [$steps.others.nodes[]? | select(.node == $name and .data == "yes")] == []) end
     otherwise: |
-      if .own != "" and .other != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
+      def position($name): [$steps.logs.nodes[]? | select(.node == $name).index][0];
+      if (position($inputs.keep.name) // "") != "" and (position($each.name) // .) != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
       else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. Start etcd on both first: they may be a majority. To give its data up, move it away there" end
 
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }

@@ -12,6 +12,8 @@ steps:
       printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" || exit 0
       keys=$(metrics ${here.client_url}'/v2/keys?') || exit    # after the ?, etcd ignores the path that the function adds
       case $keys in *'"nodes"'*) fail "belay does not support keys of the v2 API: a snapshot would not have them. Use ETCDCTL_API=2 etcdctl backup" ;; esac
+      echo on
+    out: { todo: 'if . == "" then "" else "the v2 API is on, and does not list keys that begin with _. A snapshot lacks them: use ETCDCTL_API=2 etcdctl backup" end' }
 
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
     act: Save a snapshot in ${directory}, and start a separate etcd from it

@@ -12,6 +12,7 @@ node:                       # defaults for every node; the inventory can overrid
   data_dir: /var/lib/etcd/default
   env_file: /etc/default/etcd
   token: etcd-cluster
+  may_differ: ""            # settings in which a new node may differ from the members: ETCD_METRICS,ETCD_CORS
   ca: ""                    # for TLS, with scheme: https. The CA and client files are on the node
   cert: ""
   key: ""

@@ -23,6 +23,7 @@ follower() { running | grep -vx "$(leader)" | tail -n 1; }
 hold_back() { local node && for node in $(running); do [ "$node" = "$1" ] || fault "$1" drop-from "$node"; done; }
 let_go() { fault "$1" accept-all; }
 break_questions() { sed -i 's|/client.key|/missing.key|' "$BELAY_INVENTORY"; }
+set_variable() { sed -i "s|vars: {|&$1: '$2', |" "$BELAY_INVENTORY"; }
 lose_quorum() { on n2 'systemctl stop etcd' && on n3 'systemctl stop etcd'; }
 recover_all() { words=(recover n1 'n2,n3' --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'); }
 
@@ -84,7 +85,7 @@ case_leftover_force_new_cluster() {
 
 case_wrong_data_directory() {
   start 0
-  sed -i 's|vars: {"|vars: {"data_dir":"/var/lib/other","|' "$BELAY_INVENTORY"
+  set_variable data_dir /var/lib/other
   belay 4 remove-node n3 --yes
   says 'keeps its data in /var/lib/etcd/default'
   prints 3 voters
@@ -470,7 +471,7 @@ case_settings_that_apply_to_all_members() {
   start 1
   on n4 'echo ETCD_AUTO_COMPACTION_RETENTION=2s >> /etc/default/etcd'
   belay 4 add-node n4 --yes
-  says 'n4 keeps 2s'
+  says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION=2s'
   on n3 'systemctl stop etcd; echo ETCD_QUOTA_BACKEND_BYTES=4000000 >> /etc/default/etcd'
   eventually 30 takes_writes
   local key
@@ -532,7 +533,7 @@ case_what_a_new_node_or_certificate_lacks() {
   start 1
   on n4 'echo ETCD_MAX_REQUEST_BYTES=1000 >> /etc/default/etcd'
   belay 4 add-node n4 --yes
-  says 'n4 takes 1000 bytes'
+  says 'Only n4 has ETCD_MAX_REQUEST_BYTES=1000'
   mkdir certs
   for node in n1 n2 n3; do
     openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext "subjectAltName=IP:$(address $node)" -keyout certs/$node.key -out certs/$node.crt
@@ -624,17 +625,24 @@ case_unit_that_reads_other_files() {
 case_spare_without_the_settings_of_the_members() {
   start 1
   on n4 'sed -i /PEER_CLIENT_CERT_AUTH/d /etc/default/etcd'
+  on n4 'printf "ETCD_ENABLE_V2=%s\n" true false >> /etc/default/etcd'
   for node in n1 n2 n3; do on $node 'echo ETCD_ENABLE_V2=true >> /etc/default/etcd && systemctl restart etcd'; done
   eventually 30 "$program" status
   belay 4 add-node n4 --yes
-  says 'switched on enable-v2, peer-client-cert-auth'
-  belay 0 plan etcd/snapshot
+  says 'has ETCD_ENABLE_V2=true, ETCD_PEER_CLIENT_CERT_AUTH=true'
+  belay 0 run etcd/snapshot --yes
+  says 'keys that begin with _'
   on n1 "cd /etc/etcd/pki && curl -fsS --cacert ca.crt --cert client.crt --key client.key -X PUT -d value=1 https://$(address n1):2379/v2/keys/old"
   belay 4 run etcd/snapshot --yes
   says 'keys of the v2 API'
   for node in n1 n2 n3; do on $node 'sed -i "/PEER_CLIENT_CERT_AUTH/d; s/ENABLE_V2=.*/AUTO_COMPACTION_RETENTION=1/" /etc/default/etcd'; done
   belay 4 add-node n4 --yes
-  says 'n4 keeps all'
+  says 'has ETCD_AUTO_COMPACTION_RETENTION=1'
+  set_variable may_differ ETCD_AUTO_COMPACTION_RETENTION
+  belay 0 plan add-node n4
+  on n4 "echo 'DAEMON_ARGS=\"--pre-vote --auth-token jwt,ttl=5m\"' >> /etc/default/etcd"
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_AUTH_TOKEN=jwt,ttl=5m, ETCD_PRE_VOTE=true. Make'
 }
 
 case_restart_that_would_fail_or_stop_more() {
@@ -655,3 +663,25 @@ case_restart_that_would_fail_or_stop_more() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start etcd-server; }
+
+case_recover_with_clients_on_loopback() {
+  lab 4 0
+  local node
+  hold_back n1
+  eventually 30 etcd n2 put first 1
+  for node in 1 2 3 4 5; do etcd n2 put "data/$node" 1; done
+  for node in n3 n4; do on $node 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'; done
+  eventually 30 eval 'etcd n2 endpoint status | grep "no leader"'
+  set_variable client_url https://127.0.0.1:2379
+  belay 4 recover n1 n2,n3,n4 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3,n4 have'
+  says 'n2 has a newer log than n1'
+}
+
+case_renewed_certificate_without_client_auth() {
+  start 0
+  on n3 'cd /etc/etcd/pki && openssl req -x509 -key server.key -subj /CN=n3 -addext extendedKeyUsage=serverAuth -out peer.crt && cat peer.crt >> ca.crt &&
+    echo ETCD_PEER_CERT_FILE=/etc/etcd/pki/peer.crt >> /etc/default/etcd'
+  belay 4 rolling-restart --yes
+  says 'certificate purpose. It needs clientAuth'
+  prints 3 member_count
+}
