@@ -54,6 +54,24 @@ steps:
       | if $more != [] then "\($inputs.node.name) has plugins that the members lack. There, run: rabbitmq-plugins disable --offline \($more | join(" "))" else
       "The members have plugins that \($inputs.node.name) lacks. There, run: rabbitmq-plugins enable --offline \($steps.plugins.names - [splits("\\s+")] | join(" "))" end
 
+  settings:                                 # without those of one machine, and without secrets. check-ports compares the listeners
+    diagnose: Read rabbitmq.conf on it and on the members
+    at: ["${node}", healthy]
+    run: |
+      all=$(settings) || exit
+      printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^([a-z][[:alnum:]_.]*) *= */\1=/p' |
+        sed -E '/^(log|default|cluster_formation|disk_free|vm_memory|total_memory|node_tags)[._]|^[^=]*(listener|definitions|file|pass|secret|key|dir|host|[.]ip|[.]port)/d'
+    parse: keys
+    out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | [to_entries[] | select(.key | IN($free[]) | not) | "\(.key) = \(.value)"] | sort' }
+
+  same_settings:                            # clients would meet other limits or logins on this node
+    diagnose: It has the same settings as a member
+    expect: $steps.settings.nodes | map(select(.node == $inputs.node.name))[0] as $own | any(.node != $own.node and .lines == $own.lines)
+    otherwise: |
+      $steps.settings.nodes | sort_by(.node != $inputs.node.name) | if length < 2 then "No member is healthy" else
+      ([.[:2], [.[1], .[0]] | .[0].node as $name | .[0].lines - .[1].lines | select(. != []) | "Only \($name) has \(join(", ")). "] | add)
+      + "Make them equal, or name them in the variable may_differ of the inventory" end
+
   peer:
     diagnose: Choose the member to join through
     needs: []
@@ -63,9 +81,19 @@ steps:
       name: '[$before.members[] | select(.healthy)][0].id'
       like: '$inputs.like.rabbit_name // "all"'
 
+  mirrors:                                  # with automatic sync, the join itself fills them
+    diagnose: Measure the mirrored queues
+    needs: []
+    at: any(members)
+    run: |
+      ask '#{bytes => lists:sum([Size || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind == mirrored orelse Kind == classic, Nodes /= Down,
+        rabbit_policy:get(<<"ha-mode">>, Q) == <<"all">>, {_, Size} <- rabbit_amqqueue:info(Q, [message_bytes])])}'
+    parse: json
+    out: { bytes: .bytes }
+
   enable:
     act: Enable RabbitMQ on it
-    needs: [vacant, same, same_plugins, peer]
+    needs: [vacant, same, same_plugins, peer, mirrors, same_settings]
     at: ${node}
     run: systemctl enable ${node.service}
     idempotent: true
@@ -96,12 +124,15 @@ steps:
         string:prefix(Directory(), filename:join(_3, "mnesia")) /= nomatch orelse throw(["its data is in ", Directory(), ": correct data_dir in the inventory"]),
         [throw(["it has a ", atom_to_list(What), " alarm, which would block the publishers on all members"])
           || {{resource_limit, What, Node}, _} <- rabbit_alarm:get_alarms(), Node == node()],
+        Mirrored = binary_to_integer(_4),
+        Mirrored == 0 orelse true == (catch rabbit_disk_monitor:get_disk_free() - rabbit_disk_monitor:get_disk_free_limit() > Mirrored * 1.2)
+          orelse throw("it has no room above its disk_free_limit for the mirrored queues. Its alarm would block all publishers"),
         case {lists:member(binary_to_atom(_2, utf8), Members()), Members(), Now()} of
           {true, _, _} -> io:put_chars(["not needed: it has joined", 10]);
           {_, [_], []} -> rabbit_vhost:list_names() == [<<"belay-joining">>] orelse
             throw("it ignores RABBITMQ_DEFAULT_VHOST, so clients could send messages that the join deletes. Let its unit pass that variable on"), ok;
           _ -> throw("it has queues, or is a member of another cluster")
-        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir}) || exit
+        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.mirrors.bytes}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit
       ask 'os:unsetenv("RABBITMQ_DEFAULT_VHOST"), {ok, Host} = rpc:call(hd(nodes()), application, get_env, [rabbit, default_vhost]),
         #{done => application:set_env(rabbit, default_vhost, Host, [{persistent, true}])}' >/dev/null

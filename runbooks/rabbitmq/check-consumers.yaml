@@ -28,24 +28,27 @@ steps:
         #{names => [Name(Q) || rabbit_channel:list_local() /= [], Q <- rabbit_amqqueue:list(), amqqueue:get_exclusive_owner(Q) == none,
         amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined, Expires <- [Setting("expires", Q) =< 60000],
         Expires orelse (amqqueue:get_type(Q) == rabbit_quorum_queue
-          andalso lists:member(Setting("delivery-limit", Q), lists:seq(0, length(Members()))) andalso Setting("dead-letter-exchange", Q) == undefined),
+          andalso lists:member(Setting("delivery-limit", Q), lists:seq(0, length(Members()))) andalso not DeadLetters(Q)),
         case Consumers(Q) of [] -> Expires; Nodes -> lists:member(node(), Nodes) end]}'
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ may drop messages of \(.names[:5] | join(", ")) when a consumer loses its connection. Raise its delivery-limit or expires, or move the consumers to a node that stays"'
 
   returned:                                 # messages without an acknowledgement go back into their queue, and meet its limits there
-    diagnose: No queue would drop the messages that consumers on ${node} hold
+    diagnose: No queue would drop the messages that consumers hold through ${node}
     when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
-      ask '#{names => [Name(Q) || rabbit_channel:list_local() /= [], {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down,
-        Setting("dead-letter-exchange", Q) == undefined, Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
+      ask 'Holding = [Consumers || Channel <- rabbit_channel:list_local(),
+          [{_, Unacked}, {_, Consumers}] <- [catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count])], Unacked > 0],
+        #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
+        Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
         Always <- [is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),
-        false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
+        (Kind /= quorum andalso amqqueue:qnode(Q) == node()) orelse lists:member(0, Holding)
+          orelse false /= (catch case [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] of [] -> Holding /= []; At -> lists:member(node(), At) end),
         case catch rabbit_amqqueue:info(Q, [messages, messages_unacknowledged]) of
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json
     expect: .names == []
-    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Move the consumers to a node that stays"'
+    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange"'

@@ -8,6 +8,7 @@ node:                         # defaults for every node; the inventory can overr
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
   peer_port: 25672
   may_close: ""               # ports for clients that a node may lack, with commas between them
+  may_differ: ""              # settings in which a new node may differ from the members, with commas between them
   service: rabbitmq-server
   data_dir: /var/lib/rabbitmq # holds `.erlang.cookie` and `mnesia`
 
@@ -22,6 +23,8 @@ before_run: |
       iolist_to_binary([case amqqueue:get_type(Q) of rabbit_stream_queue -> "stream "; _ -> "queue " end, Own, [[" in ", Host] || Host /= <<"/">>]])
     end,
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
+    DeadLetters = fun(Q) -> case Setting("dead-letter-exchange", Q) of undefined -> false; <<>> -> true;
+      Exchange -> rabbit_binding:list_for_source(rabbit_misc:r(amqqueue:get_name(Q), exchange, Exchange)) /= [] end end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
     Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
       lists:member(tl(tuple_to_list(S)), [[leader], [follower], [leader, voter], [follower, voter]])] end,
@@ -72,15 +75,17 @@ before_run: |
       (fun Watch() -> receive {_, Ref, process, _, _} -> ok after 200 -> case Alarm() of false -> Watch(); true ->
         catch rabbit_mirror_queue_misc:cancel_sync_queue(amqqueue:get_name(Q)),
         throw(["an alarm began, so belay has stopped filling the mirrors of ", Name(Q), ". Lower its ha-sync-batch-size, or make room"]) end end end)() end,
+    Files = fun(N, Path) -> lists:sum([rpc:call(N, filelib, file_size, [File]) || File <- rpc:call(N, filelib, wildcard, [filename:join(Path)])]) end,
     Bytes = fun
-      (Q, stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]),
-        lists:sum([rpc:call(N, filelib, file_size, [File])
-          || File <- rpc:call(N, filelib, wildcard, [filename:join([Place, maps:get(name, amqqueue:get_type_state(Q)), "*"])])]);
-      (Q, quorum, N) -> {ok, {_, #{enqueue_message_bytes := Ready, checkout_message_bytes := Taken}}, _} =
-        ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun rabbit_fifo:overview/1, 2000), Ready + Taken end,
+      (Q, stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]), Files(N, [Place, maps:get(name, amqqueue:get_type_state(Q)), "*"]);
+      (Q, mirrored, _) -> [{message_bytes, Size}] = rabbit_amqqueue:info(Q, [message_bytes]), Size;
+      (Q, quorum, N) -> Id = element(1, amqqueue:get_pid(Q)), #{data_dir := Place} = rpc:call(N, ra_system, fetch, [quorum_queues]),
+        Files(N, [Place, binary_to_list(rpc:call(N, ra_directory, uid_of, [quorum_queues, Id])), "**"]);
+      (_, log, N) -> #{data_dir := Place} = System = rpc:call(N, ra_system, fetch, [quorum_queues]), Files(N, [maps:get(wal_data_dir, System, Place), "*.wal"]) end,
     Fit = fun(Copies) -> [begin
+      Log = lists:sublist([{Q, log, From, To} || {Q, quorum, From, Target} <- Copies, Target == To], 1),
       Needed = lists:sum([case [B || N <- From, B <- [catch Bytes(Q, Kind, N)], is_integer(B)] of
-        [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end || {Q, Kind, From, Target} <- Copies, Target == To]),
+        [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end || {Q, Kind, From, Target} <- Log ++ Copies, Target == To]),
       Room = (catch rpc:call(To, rabbit_disk_monitor, get_disk_free, []) - rpc:call(To, rabbit_disk_monitor, get_disk_free_limit, [])),
       is_number(Room) orelse throw([atom_to_list(To), " does not know its free disk space"]),
       Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"])
@@ -128,8 +133,9 @@ before_run: |
       done
     )
     files=$(systemctl show -P EnvironmentFiles ${here.service}) && unit=$(contents $(printf '%s\n' "$files" | sed 's/ (.*//')) || return
-    unit=$(printf '%s\n' "$unit" | sed '/^[#;]/d' && systemctl show -P Environment ${here.service} && systemctl show-environment) || return
-    variables=$(printf '%s\n' $unit && contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    unit=$(printf '%s\n' "$unit" | sed '/^[#;]/d' | tac && systemctl show -P Environment ${here.service} && systemctl show-environment) || return
+    script=$(contents /etc/rabbitmq/rabbitmq-env.conf) || return
+    variables=$(printf '%s\n' $unit; printf '%s\n' "$script" | tac)    # the one that wins comes first
     unclear=$(printf '%s\n' "$variables" | grep -E '^([.]|source) |^[^#]*\b(RABBITMQ_)?(CONFIG_FILES?|ADVANCED_CONFIG_FILE|MNESIA_(BASE|DIR))=' |
       grep -vE "^(export +)?[A-Z_]+=[\"']?/[[:alnum:]_./@*-]+[\"']?( +#.*)?\$")
     [ -z "$unclear" ] || { echo "belay cannot tell which files it would read. Write full paths, without variables or other scripts, instead of: $unclear" >&2; return 1; }
@@ -216,6 +222,8 @@ observe:
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
               {pause_if_all_down, is_tuple(application:get_env(rabbit, cluster_partition_handling, ignore))},
+              {node_cleanup, is_pid(whereis(rabbit_peer_discovery_cleanup)) andalso (os:getenv("CLEANUP_WARN_ONLY") == "false" orelse
+                false == proplists:get_value(cleanup_only_log_warning, proplists:get_value(node_cleanup, application:get_env(rabbit, cluster_formation, []), [])))},
               {delayed, is_pid(whereis(rabbit_delayed_message))}, {mqtt, is_pid(whereis(mqtt_node))}]],
             groups => [#{name => Name(Q), count => Count, kind => Kind, members => Nodes, down => Down}
               || {{Kind, Nodes, Down}, All} <- maps:to_list(Same), {Q, Count} <- Fold(lists:sort(All), case Nodes of [_] -> 20; _ -> 1 end)]
@@ -258,6 +266,10 @@ unsupported:
     found: .features | any(. == "pause_if_all_down")
     means: with cluster_partition_handling = pause_if_all_down, one stopped node can pause all others. Use pause_minority
     on: [stop, remove]
+  node_cleanup:
+    found: .features | any(. == "node_cleanup")
+    means: RabbitMQ may remove a stopped node, and delete its queues. Set cluster_formation.node_cleanup.only_log_warning = true
+    on: stop
   ram_nodes:
     found: .features | any(. == "ram")
     means: a RAM node keeps no definitions on its disk. Change it with `rabbitmqctl change_cluster_node_type disc`
@@ -275,7 +287,7 @@ guard_runbooks:
   unit: { on: [stop, remove], use: common/check-unit }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
-  mirror_batch: { on: [stop, join], use: rabbitmq/check-mirrors }
+  mirror_batch: { on: [stop, remove, join], use: rabbitmq/check-mirrors }
 
 guards:
   data_dir:

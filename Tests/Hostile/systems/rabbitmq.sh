@@ -349,7 +349,7 @@ case_what_a_restart_would_drop() {
   on n2 "sed -i '1i disk_free_limit.relative = 1000.0' /etc/rabbitmq/rabbitmq.conf"
   belay 4 restart-node n2 --yes
   says disk_free_limit.relative
-  on n2 'echo MNESIA_BASE=/var/lib/rabbitmq/new >> /etc/rabbitmq/rabbitmq-env.conf'
+  on n2 'printf "MNESIA_BASE=/var/lib/rabbitmq/%s\n" mnesia new >> /etc/rabbitmq/rabbitmq-env.conf'
   belay 4 restart-node n2 --yes
   says 'has no data'
   client n3 "c.queue_declare('mirrored-jobs', durable=True, auto_delete=True); publish('mirrored-jobs', 5)
@@ -517,10 +517,7 @@ case_copies_that_do_not_fit() {
   client n1 "c.queue_declare('big', durable=True, arguments={'x-queue-type': 'stream', 'x-initial-cluster-size': 3})
 [c.basic_publish('', 'big', b'x' * 1000000) for _ in range(30)]"
   local node
-  for node in n2 n3 n4; do
-    on $node "$ctl eval 'rabbit_disk_monitor:set_min_check_interval(900000), rabbit_disk_monitor:set_max_check_interval(900000),
-      rabbit_disk_monitor:set_disk_free_limit(1), rabbit_disk_monitor:set_disk_free_limit(rabbit_disk_monitor:get_disk_free() - 20000000).'"
-  done
+  for node in n2 n3 n4; do leave_room $node 20000000; done
   belay 4 remove-node n1 --yes
   says 'has no room above its disk_free_limit'
   for node in n2 n3 n4; do on $node "$ctl set_disk_free_limit 50MB"; done
@@ -549,3 +546,50 @@ case_rolling_restart_that_moves_the_listeners() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start rabbitmq-server; }
+
+# leave_room NODE BYTES
+leave_room() {
+  on "$1" "$ctl eval 'rabbit_disk_monitor:set_min_check_interval(900000), rabbit_disk_monitor:set_max_check_interval(900000),
+    rabbit_disk_monitor:set_disk_free_limit(1), rabbit_disk_monitor:set_disk_free_limit(rabbit_disk_monitor:get_disk_free() - $2).'"
+}
+
+case_log_and_mirrors_that_do_not_fit() {
+  lab 4 0
+  on n1 "$ctl set_policy two ^big '{\"ha-sync-batch-size\":2,\"ha-mode\":\"exactly\",\"ha-params\":2}'"
+  client n1 "c.queue_declare('big', durable=True)
+[c.basic_publish('', 'big', b'x' * 1000000) for _ in range(30)]
+c.queue_declare('log', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 3})
+publish('log', 1), c.basic_get('log')
+[(c.basic_publish('', 'log', b'x' * 1000000), c.basic_get('log', auto_ack=True)) for _ in range(30)]"
+  belay 0 plan remove-node n1
+  local node
+  for node in n2 n3 n4; do leave_room $node 25000000; done
+  belay 4 restart-node n1 --yes
+  says 'has no room above its disk_free_limit'
+  client n1 "c.queue_delete('big')"
+  belay 4 remove-node n1 --yes
+  says 'has no room above its disk_free_limit'
+}
+
+case_messages_held_through_another_node() {
+  start 1
+  on n4 'echo max_message_size = 1000 >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has max_message_size = 1000'
+  client n1 "c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 600000, 'x-dead-letter-exchange': 'gone'}); publish('mirrored.jobs', 5)"
+  on n2 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_get('mirrored.jobs'); c.connection.sleep(300)\""
+  sleep 3
+  belay 4 restart-node n1 --yes
+  says 'mirrored.jobs may drop'
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+  belay 0 plan restart-node n3
+}
+
+case_automatic_cleanup_of_nodes() {
+  lab 3 0
+  on n1 "printf 'cluster_formation.node_cleanup.%s\n' 'only_log_warning = false' 'interval = 3' >> /etc/rabbitmq/rabbitmq.conf &&
+    rabbitmq-plugins enable --offline rabbitmq_peer_discovery_common && systemctl restart $service"
+  belay 4 restart-node n3 --yes
+  says 'may remove a stopped node'
+}
