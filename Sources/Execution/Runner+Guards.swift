@@ -94,7 +94,7 @@ extension Runner {
     return true
   }
 
-  /// Why an undo without an effect must not stop a member that the run found down, and that serves now.
+  /// Why an undo without an effect must not stop a member that the run found down, and that runs now.
   func refusalOfAHiddenStop(_ step: PlannedStep, _ key: TaskKey) async -> String? {
     guard step.undo.effect == nil, let node = machine.sentTo[key], let before = plan.before,
       let report = before.report(of: node), report.state != .serves, report.isSpare != true,
@@ -107,13 +107,20 @@ extension Runner {
     }
     guard stopsTheUnit ?? (step.effect == PlannedEffect(kind: .start, node: node)),
       let now = await observe(purpose: "before undoing \(step.id)").observation, now.works,
-      let membership = now.membership, membership.member(of: node)?.health == .healthy
+      let membership = now.membership, let member = membership.member(of: node), now.mayRun(node)
     else { return nil }
-    guard before.works else { return "the cluster works again with \(node), so belay leaves it running" }
-    if machine.reopening == nil, step.effect?.kind == .restart {
+    guard before.works else {
+      return member.health == .healthy
+        ? "the cluster works again with \(node), so belay leaves it running" : nil
+    }
+    if machine.reopening == nil, step.effect?.kind == .restart, member.health == .healthy {
       return "the restart has repaired \(node), so belay leaves it running"
     }
-    return guardReason(PlannedEffect(kind: .stop, node: node), on: membership, key: key, isUndo: true)
+    let stop = PlannedEffect(kind: .stop, node: node)
+    if let reason = guardReason(stop, on: membership, key: key, isUndo: true) { return reason }
+    let guards = (observer?.system.guardRunbooks ?? []).filter { !$0.effects.contains(.start) }
+    return refusal(
+      of: stop, among: await verdicts(of: plan.calls(of: guards, before: stop, now: now)), key, true)
   }
 
   var survey: Survey {

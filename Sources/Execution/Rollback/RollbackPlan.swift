@@ -19,7 +19,7 @@ package struct RollbackPlan: Sendable {
     package var obstacle: String?
     /// Whether a guard is the only obstacle.
     package var isRefused = false
-    /// Whether the runbook gives this undo no effect, although it stops a member that serves.
+    /// Whether the runbook gives this undo no effect, although it stops a member that runs.
     package var hasHiddenEffect = false
     /// Why an earlier rollback did not do it, or what belay asks the node first.
     package var note: String?
@@ -127,9 +127,7 @@ package struct RollbackPlan: Sendable {
     }
     undo.node = preparation.node(of: key, step)
     if let node = undo.node {
-      if undo.effect == nil, let unit = task.act?.unitStoppedByUndo, unit == units[node],
-        observation?.membership?.member(of: node)?.health == .healthy
-      {
+      if undo.effect == nil, let unit = task.act?.unitStoppedByUndo, unit == units[node], mayBeNeeded(node) {
         (undo.effect, undo.hasHiddenEffect) = (PlannedEffect(kind: .stop, node: node), true)
       }
       do {
@@ -169,6 +167,13 @@ package struct RollbackPlan: Sendable {
       undos.removeAll { $0.task == again.task }
       undos.append(again)
     }
+  }
+
+  /// Whether the guards must judge a stop of this node. A failed recovery must stay undoable without a quorum.
+  private func mayBeNeeded(_ node: NodeName) -> Bool {
+    observation?.membership?.member(of: node)?.health == .healthy
+      || plan.before?.works == true && plan.before?.report(of: node)?.isSpare != true
+        && observation?.mayRun(node) == true
   }
 
   private func isFirst(_ probe: Probe, on node: NodeName?) -> Bool {

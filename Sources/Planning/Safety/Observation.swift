@@ -77,6 +77,11 @@ package struct Observation: Codable, Hashable, Sendable {
 
   package func report(of node: NodeName) -> NodeReport? { reports.first { $0.node == node } }
 
+  /// A member that is not healthy may still vote, or confirm the writes of its leader.
+  package func mayRun(_ node: NodeName) -> Bool {
+    report(of: node).map { $0.view != nil || $0.state == .unknown } ?? false
+  }
+
   /// The members whose state belay could not find out.
   package var unchecked: [NodeReport] {
     reports.filter { !$0.state.isKnown && ($0.isSpare != true || membership?.member(of: $0.node) != nil) }
