@@ -201,6 +201,7 @@ package func clusterValue(_ observation: Observation) -> Value {
   guard let membership = observation.membership else {
     return [
       "healthy": false, "agreed": false, "members": [], "voters": [], "learners": [], "missing": [],
+      "diverged": [],
       "leader": .null, "groups": [], "nodes": .array(nodes), "unknown": .array(unknown),
       "problems": .array(observation.disagreements.map { .string($0) }),
     ]
@@ -220,6 +221,7 @@ package func clusterValue(_ observation: Observation) -> Value {
     "groups": membership.groups?.value(in: membership) ?? [],
     "nodes": .array(nodes), "unknown": .array(unknown),
     "missing": .array(membership.missing.map { .string($0.rawValue) }),
+    "diverged": .array(membership.diverged.map { .string($0) }),
     "problems": .array((observation.disagreements + outages).map { .string($0) }),
   ]
 }

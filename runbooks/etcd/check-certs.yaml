@@ -11,15 +11,20 @@ steps:
     at: healthy
     run: expired_certificates
     expect: . == ""
-    otherwise: '"\(split("\n")[0]) has expired, so \($inputs.node.name) could not connect again. Replace that file first: etcd reads it without a restart"'
+    otherwise: '"\(split("\n")[0]) has expired, so \($inputs.node.name) could not connect again. Replace that file first: etcd reads a certificate at once, and an authority when it starts"'
 
-  purpose:                                  # open connections outlive a renewal
-    diagnose: Each member can use its certificate to connect to the others
+  accepted:                                 # etcd reads a renewed certificate at once, but its authorities only when it starts
+    diagnose: With their files, the members can connect to each other
     when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and (.peer_url | contains("https"))))
     at: healthy
+    each: { peer: healthy }
     run: |
       all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g') || exit
-      ca=$(path_of peer.trusted.ca.file "$all" | tail -n 1)
-      file=$({ path_of peer.cert.file "$all"; path_of peer.client.cert.file "$all"; } | tail -n 1)
-      [ -z "$ca" ] || [ -z "$file" ] || said=$(openssl verify -partial_chain -purpose sslclient -CAfile "$ca" -untrusted "$file" "$file" 2>&1) ||
-        fail "the members would refuse $file after a restart: $(printf '%s\n' "$said" | sed -n 's/^error.*lookup: *//p' | head -n 1). It needs clientAuth, and an authority from $ca"
+      peer_file() { { path_of "peer.$1.file" "$all"; path_of "peer.client.$1.file" "$all"; } | tail -n 1; }
+      ca=$(peer_file trusted.ca) file=$(peer_file cert) key=$(peer_file key) url=${peer.peer_url}
+      [ -n "$ca" ] && [ -n "$file" ] && [ ${peer.name} != ${here.name} ] && [ "$${url%%:*}" = https ] || exit 0
+      said=$(printf 'GET /version HTTP/1.0\r\n\r\n' |
+        timeout 10 openssl s_client -quiet -verify_return_error -partial_chain -CAfile "$ca" -cert "$file" -cert_chain "$file" -key "$key" -connect "$${url#*//}" 2>&1)
+      case $said in *etcdserver* | *'Connection refused'*) exit 0 ;; esac    # the quorum guard judges a member that has stopped since
+      fail "with $file, it could not connect to" ${peer.name} "again ($(printf '%s\n' "$said" | sed -nE 's/^verify error:[^:]*:(.*)/\1/p; s/^[^:]*:error:([^:]*:){3}([^:]*).*/\2/p' | head -n 1 | grep . || echo no answer))." \
+        "Each certificate needs its key, clientAuth, and an authority that the members knew when they started"

@@ -19,7 +19,7 @@ steps:
         [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] ||
         fail "it would accept clients without a certificate. Set ETCD_TRUSTED_CA_FILE and ETCD_CLIENT_CERT_AUTH in" ${here.env_file}
 
-  read:                                     # all but those that belong to one node. The last value wins
+  read:                                     # without those of one node, and common defaults. The last value wins
     diagnose: Read its settings and those of the members
     at: ["${node}", healthy]
     run: |
@@ -28,8 +28,9 @@ steps:
         awk '{ for (i = 1; i <= NF; i++) if (sub(/^(--|ETCD_)/, "", $i) && $i ~ /^[a-zA-Z]/) {
             name = value = $i; sub(/=.*/, "", name); gsub(/-/, "_", name)
             values[toupper(name)] = sub(/^[^=]*=/, "", value) ? value : "true" } }
-          END { for (name in values) if (values[name] != "" && name "=" values[name] !~ /(V2|_AUTH|_TLS)=false$|RETENTION=0$/ &&
-            name !~ /^(NAME$|INITIAL_CLUSTER|DISCOVERY|LOG|DEBUG|QUOTA|FORCE|UNSUPPORTED)|_(URLS|FILE|DIR)$|PASS|SECRET/) print "ETCD_" name "=" values[name] }' | sort
+          END { for (name in values) if (values[name] != "" && name "=" values[name] !~ /(V2|_AUTH|_TLS)=false$|(RETENTION=0|HEARTBEAT_INTERVAL=100|ELECTION_TIMEOUT=1000)$/ &&
+            name !~ /^(NAME$|INITIAL_CLUSTER|DISCOVERY|LOG|DEBUG|QUOTA|FORCE|UNSUPPORTED|CONFIG)|_(URLS|DIR)$|PASS|SECRET/)
+              print "ETCD_" name (name ~ /_FILE$/ ? "" : "=" values[name]) }' | sort
     out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | split("\n") | map(select(split("=")[0] | IN($free[]) | not)) | join(" ")' }
 
   same:                                     # as the leader, it decides for all members, for example how much history they keep

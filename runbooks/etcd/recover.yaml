@@ -118,7 +118,7 @@ steps:
   start:
     act: Start it as a cluster of its own; etcd drops the last writes unless it has heard that they are committed
     at: ${keep}
-    run: systemctl start etcd
+    run: systemctl start etcd || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start. Repair that, keep ETCD_FORCE_NEW_CLUSTER, and resume this run"; }
     timeout: 5m
     idempotent: true
     # belay: allow stop-without-effect because belay runs this undo only while no node serves

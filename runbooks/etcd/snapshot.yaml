@@ -15,6 +15,11 @@ steps:
       echo on
     out: { todo: 'if . == "" then "" else "the v2 API is on, and does not list keys that begin with _. A snapshot lacks them: use ETCDCTL_API=2 etcdctl backup" end' }
 
+  same_data:
+    diagnose: The members have the same data
+    expect: $before.diverged == []
+    otherwise: '"belay cannot tell whose data to save: \($before.diverged | join(", ")). Save each one with etcdctl"'
+
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
     act: Save a snapshot in ${directory}, and start a separate etcd from it
     at: any(members)

@@ -20,6 +20,7 @@ node:                       # defaults for every node; the inventory can overrid
 data_programs: [fail]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
+  unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
   [ -n "$ETCDCTL_CACERT" ] || unset ETCDCTL_CACERT    # etcdctl warns of empty ones
   [ -n "$ETCDCTL_CERT" ] || unset ETCDCTL_CERT ETCDCTL_KEY
   metrics() {                 # [URL]
@@ -168,6 +169,7 @@ observe:
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
         own: {version: $facts.Version, alarms: $alarms, trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
+              content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }
   lists_dead: true          # only `member remove` takes a member from the list
@@ -187,6 +189,11 @@ guards:
     require: $effect == "remove" and $target.member.learner == true or ($cluster.members | all((.alarms // "") == ""))
     because: an alarm blocks writes. Fix its cause, and run `etcdctl alarm disarm`
     evidence: '[$cluster.members[].alarms | values] | max // ""'
+  same_data:
+    on: [stop, add-learner, add-voter, remove]
+    require: $target.member.learner == true or $cluster.diverged == []
+    because: the members have different data, and belay cannot tell whose is right. Compare them. Then replace the wrong ones with this guard overridden
+    evidence: $cluster.diverged | join(", ")
   all_connected:
     on: [add-learner, add-voter]
     require: $cluster.voters | all(.health != "unhealthy")

@@ -1,5 +1,5 @@
 runbook: etcd/try-spare
-summary: Prove that etcd starts on a spare node, as an empty cluster of its own that no client can reach.
+summary: Prove that etcd starts on a spare node, as an empty cluster of its own at an address that no client uses.
 inputs:
   node: { type: node, state: spare, help: the spare node }
 
@@ -17,7 +17,7 @@ steps:
 
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
-  start:                                    # in an environment file, the last line for a variable wins
+  start:                                    # in an environment file, the last line wins. A local client would use 127.0.0.1
     act: Start etcd on ${node} for a trial, and stop it again
     at: ${node}
     # belay: allow stop-without-effect because the node is not a member
@@ -38,8 +38,8 @@ steps:
       ETCD_DATA_DIR=${node.data_dir}
       ETCD_LISTEN_PEER_URLS=${node.peer_url}
       ETCD_INITIAL_ADVERTISE_PEER_URLS=${node.peer_url}
-      ETCD_LISTEN_CLIENT_URLS=${node.scheme}://127.0.0.1:${node.client_port}
-      ETCD_ADVERTISE_CLIENT_URLS=${node.scheme}://127.0.0.1:${node.client_port}
+      ETCD_LISTEN_CLIENT_URLS=${node.scheme}://127.77.0.1:${node.client_port}
+      ETCD_ADVERTISE_CLIENT_URLS=${node.scheme}://127.77.0.1:${node.client_port}
       ETCD_INITIAL_CLUSTER=trial=${node.peer_url}
       ETCD_INITIAL_CLUSTER_STATE=new
       ETCD_INITIAL_CLUSTER_TOKEN=belay-trial

@@ -3,6 +3,8 @@ import Model
 extension Member {
   /// Why clients cannot write to this member, although it is healthy. For example, it is drained.
   package var closed: String? { record["closed"]?.stringValue }
+  /// A summary of its data at its log index.
+  fileprivate var content: String? { record["content"]?.stringValue }
 }
 
 extension Membership {
@@ -13,6 +15,15 @@ extension Membership {
   package func outages(since before: Membership) -> [String] {
     let known = Set(before.outagesBySubject.map(\.subject))
     return outagesBySubject.filter { !known.contains($0.subject) }.map(\.text)
+  }
+
+  /// What each member holds, if members at the same log index hold different data.
+  var diverged: [String] {
+    let comparable = members.filter { $0.health == .healthy && $0.index != nil && $0.content != nil }
+    return comparable.filter { one in
+      comparable.contains { $0.index == one.index && $0.content != one.content }
+    }
+    .map { "\($0.label) has \($0.content ?? "")" }
   }
 
   private typealias Outage = (subject: String, text: String)
@@ -47,6 +58,8 @@ extension Membership {
         : nil
     }
     let noWriter: Outage = ("writes", "no member takes writes: \(closed.joined(separator: ", "))")
-    return (isClosed ? [noWriter] : []) + troubles + splits + stopped.prefix(5)
+    let forked: Outage = ("data", "the members have different data: \(diverged.joined(separator: ", "))")
+    return (isClosed ? [noWriter] : []) + (diverged.isEmpty ? [] : [forked]) + troubles + splits
+      + stopped.prefix(5)
   }
 }

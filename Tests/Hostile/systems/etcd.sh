@@ -667,6 +667,7 @@ case_upgrade_that_does_not_start() { upgrade_that_does_not_start etcd-server; }
 case_recover_with_clients_on_loopback() {
   lab 4 0
   local node
+  for node in n1 n2; do on $node "sed -i '/LISTEN_CLIENT/s|=.*|=https://0.0.0.0:2379|' /etc/default/etcd && systemctl restart etcd"; done
   hold_back n1
   eventually 30 etcd n2 put first 1
   for node in 1 2 3 4 5; do etcd n2 put "data/$node" 1; done
@@ -677,11 +678,49 @@ case_recover_with_clients_on_loopback() {
   says 'n2 has a newer log than n1'
 }
 
-case_renewed_certificate_without_client_auth() {
+case_renewed_certificate_that_the_members_refuse() {
   start 0
-  on n3 'cd /etc/etcd/pki && openssl req -x509 -key server.key -subj /CN=n3 -addext extendedKeyUsage=serverAuth -out peer.crt && cat peer.crt >> ca.crt &&
+  belay 0 plan rolling-restart
+  on n3 'echo ETCD_PEER_KEY_FILE=/etc/etcd/pki/client.key >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'key values mismatch'
+  on n3 'cd /etc/etcd/pki && openssl req -x509 -key client.key -subj /CN=n3 -out peer.crt && cat peer.crt >> ca.crt &&
     echo ETCD_PEER_CERT_FILE=/etc/etcd/pki/peer.crt >> /etc/default/etcd'
   belay 4 rolling-restart --yes
-  says 'certificate purpose. It needs clientAuth'
+  says 'could not connect to n1 again'
   prints 3 member_count
+}
+
+case_members_restored_from_different_snapshots() {
+  start 0
+  local node all
+  all=$(for node in n1 n2 n3; do echo "$node=https://$(address $node):2380"; done | paste -sd ,)
+  for node in n1 n2; do etcd $node snapshot save /root/own.db; done
+  write_data
+  etcd n3 snapshot save /root/own.db
+  for node in n1 n2 n3; do
+    on $node "systemctl stop etcd && cd /var/lib/etcd && rm -r default && etcdctl snapshot restore /root/own.db --data-dir default --name $node \
+      --initial-cluster $all --initial-advertise-peer-urls https://$(address $node):2380 && chown -R etcd: default"
+  done
+  for node in n1 n2 n3; do on $node 'systemctl start --no-block etcd; echo export ETCDCTL_ENDPOINTS=localhost:2379 > /root/.bashrc'; done
+  eventually 30 prints 3 member_count
+  belay 4 status
+  says 'different data'
+  belay 4 remove-node n3 --yes
+  says 'n3 has revision 21'
+  belay 4 run etcd/snapshot --yes
+  says 'whose data to save'
+}
+
+case_local_client_during_the_trial_of_a_spare() {
+  start 1
+  on n3 'systemctl stop etcd'
+  eventually 30 takes_writes
+  on n4 'echo ETCD_CLIENT_CRL_FILE=/etc/etcd/pki/revoked >> /etc/default/etcd'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'Only n4 has ETCD_CLIENT_CRL_FILE'
+  on n4 "sed -i /CRL/d /etc/default/etcd && mkdir -p /etc/systemd/system/etcd.service.d &&
+    printf '[Service]\nExecStartPost=/bin/sh -c \"nc -z 127.0.0.1 2379 || touch /var/lib/etcd/closed\"\n' > /etc/systemd/system/etcd.service.d/client.conf && systemctl daemon-reload"
+  belay 0 run etcd/try-spare n4 --yes
+  on n4 'test -e /var/lib/etcd/closed'
 }
