@@ -24,7 +24,7 @@ steps:
   usable:
     diagnose: ${nodes} can use each database
     expect: $steps.compare.problems == []
-    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales and extensions, and let the user postgres log in to each database"'
+    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales, extensions and files, and let the user postgres log in to each database"'
 
   order:                                    # an index is valid only with the order of the machine that has built it
     diagnose: Sort sample texts with each collation that is in use

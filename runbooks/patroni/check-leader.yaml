@@ -48,20 +48,21 @@ steps:
     otherwise: '"It cannot archive \(.), so the switchover would leave a gap in the archive. Repair archive_command first"'
 
   slots:
-    diagnose: Read the physical slots of clients
+    diagnose: Read the physical slots
     at: ["${node}", "${to}"]
     run: |
       config=$(rest --max-time 4 ${here.api}/config) &&
         slots=$(sql -c "select coalesce(json_agg(json_build_object('name', slot_name, 'position', restart_lsn - '0/0', 'behind', case when not pg_is_in_recovery()
-            then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end)), '[]')
+            then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end,
+            'far', case when not pg_is_in_recovery() then pg_current_wal_lsn() - restart_lsn > pg_size_bytes(coalesce(current_setting('wal_keep_size', true), '0')) / 2 end)), '[]')
           from pg_replication_slots where slot_type = 'physical' and not temporary") &&
         printf '[%s, %s]' "$config" "$slots"
     parse: json
     out:
       list: |                               # an entry without a name matches by its other keys
         [.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name] as $ignored | (.[0].slots // {} | keys) as $permanent
-        | .[1] | map(select(.name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) | not)
-          | . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | select(.ignored or (.name | IN($permanent[]))))
+        | .[1] | map(if .name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) then select(.far != false)
+          else . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | select(.ignored or (.name | IN($permanent[]))) end)
 
   same_slots:
     diagnose: The next leader has those that Patroni ignores
@@ -89,9 +90,10 @@ steps:
     otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in, or which settings hold. Reload PostgreSQL there"'
 
   consumers:                                # PostgreSQL stops only when they have confirmed all changes, and no member takes writes until then
-    diagnose: The clients of its logical slots confirm what they get
+    diagnose: Its replicas and the clients of its slots confirm what they get
     at: ${node}
     run: await_consumers
+    timeout: 90s
 
   follow:
     for: { member: healthy }
@@ -108,6 +110,7 @@ steps:
         from pg_settings own where (pg_is_in_recovery() or not pending_restart)   -- only the old leader restarts
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
+        union all select name || '=' || (setting <> '') from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)
         from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)"
     parse: keys
@@ -127,6 +130,23 @@ steps:
     diagnose: The next leader has the same settings
     expect: $steps.compare.differences == []
     otherwise: '"\($steps.compare.differences[0]). Make them equal, or name them in the variable may_differ of the inventory"'
+
+  backups:                                  # the rules for the members may differ: the step `follow` tries them
+    diagnose: Read the rules for other replication clients
+    at: ["${node}", "${to}"]
+    run: |
+      all=$(configuration) && sql -v ON_ERROR_STOP=1 -v own="$(configured postgresql.authentication.replication.username "$all")"
+    stdin: |
+      select concat_ws(' ', type, array_to_string(user_name, ','), address, netmask, auth_method) from pg_hba_file_rules
+      where database = '{replication}' and user_name <> array[:'own'] and address !~ '^(127[.]|::1|localhost)'
+    out: { rules: split("\n") }
+
+  same_backups:
+    diagnose: The next leader accepts them too
+    expect: $steps.backups.nodes | map(select(.node == $inputs.node.name))[0].rules as $old | all($old - .rules == [])
+    otherwise: |
+      $steps.backups.nodes | map(select(.node == $inputs.node.name))[0].rules as $old
+      | "pg_hba.conf of the next leader lacks a rule for replication, so backups may stop: \(map($old - .rules) | add | first)"
 
   limits:                                   # a replica with less than its leader stops
     diagnose: The other replicas have its limits

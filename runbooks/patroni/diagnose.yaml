@@ -10,9 +10,14 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- "$(setting ' +data_dir')"
+    run: |
+      set -- "$(setting ' +data_dir')"
+      for place in "$1"/pg_wal/ "$1"/pg_tblspc/*/; do [ ! -d "$place" ] || set -- "$@" "$place"; done
+      df -P -- "$@"
     parse: table
-    out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
+    out:
+      used: map(.Capacity | rtrimstr("%") | tonumber) | max
+      mount: 'max_by(.Capacity | rtrimstr("%") | tonumber)["Mounted on"]'
     timeout: 10s
 
   clock:

@@ -40,6 +40,9 @@ steps:
     # belay: allow text-may-run because the values are a name and an address from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
+      # The stop closes a log file, and a replica no longer archives it. So belay tries archive_command now.
+      sql -c "select pg_switch_wal() where current_setting('archive_mode') <> 'off'" >/dev/null && file=$(unarchived) || exit
+      [ -z "$file" ] || fail "it cannot archive $file, so the switchover would leave a gap in the archive. Repair archive_command first"
       await_replica ${steps.heir.next.api_url}
       await_consumers                       # only now do they have something new to confirm
       make_synchronous ${steps.heir.next.id} || exit

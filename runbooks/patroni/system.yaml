@@ -108,15 +108,16 @@ before_run: |
     ! has received || fail "the next leader does not apply the newest writes, and no member would take writes until it does. End its long queries, or choose another one with --to"
     fail "the next leader does not receive the newest writes, and they would be lost. Repair it, or choose another one with --to"
   }
-  await_consumers() {         # of logical slots, on the leader
+  await_consumers() {         # on the leader, which stops only when they have all its log
     goal=$(sql -c 'select max(sent_lsn) from pg_stat_replication') || exit
     for _ in $(seq 25); do
-      late=$(echo "select slot_name from pg_replication_slots join pg_stat_replication on pid = active_pid
-        where slot_type = 'logical' and coalesce(flush_lsn, write_lsn, '0/0') < :'goal'" | sql -v ON_ERROR_STOP=1 -v goal="$${goal:-0/0}") || exit
+      late=$(echo "select coalesce('the client of the ' || slot_type || ' slot ' || slot_name, application_name) from pg_stat_replication left join pg_replication_slots on pid = active_pid
+        where state in ('catchup', 'streaming') and coalesce(case slot_type when 'logical' then flush_lsn end, write_lsn, '0/0') < :'goal' limit 1" |
+        sql -v ON_ERROR_STOP=1 -v goal="$${goal:-0/0}") || exit
       [ -n "$late" ] || return 0
       sleep 1
     done
-    fail "the switchover would wait for the client of the logical slot" $late", which does not confirm its changes. Stop that client first"
+    fail "the switchover would wait for $late, which does not confirm its changes. Stop that client first"
   }
   unarchived() {              # prints the log file that waits for archive_command. pg_stat_archiver misses a command that is killed or not found
     oldest="select replace(min(file), '.ready', '') from pg_ls_dir('pg_wal/archive_status') file
@@ -143,12 +144,15 @@ before_run: |
       from pg_collation where collencoding in (-1, pg_char_to_encoding(getdatabaseencoding())) and (collname = 'default' or collnamespace <> 'pg_catalog'::regnamespace
         or oid in (select attcollation from pg_attribute union select refobjid from pg_depend where refclassid = 'pg_collation'::regclass and deptype <> 'p')) \gexec"
   }
-  unusable() {                # prints each database that this member cannot open, and each library that it lacks
+  unusable() {                # prints each database that this member cannot open, and each file that it lacks
     each_database "select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
         union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
       where place.name = 'PKGLIBDIR' and not exists (
         select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
-        where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)"
+        where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)
+      union all select 'lacks the text search file ' || used[1] from pg_ts_dict, pg_config place,
+        regexp_matches(dictinitoption, '(?:synonyms|stopwords|file|rules) = ''([^'']+)', 'g') used
+      where place.name = 'SHAREDIR' and used[1] not in (select split_part(pg_ls_dir(place.setting || '/tsearch_data'), '.', 1))"
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
     command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit
@@ -227,14 +231,16 @@ observe:
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
           union all $access
           union all $waiting
-          union all select 'delays=' || (current_setting('synchronous_commit') = 'remote_apply' and current_setting('recovery_min_apply_delay') <> '0')
+          union all select 'delays=' || (current_setting('recovery_min_apply_delay') <> '0'
+            and (current_setting('synchronous_commit') = 'remote_apply' or exists (select from pg_db_role_setting where setconfig::text ~* 'remote_apply')))
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
-          union all select 'local_commits=' || coalesce(string_agg(coalesce(rolname, datname, 'all roles'), ', '), '') from pg_db_role_setting
+          union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
             left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
             where array_to_string(setconfig, ' ') ~* 'synchronous_commit=(local|off|false|no|0)'
+            union all select 'the subscription ' || subname from pg_subscription where subenabled and subsynccommit ~* '^(local|off|false|no|0)') writers (name)
           union all select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots
             where slot_type = 'logical' and not temporary
           union all select 'unlogged=' || coalesce(string_agg(datname, ', '), '') from pg_database d where not pg_is_in_recovery() and exists (
@@ -417,12 +423,12 @@ guards:                       # `stop` includes `restart`
   local_commits:
     on: transfer-leadership
     require: $target.member | .leads != true or (.local_commits // "") == ""
-    because: these roles or databases never wait for a replica (synchronous_commit). Their last writes are lost if the connection breaks during the switchover. Stop their clients first
+    because: these roles, databases or subscriptions never wait for a replica (synchronous_commit). Their last writes are lost if the connection breaks during the switchover. Change the setting and let their clients connect again, or stop them and override this guard
     evidence: $target.member.local_commits // ""
   logical_slots:
     on: transfer-leadership
     require: |
       $target.member as $old | $old.leads != true
-      or ($cluster.members | all(.joining or (.healthy | not) or .barred != null or ($old.logical_slots // []) - .logical_slots == []))
-    because: a replica does not have the logical replication slots of ${target}. Add them to `slots` in the configuration of Patroni, and wait until it has copied them
-    evidence: '[$cluster.members[] | select(.logical_slots != null) | .name as $name | (($target.member.logical_slots // []) - .logical_slots)[] | "\($name) lacks \(.)"] | join(", ")'
+      or ($old.logical_slots // []) - ($old.slots // []) == [] and ($cluster.members | all(.joining or (.healthy | not) or .barred != null or ($old.logical_slots // []) - .logical_slots == []))
+    because: a replica has no current copy of the logical replication slots of ${target}. Add them to `slots` in the configuration of Patroni, and wait until it has copied them
+    evidence: '[$cluster.members[] | select(.logical_slots != null) | .name as $name | (($target.member.logical_slots // []) - .logical_slots)[] | "\($name) lacks \(.)"] + [$target.member | ((.logical_slots // []) - (.slots // []))[] | "\(.) is not in slots"] | join(", ")'

@@ -184,6 +184,12 @@ struct MembershipProof {
     }
     let least = min(before.tolerance, state.membership.tolerance)
     guard end.tolerance < least, !refusals.contains(where: { $0.step == acts[step].id }) else { return }
+    if let effect = acts[step].effect, effect.kind.addsAMember, before.member(of: effect.node) != nil,
+      !acts.contains(where: { $0.effect?.kind == .remove && $0.effect?.node == effect.node })
+    {
+      let reason = "\(effect.node) is a member already. Write `state: member` for it in the inventory"
+      return refusals.append(Plan.Refusal(step: acts[step].id, reason: reason, verdict: nil))
+    }
     refusals.append(
       Plan.Refusal(
         step: acts[step].id,

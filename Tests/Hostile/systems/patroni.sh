@@ -195,7 +195,7 @@ case_logical_slot_on_the_leader() {
   sql "$first" "select pg_create_logical_replication_slot('billing', 'pgoutput')"
   eventually 60 prints 3 member_count
   belay 4 move-leader "$first" --yes
-  says billing
+  says 'billing is not in slots'
   # The configuration promises the slot, but no replica gets it.
   configure '{"postgresql": {"use_slots": false}, "slots": {"billing": {"type": "logical", "database": "postgres", "plugin": "pgoutput"}}}'
   belay 4 move-leader "$first" --yes
@@ -305,6 +305,8 @@ case_recover_with_a_member_that_is_a_spare() {
   start 1
   local first
   belay 0 add-node n4 --yes
+  belay 4 add-node n4 --yes
+  says 'n4 is a member already'
   first=$(leader)
   for node in $(followers); do tag "$node" nofailover true; done
   for node in n4 "$first"; do on "$node" 'systemctl stop patroni'; done
@@ -1006,7 +1008,8 @@ case_delayed_replica_with_remote_apply() {
   start 0
   local first delayed synchronous
   first=$(leader)
-  configure '{"synchronous_mode": true, "postgresql": {"parameters": {"synchronous_commit": "remote_apply"}}}'
+  configure '{"synchronous_mode": true}'
+  sql "$first" 'create role app; alter role app set synchronous_commit = remote_apply'
   eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
   synchronous=$(listed '.role == "sync_standby"') delayed=$(listed '.role == "replica"')
   on "$delayed" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config; systemctl reload patroni"
@@ -1015,8 +1018,79 @@ case_delayed_replica_with_remote_apply() {
   says 'Give it the tag nosync'
   on "$synchronous" 'systemctl stop patroni'
   eventually 60 prints "$delayed" listed '.role == "sync_standby"'
-  sql "$first" 'create table late ()' &
+  sql "$first" 'set synchronous_commit = remote_apply; create table late ()' &
   sleep 6
   belay 4 status
   says 'commits wait for a synchronous replica'
+}
+
+case_switchover_beside_a_replica_that_hangs() {
+  start 0
+  local old next third
+  old=$(leader) next=$(follower) third=$(followers | tail -n 1)
+  configure '{"postgresql": {"parameters": {"wal_sender_timeout": 0, "wal_keep_size": "16MB"}}}'
+  sleep 5
+  hold_back "$third"
+  takes_writes
+  belay 4 move-leader --to "$next" --yes
+  says "wait for the client of the physical slot $third"
+  sql "$old" "select pg_terminate_backend(pid) from pg_stat_replication where application_name = '$third'"
+  write_data
+  belay 4 move-leader --to "$next" --yes
+  says "keeps the log for the slot $third"
+  let_go "$third"
+  eventually 60 "$program" status
+  belay 0 move-leader --to "$next" --yes
+}
+
+case_what_only_the_leader_has_or_does() {
+  start 0
+  local old next node
+  old=$(leader) next=$(follower)
+  configure '{"postgresql": {"parameters": {"archive_mode": "on", "archive_command": "test ! -e /tmp/broken"}}}'
+  sleep 5
+  for node in $(members); do on "$node" "curl -fsS -d '{}' http://$(address "$node"):8008/restart"; done
+  eventually 60 "$program" status
+  on "$old" 'touch /tmp/broken'
+  takes_writes
+  belay 5 move-leader --to "$next" --yes
+  says 'gap in the archive'
+  on "$old" 'rm /tmp/broken'
+  sql "$next" "alter system set ssl_ca_file = 'root.crt'"
+  sleep 1
+  for node in "$old" "$next"; do sql "$node" 'select pg_reload_conf()'; done
+  belay 4 move-leader --to "$next" --yes
+  says 'other settings: ssl_ca_file'
+  set_variable "$old" 'may_differ: ssl_ca_file'
+  on "$old" "echo 'host replication barman samenet trust' >> $(sql "$old" 'show hba_file')"
+  sql "$old" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says 'backups may stop: host barman'
+  on "$old" 'echo a b > /usr/share/postgresql/15/tsearch_data/shop.syn'
+  sql "$old" 'create text search dictionary shop (template = synonym, synonyms = shop)'
+  belay 4 move-leader --to "$next" --yes
+  says 'lacks the text search file shop'
+  sql "$old" "create subscription feed connection 'port=1' publication orders with (connect = false); alter subscription feed enable"
+  belay 4 move-leader --to "$next" --yes
+  says 'the subscription feed'
+  on "$next" "mkdir /space && mount -t tmpfs -o size=1m none /space && fallocate -l 1000K /space/full && ln -s /space $(sql "$next" 'show data_directory')/pg_tblspc/1"
+  belay 4 diagnose lab
+  says '% of /space'
+  prints "$old" leader
+}
+
+case_late_rollback_would_stop_a_synchronous_replica_that_is_behind() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  tag "$other" nosync true
+  on "$node" 'systemctl stop patroni'
+  belay 0 restart-node "$node" --yes
+  configure '{"synchronous_mode": true, "synchronous_mode_strict": true}'
+  eventually 30 prints "$node" listed '.role == "sync_standby"'
+  on "$node" "kill -STOP $(sql "$node" "select pid from pg_stat_activity where backend_type = 'startup'")"
+  write_data
+  belay 4 rollback last --yes
+  says 'writes would wait'
+  takes_writes
 }
