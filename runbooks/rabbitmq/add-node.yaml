@@ -22,6 +22,8 @@ steps:
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 
+  tls: { use: rabbitmq/check-tls, with: { node: "${node}" } }
+
   cookie:
     diagnose: Read the Erlang cookie of the members
     needs: []
@@ -45,7 +47,7 @@ steps:
 
   same_plugins:                             # without one, an exchange or a protocol would not work on this node
     diagnose: The new node has them too
-    needs: [disk, plugins]
+    needs: [tls, plugins]
     at: ${node}
     run: rabbitmq-plugins -q list -e -m
     expect: ($steps.plugins.names | sort) == ([splits("\\s+") | select(test("^[a-z0-9_]+$"))] | sort)
@@ -55,12 +57,15 @@ steps:
       "The members have plugins that \($inputs.node.name) lacks. There, run: rabbitmq-plugins enable --offline \($steps.plugins.names - [splits("\\s+")] | join(" "))" end
 
   settings:                                 # without those of one machine, and without secrets. check-ports compares the listeners
-    diagnose: Read rabbitmq.conf on it and on the members
+    diagnose: Read the configuration on it and on the members
     at: ["${node}", healthy]
     run: |
       all=$(settings) || exit
       printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^([a-z][[:alnum:]_.]*) *= */\1=/p' |
-        sed -E '/^(log|default|cluster_formation|disk_free|vm_memory|total_memory|node_tags)[._]|^[^=]*(listener|definitions|file|pass|secret|key|dir|host|[.]ip|[.]port)/d'
+        sed -E '/^(log|cluster_formation|disk_free|vm_memory|total_memory|node_tags)[._]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
+          s/^([^=]*(pass|secret|token|uri|url)[^=]*|[^=]*(file|dir|key))=.*/\1=(set)/'
+      erlang=$(printf '%s\n' "$all" | sed -n 's/^erlang: //p' | tr -d ' \n')
+      [ "$${erlang:-[].}" = '[].' ] || echo "advanced.config=digest $(printf %s "$erlang" | sha256sum | cut -c 1-6)"
     parse: keys
     out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | [to_entries[] | select(.key | IN($free[]) | not) | "\(.key) = \(.value)"] | sort' }
 

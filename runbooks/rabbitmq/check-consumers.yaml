@@ -21,7 +21,7 @@ steps:
 
   limits:                                   # a consumer may lose its connection once for each member. One that polls is in no list
     diagnose: No queue with a consumer on ${node} has a small delivery-limit, or expires within a minute
-    when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
       ask 'Consumers = fun(Q) -> try [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] catch _:_ -> [node()] end end,
@@ -36,12 +36,13 @@ steps:
 
   returned:                                 # messages without an acknowledgement go back into their queue, and meet its limits there
     diagnose: No queue would drop the messages that consumers hold through ${node}
-    when: $inputs.effect != "recover" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
       ask 'Holding = [Consumers || Channel <- rabbit_channel:list_local(),
           [{_, Unacked}, {_, Consumers}] <- [catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count])], Unacked > 0],
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
+        Kind /= quorum orelse Holding /= [],
         Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
         Always <- [is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),

@@ -14,12 +14,21 @@ steps:
       case ${node.rabbit_name} in "$name"*) ;; *) echo "it would start as $name, not as" ${node.rabbit_name}". Correct NODENAME" >&2; exit 1 ;; esac
       host=$(uname -n) || exit
       case $name,${node.rabbit_name}. in *@?*,* | *@"$${host%%.*}".*) ;; *) echo "its hostname is $host, so it would start empty, and not as" ${node.rabbit_name}". Set NODENAME" >&2; exit 1 ;; esac
+      has_files() { [ -n "$(ls -A -I lost+found -- "$1" 2>/dev/null)" ]; }
+      queues=$(place QUORUM_DIR '') streams=$(place STREAM_DIR '')
+      { [ -z "$queues" ] || has_files "$queues"; } && { [ -z "$streams" ] || has_files "$streams" || ! has_files ${node.data_dir}/mnesia/${node.rabbit_name}/stream; } ||
+        { echo "it would not find its queues or streams in" $queues $streams". Correct QUORUM_DIR and STREAM_DIR" >&2; exit 1; }
       data=$(place MNESIA_DIR "$(place MNESIA_BASE '')")
       if [ -z "$data" ]; then is_member; elif [ -n "$(find -H "$data" -maxdepth 2 -name schema.DAT -o -name coordination 2>/dev/null)" ]; then echo yes; fi
     expect: . == "yes"
     otherwise: '"\($inputs.node.name) has no data where it would look, so it could start a cluster of its own. Mount its disk, correct MNESIA_BASE, or replace it"'
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
+
+  tls:                                      # a node that is stopped already loses no client
+    use: rabbitmq/check-tls
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    with: { node: "${node}" }
 
   memory:                                   # an idle node needs about 100 MB
     diagnose: Its memory limit is enough to start without an alarm

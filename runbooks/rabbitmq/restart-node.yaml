@@ -36,4 +36,10 @@ steps:
     every: 2s
     steady: 2
 
+  copied:
+    verify: Its copies have caught up
+    at: ${node}
+    run: rabbit 'CatchUp(5, none)'
+    within: ${patience}
+
   ports: { use: rabbitmq/check-ports, with: { node: "${node}" } }

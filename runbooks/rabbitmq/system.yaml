@@ -88,7 +88,9 @@ before_run: |
         [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end || {Q, Kind, From, Target} <- Log ++ Copies, Target == To]),
       Room = (catch rpc:call(To, rabbit_disk_monitor, get_disk_free, []) - rpc:call(To, rabbit_disk_monitor, get_disk_free_limit, [])),
       is_number(Room) orelse throw([atom_to_list(To), " does not know its free disk space"]),
-      Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"])
+      Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"]),
+      Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(Needed, 1 bsl 29)
+        orelse throw([atom_to_list(To), " has too little free memory to copy the quorum queues. Its alarm would block all publishers. Raise its vm_memory_high_watermark"])
       end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
     Refills = fun(Leaving) -> [{Q, Kind, Nodes, Free} || {Q, Kind, Nodes = [_, _ | _], []} <- Now(), lists:member(Leaving, Nodes),
       Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]] end,
@@ -136,7 +138,7 @@ before_run: |
     unit=$(printf '%s\n' "$unit" | sed '/^[#;]/d' | tac && systemctl show -P Environment ${here.service} && systemctl show-environment) || return
     script=$(contents /etc/rabbitmq/rabbitmq-env.conf) || return
     variables=$(printf '%s\n' $unit; printf '%s\n' "$script" | tac)    # the one that wins comes first
-    unclear=$(printf '%s\n' "$variables" | grep -E '^([.]|source) |^[^#]*\b(RABBITMQ_)?(CONFIG_FILES?|ADVANCED_CONFIG_FILE|MNESIA_(BASE|DIR))=' |
+    unclear=$(printf '%s\n' "$variables" | grep -E '^([.]|source) |^[^#]*\b(RABBITMQ_)?(CONFIG_FILES?|ADVANCED_CONFIG_FILE|MNESIA_BASE|(MNESIA|QUORUM|STREAM)_DIR)=' |
       grep -vE "^(export +)?[A-Z_]+=[\"']?/[[:alnum:]_./@*-]+[\"']?( +#.*)?\$")
     [ -z "$unclear" ] || { echo "belay cannot tell which files it would read. Write full paths, without variables or other scripts, instead of: $unclear" >&2; return 1; }
     place() { echo "$variables" | sed -nE "s,^(export +)?(RABBITMQ_)?$1=[^/]?(/[[:alnum:]_./@*-]+).*,\3,p" | head -n 1 | grep . || echo "$2"; }

@@ -561,8 +561,15 @@ case_log_and_mirrors_that_do_not_fit() {
 c.queue_declare('log', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 3})
 publish('log', 1), c.basic_get('log')
 [(c.basic_publish('', 'log', b'x' * 1000000), c.basic_get('log', auto_ack=True)) for _ in range(30)]"
-  belay 0 plan remove-node n1
   local node
+  for node in n1 n2 n3 n4; do on $node "$ctl set_vm_memory_high_watermark absolute 1GB"; done
+  belay 0 plan remove-node n1
+  for node in n2 n3 n4; do
+    on $node "$ctl eval 'vm_memory_monitor:set_vm_memory_high_watermark({absolute, vm_memory_monitor:get_process_memory() + 15000000}).'"
+  done
+  belay 4 remove-node n1 --yes
+  says 'too little free memory'
+  for node in n2 n3 n4; do on $node "$ctl set_vm_memory_high_watermark absolute 1GB"; done
   for node in n2 n3 n4; do leave_room $node 25000000; done
   belay 4 restart-node n1 --yes
   says 'has no room above its disk_free_limit'
@@ -572,10 +579,7 @@ publish('log', 1), c.basic_get('log')
 }
 
 case_messages_held_through_another_node() {
-  start 1
-  on n4 'echo max_message_size = 1000 >> /etc/rabbitmq/rabbitmq.conf'
-  belay 4 add-node n4 --yes
-  says 'Only n4 has max_message_size = 1000'
+  start 0
   client n1 "c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 600000, 'x-dead-letter-exchange': 'gone'}); publish('mirrored.jobs', 5)"
   on n2 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_get('mirrored.jobs'); c.connection.sleep(300)\""
   sleep 3
@@ -592,4 +596,41 @@ case_automatic_cleanup_of_nodes() {
     rabbitmq-plugins enable --offline rabbitmq_peer_discovery_common && systemctl restart $service"
   belay 4 restart-node n3 --yes
   says 'may remove a stopped node'
+}
+
+case_files_that_differ_from_those_that_work() {
+  start 1
+  on n4 'cd /etc/rabbitmq && echo stomp.default_vhost = prod >> rabbitmq.conf && echo "[{rabbit, [{max_message_size, 1000}]}]." > advanced.config'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has advanced.config'
+  says 'stomp.default_vhost = prod'
+  local name
+  for name in old new; do
+    on n2 "cd /etc/rabbitmq && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout $name.key -out $name.crt && chmod 644 $name.key"
+  done
+  on n2 'cd /etc/rabbitmq && printf "ssl_options.%sfile = /etc/rabbitmq/%s\n" cert old.crt key old.key >> rabbitmq.conf'
+  belay 0 plan restart-node n2
+  on n2 'echo "[{rabbit, [{ssl_options, [{certfile, \"/etc/rabbitmq/old.crt\"}, {keyfile, \"/etc/rabbitmq/new.key\"}]}]}]." > /etc/rabbitmq/advanced.config'
+  belay 4 restart-node n2 --yes
+  says 'new.key is not the key of'
+  on n2 'cd /etc/rabbitmq && rm advanced.config && sed -i s/old.crt/new.crt/ rabbitmq.conf'
+  belay 4 rolling-restart --yes
+  says 'old.key is not the key of'
+  on n3 'echo QUORUM_DIR=/var/lib/rabbitmq/other >> /etc/rabbitmq/rabbitmq-env.conf'
+  belay 4 restart-node n3 --yes
+  says 'Correct QUORUM_DIR'
+}
+
+case_recover_with_messages_beyond_max_length() {
+  lab 3 0
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  client n1 "c.queue_declare('jobs', durable=True, arguments={'x-max-length': 10})"
+  on n1 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_consume('jobs', print); c.connection.sleep(300)\""
+  sleep 3
+  client n1 "publish('jobs', 50)"
+  lose_quorum
+  for node in n2 n3; do on $node 'rm -r /var/lib/rabbitmq/mnesia'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'jobs may drop'
 }

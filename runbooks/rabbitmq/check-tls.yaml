@@ -1,0 +1,23 @@
+runbook: rabbitmq/check-tls
+summary: Check that a node would serve clients over TLS. RabbitMQ opens its ports even with the wrong key.
+inputs:
+  node: { type: node, help: the node that starts }
+
+steps:
+  pairs:
+    diagnose: Each certificate in its configuration is valid, and belongs to its key
+    at: ${node}
+    run: |
+      fail() { echo "clients could not connect over TLS: $*" >&2; exit 1; }
+      all=$(settings) && user=$(systemctl show -P User ${node.service}) || exit
+      as_server() { runuser -u "$${user:-root}" -- "$@" </dev/null 2>/dev/null; }
+      printf '%s\n' "$all" | awk -F ' *= *' '
+        /^[a-z_.]+[.](cert|key)file *=/ { split($2, words, " "); files[$1] = words[1] }
+        /^erlang: / { while (match($0, /[{] *(cert|key)file *, *"[^"]+/)) {
+          split(substr($0, RSTART, RLENGTH), parts, /[{ ,"]+/); files[++count[parts[2]] "." parts[2]] = parts[3]; $0 = substr($0, RSTART + RLENGTH) } }
+        END { for (name in files) { key = name; if (sub(/[.]certfile$/, ".keyfile", key)) print files[name], files[key in files ? key : name] } }' |
+        while read -r certificate key; do
+          public=$(as_server openssl x509 -noout -pubkey -in "$certificate") && as_server test -r "$key" || fail "the user $user cannot read $certificate and $key"
+          as_server openssl x509 -noout -checkend 0 -in "$certificate" || fail "$certificate has expired"
+          grep -q ENCRYPTED -- "$key" || [ "$public" = "$(as_server openssl pkey -pubout -in "$key")" ] || fail "$key is not the key of $certificate"
+        done
