@@ -294,8 +294,8 @@ case_successor_has_a_connection_that_hangs() {
   first=$(leader) node=$(follower)
   hold_back "$node"
   sql "$first" 'create table few as select generate_series(1, 100)'
-  belay 5 move-leader --to "$node" --yes
-  says 'does not receive the newest writes'
+  belay 4 move-leader --to "$node" --yes
+  says "slot $node, which does not confirm its changes"
   let_go "$node"
   prints "$first" leader
   prints 100 sql "$first" 'select count(*) from few'
