@@ -45,7 +45,7 @@ steps:
     at: members
     run: |
       sql -c "
-        select coalesce(json_agg(json_build_object('name', slot_name, 'active', active, 'status', wal_status,
+        select coalesce(json_agg(json_build_object('name', slot_name, 'active', active, 'status', case when not pg_is_in_recovery() then wal_status end,
           'bytes', case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - restart_lsn)), '[]')
         from pg_replication_slots"
     parse: json
@@ -160,7 +160,7 @@ findings:
     evidence: '"\($it.bytes) bytes, " + (if $it.active then "in use" else "unused" end)'
   slot_lost:
     severity: critical
-    when: '[$steps.slots.nodes[] | select(.ok and .node == $cluster.leader) | .list[] | select(.status == "lost")]'
+    when: '[$steps.slots.nodes[] | select(.ok) | .list[] | select(.status == "lost")]'
     means: the slot ${it.name} has lost WAL that its consumer needs, so the consumer needs a new copy of the data
     evidence: $it.status
   archive_fails:

@@ -40,7 +40,8 @@ steps:
     at: ${node}
     run: |
       ask 'Holding = [Consumers || Channel <- rabbit_channel:list_local(),
-          [{_, Unacked}, {_, Consumers}] <- [catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count])], Unacked > 0],
+          Consumers <- case catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count]) of
+            [{_, 0}, _] -> []; [_, {_, Count}] -> [Count]; _NoAnswer -> [0] end],
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
         Kind /= quorum orelse Holding /= [],
         Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
