@@ -3,6 +3,7 @@ summary: Upgrade etcd with apt, one member after the other.
 verb: rolling-upgrade
 inputs:
   directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: where the snapshot is saved }
+  without_v2: { type: bool, default: false, help: you have saved the keys of the v2 API yourself or need none of them }
   version: { type: string, help: "the new version, as `apt-cache madison` shows it" }
   package: { type: string, default: etcd-server, help: the Debian package }
   irreversible: { type: bool, default: false, help: whether to allow an upgrade that has no rollback }
@@ -13,7 +14,7 @@ steps:
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }
-  backup: { use: etcd/snapshot, with: { directory: "${directory}" } }
+  backup: { use: etcd/snapshot, with: { directory: "${directory}", without_v2: "${without_v2}" } }
 
 rolling:
   nodes: members - ${skip}

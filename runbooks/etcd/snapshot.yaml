@@ -2,18 +2,17 @@ runbook: etcd/snapshot
 summary: Save a snapshot on one member, and prove that etcd starts from it.
 inputs:
   directory: { type: string, default: /var/backups/etcd, pattern: '/[\w./-]+', help: "where it is saved; needs room for two copies of the data, and 384 MB more" }
+  without_v2: { type: bool, default: false, help: you have saved the keys of the v2 API yourself or need none of them }
 
 steps:
-  old_api:
-    diagnose: The v2 API is off or has no keys
+  old_api:                                  # it does not list keys that begin with _, so belay cannot tell that it has none
+    diagnose: The v2 API is off
+    when: $inputs.without_v2 | not
     at: healthy
     run: |
       all=$(settings) || exit
-      printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" || exit 0
-      keys=$(metrics ${here.client_url}'/v2/keys?') || exit    # after the ?, etcd ignores the path that the function adds
-      case $keys in *'"nodes"'*) fail "belay does not support keys of the v2 API: a snapshot would not have them. Use ETCDCTL_API=2 etcdctl backup" ;; esac
-      echo on
-    out: { todo: 'if . == "" then "" else "the v2 API is on, and does not list keys that begin with _. A snapshot lacks them: use ETCDCTL_API=2 etcdctl backup" end' }
+      ! printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" ||
+        fail "a snapshot would lack the keys of the v2 API. Save them with ETCDCTL_API=2 etcdctl backup, and add --set without_v2=true"
 
   same_data:
     diagnose: The members have the same data

@@ -630,11 +630,10 @@ case_spare_without_the_settings_of_the_members() {
   eventually 30 "$program" status
   belay 4 add-node n4 --yes
   says 'has ETCD_ENABLE_V2=true, ETCD_PEER_CLIENT_CERT_AUTH=true'
-  belay 0 run etcd/snapshot --yes
-  says 'keys that begin with _'
-  on n1 "cd /etc/etcd/pki && curl -fsS --cacert ca.crt --cert client.crt --key client.key -X PUT -d value=1 https://$(address n1):2379/v2/keys/old"
+  on n1 "cd /etc/etcd/pki && curl -fsS --cacert ca.crt --cert client.crt --key client.key -X PUT -d value=1 https://$(address n1):2379/v2/keys/_hidden"
   belay 4 run etcd/snapshot --yes
   says 'keys of the v2 API'
+  belay 0 run etcd/snapshot --yes --set without_v2=true
   for node in n1 n2 n3; do on $node 'sed -i "/PEER_CLIENT_CERT_AUTH/d; s/ENABLE_V2=.*/AUTO_COMPACTION_RETENTION=1/" /etc/default/etcd'; done
   belay 4 add-node n4 --yes
   says 'has ETCD_AUTO_COMPACTION_RETENTION=1'
