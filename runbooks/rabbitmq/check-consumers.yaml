@@ -53,4 +53,4 @@ steps:
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json
     expect: .names == []
-    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange"'
+    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds each of its keys to another queue"'

@@ -23,8 +23,20 @@ before_run: |
       iolist_to_binary([case amqqueue:get_type(Q) of rabbit_stream_queue -> "stream "; _ -> "queue " end, Own, [[" in ", Host] || Host /= <<"/">>]])
     end,
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
-    DeadLetters = fun(Q) -> case Setting("dead-letter-exchange", Q) of undefined -> false; <<>> -> true;
-      Exchange -> rabbit_binding:list_for_source(rabbit_misc:r(amqqueue:get_name(Q), exchange, Exchange)) /= [] end end,
+    DeadLetters = fun(Q) ->
+      Own = amqqueue:get_name(Q), Single = fun(Key) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Q) end,
+      Key = Single(<<"dead-letter-routing-key">>),
+      Keys = case {Key, [B || B <- rabbit_binding:list_for_destination(Own), element(4, element(2, B)) /= <<>>]} of
+        {undefined, []} -> [element(4, Own)]; {undefined, Bindings} -> [element(3, B) || B <- Bindings]; _ -> [Key] end,
+      case Single(<<"dead-letter-exchange">>) of
+        undefined -> false;
+        <<>> -> is_binary(Key) andalso Key /= element(4, Own) andalso element(1, rabbit_amqqueue:lookup(rabbit_misc:r(Own, queue, Key))) == ok;
+        Exchange -> Source = rabbit_misc:r(Own, exchange, Exchange),
+          Bound = [K || {binding, _, K, To = {resource, _, queue, _}, _} <- rabbit_binding:list_for_source(Source), To /= Own],
+          Bound /= [] andalso case element(3, rabbit_exchange:lookup_or_die(Source)) of
+            fanout -> true;
+            Type -> lists:member(Type, [direct, topic]) andalso (lists:usort(Keys) -- Bound == [] orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
+    end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
     Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
       lists:member(tl(tuple_to_list(S)), [[leader], [follower], [leader, voter], [follower, voter]])] end,

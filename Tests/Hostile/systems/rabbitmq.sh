@@ -634,3 +634,15 @@ case_recover_with_messages_beyond_max_length() {
   belay 4 "${words[@]}" --yes
   says 'jobs may drop'
 }
+
+case_dead_letter_exchange_with_another_key() {
+  start 0
+  client n1 "c.exchange_declare('dead', durable=True); c.queue_bind('orders', 'dead', 'other')"
+  client n1 "c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 600000, 'x-dead-letter-exchange': 'dead'}); publish('mirrored.jobs', 5)"
+  on n2 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_get('mirrored.jobs'); c.connection.sleep(300)\""
+  sleep 3
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+  client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
+  belay 0 plan restart-node n2
+}
