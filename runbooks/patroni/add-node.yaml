@@ -35,6 +35,8 @@ steps:
       all=$(configuration) || exit
       log=$(printf '%s\n' "$all" | sed -nE 's|^postgresql.basebackup.*waldir[^/]*(/[[:alnum:]_./-]+).*|\1|p')
       [ ! -d "$log" ] || [ -z "$(ls -A -- "$log")" ] || fail "there is data in its waldir $log: move it away first"
+      echo "$log"
+    out: { log_dir: . }
 
   finds: { use: patroni/check-start, with: { node: "${node}", effect: add-voter } }
 
@@ -45,12 +47,12 @@ steps:
     run: |
       sql -c "
         select json_build_object(
-          'bytes', (select sum(pg_database_size(oid)) from pg_database) + (select sum(size) from pg_ls_waldir()),
-          'tablespaces', (select coalesce(string_agg(pg_tablespace_location(oid), ','), '') from pg_tablespace),
+          'log', (select sum(size) from pg_ls_waldir()),
+          'tablespaces', (select string_agg(pg_tablespace_size(oid) || ' ' || pg_tablespace_location(oid), ',') from pg_tablespace),
           'version', current_setting('server_version_num')::int / 10000,
           'senders', current_setting('max_wal_senders')::int - (select count(*) from pg_stat_replication))"
     parse: json
-    out: { bytes: .bytes, version: .version, tablespaces: .tablespaces }
+    out: { log: .log, version: .version, tablespaces: .tablespaces }
     expect: .senders >= 3                   # copying takes two, streaming one
     otherwise: '"The leader has \(.senders) free WAL senders, and a new replica needs 3. Raise max_wal_senders"'
 
@@ -58,24 +60,33 @@ steps:
     diagnose: The directories of the tablespaces are empty there
     at: ${node}
     run: |
-      echo ${steps.size.tablespaces} | tr , '\n' | while read -r place; do
+      echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
         files=$([ ! -e "$place" ] || ls -A -I lost+found -- "$place") || exit
         [ -z "$files" ] || { echo "there is data in the tablespace $place: move it away first" >&2; exit 1; }
       done
 
-  room:
-    diagnose: The new node has enough disk space and the same version of PostgreSQL
+  version:
+    diagnose: It has the same version of PostgreSQL
     needs: [tablespaces, vacant]
     at: ${node}
+    run: ${node.bin_dir}/postgres -V
+    expect: test("[)] \($steps.size.version)[^0-9]")
+    otherwise: '"It has \(.), and needs version \($steps.size.version)"'
+
+  room:
+    diagnose: Each of its disks has room for its part of the data
+    at: ${node}
     run: |
-      # belay: allow unbounded-loop because dirname ends at /, which always exists
-      dir=${node.data_dir}
-      while [ ! -d "$dir" ]; do dir=$(dirname -- "$dir"); done
-      echo free = $(df -PB1 -- "$dir" | awk 'END { print $4 }')
-      echo version = $(${node.bin_dir}/postgres -V | sed 's/.* \([0-9]*\)[.].*/\1/')
-    parse: keys
-    expect: (.free | tonumber) > $steps.size.bytes * 1.2 and (.version | tonumber) == $steps.size.version
-    otherwise: '"It has PostgreSQL \(.version) and \(.free) free bytes. It needs PostgreSQL \($steps.size.version) and \($steps.size.bytes * 1.2 | floor) bytes"'
+      echo ${steps.size.log} ${steps.vacant.log_dir},${steps.size.tablespaces} | tr , '\n' | while read -r bytes place; do
+        [ -n "$place" ] || place=${node.data_dir}
+        for _ in $(seq 20); do [ -d "$place" ] || place=$(dirname -- "$place"); done
+        disk=$(df -B1 --output=avail,target -- "$place") || exit
+        echo "$bytes" $(printf '%s\n' "$disk" | tail -n 1)
+      done
+    parse: { lines: '^(?<bytes>[0-9]+) (?<free>[0-9]+) (?<disk>.+)$' }
+    expect: . != [] and (group_by(.disk) | all((.[0].free | tonumber) > (map(.bytes | tonumber) | add) * 1.2))
+    otherwise: |
+      [group_by(.disk)[] | "\(.[0].disk) has \(.[0].free) free bytes, and needs \((map(.bytes | tonumber) | add) * 1.2 | floor)"] | join("; ")
 
   start:
     act: Start and enable Patroni on it; it copies the data from the leader

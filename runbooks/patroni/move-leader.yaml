@@ -33,6 +33,12 @@ steps:
     within: 15s                             # a replica that has just started becomes synchronous a moment later
     every: 1s
 
+  copied:
+    diagnose: Read when the leader was last rewound or copied
+    at: leader
+    run: last_copy
+    out: { leader: $here.name, time: . }
+
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
     act: Move leadership away from ${node}
     at: leader
@@ -64,3 +70,13 @@ steps:
     within: 2m
     every: 1s
     steady: 2
+
+  whole:                                    # PostgreSQL does not show which session has switched synchronous_commit off
+    verify: The new leader has all the log of ${node}
+    when: $steps.copied.leader == $inputs.node.name
+    at: ${node}
+    run: last_copy
+    expect: . == $steps.copied.time
+    otherwise: |
+      "The connection broke during the switchover, and Patroni has discarded the end of this log. Each write that waited for a replica is safe. "
+      + "Sessions with synchronous_commit = off or local may have lost their last writes: check them"

@@ -119,7 +119,11 @@ steps:
     diagnose: Sort sample texts with each collation that is in use
     when: $inputs.left | length > 1 and (any(.may_differ | contains("collation")) | not)
     at: ${left}
-    run: sort_samples
+    run: |
+      said=$(sort_samples) || exit
+      ! closed=$(printf '%s\n' "$said" | grep -m 1 '^cannot open') ||
+        fail "it $closed, so belay cannot check its order. Install the missing locale, or name collation in the variable may_differ of the inventory"
+      printf '%s\n' "$said"
     parse: { lines: '^(?<digest>[0-9a-f]{32}) (?<name>.+)$' }
     out: { digests: . }
     timeout: 5m

@@ -70,6 +70,7 @@ before_run: |
       *) fail "belay could not read its log: $said" ;;
     esac
   }
+  last_copy() { find ${here.data_dir}/ -maxdepth 1 -name backup_label.old -printf '%TF %TT'; }   # pg_rewind and each base backup leave this file
   check_tls() {               # after a reload with a bad key, `ssl` is on, and the server has no TLS
     uses=$(sql -c 'show ssl') || exit
     [ "$uses" != off ] || return 0
@@ -216,7 +217,8 @@ observe:
     file:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
-          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})"
+          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})" &&
+          echo "copied=$(last_copy 2>/dev/null)"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
@@ -316,12 +318,12 @@ observe:
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
-          started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
+          last_rewind_or_copy: $file.copied, started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
         members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url, host, port}]
       } end
   identify: $member.name == $node.member_name
-  compare: '{paused, slots, synchronous_mode, patroni, postgresql}'
+  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy}'
 
 unsupported:
   standby_cluster:

@@ -317,18 +317,23 @@ case_recover_with_a_member_that_is_a_spare() {
 }
 
 # The replica stops receiving in the moment in which belay asks for the switchover, and a client still writes.
+# begin_switchover FROM TO: the request waits until /tmp/go exists on FROM.
+begin_switchover() {
+  on "$1" "cat > /usr/local/bin/curl && chmod +x /usr/local/bin/curl" <<SCRIPT
+#!/bin/sh
+case "\$*" in */switchover*) touch /tmp/asked; for _ in \$(seq 300); do [ -e /tmp/go ] || sleep 0.1; done ;; esac
+exec /usr/bin/curl "\$@"
+SCRIPT
+  "$program" move-leader --to "$2" --yes >moved 2>&1 &
+  (eventually 60 on "$1" 'test -e /tmp/asked') || fail "$(cat moved)"
+}
+
 case_connection_breaks_during_the_switchover() {
   start 0
   local first node
   first=$(leader) node=$(follower)
   sql "$first" 'create table acknowledged (id int)'
-  on "$first" "cat > /usr/local/bin/curl && chmod +x /usr/local/bin/curl" <<SCRIPT
-#!/bin/sh
-case "\$*" in */switchover*) touch /tmp/asked; for _ in \$(seq 300); do [ -e /tmp/go ] || sleep 0.1; done ;; esac
-exec /usr/bin/curl "\$@"
-SCRIPT
-  "$program" move-leader --to "$node" --yes >moved 2>&1 &
-  eventually 60 on "$first" 'test -e /tmp/asked'
+  begin_switchover "$first" "$node"
   hold_back "$node"
   local count=0
   if on "$first" "timeout 5 runuser -u postgres -- psql -Xc 'insert into acknowledged values (1)'"; then count=1; fi
@@ -591,6 +596,10 @@ case_spare_with_an_old_tablespace() {
   on n4 'touch /var/lib/postgresql/space/old'
   belay 4 add-node n4 --yes
   says 'data in the tablespace'
+  sql "$(leader)" 'create table large tablespace space as select generate_series(1, 100000)'
+  on n4 'mount -t tmpfs -o size=1m small /var/lib/postgresql/space'
+  belay 4 add-node n4 --yes
+  says 'space has 1048576 free bytes'
 }
 
 case_next_leader_does_not_apply_the_writes() {
@@ -1093,4 +1102,22 @@ case_late_rollback_would_stop_a_synchronous_replica_that_is_behind() {
   belay 4 rollback last --yes
   says 'writes would wait'
   takes_writes
+}
+
+case_session_that_waits_for_nobody() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  sql "$first" 'create table acknowledged (id int)'
+  begin_switchover "$first" "$node"
+  on "$first" 'iptables -I INPUT -p tcp --dport 5432 ! -i lo -j REJECT --reject-with tcp-reset'
+  sql "$first" 'select pg_terminate_backend(pid, 2000) from pg_stat_replication'
+  sql "$first" 'set synchronous_commit = off; insert into acknowledged values (1)'
+  on "$first" 'touch /tmp/go'
+  local ended=0
+  wait $! || ended=$?
+  cat moved
+  prints 6 echo "$ended"
+  grep -q 'may have lost their last writes' moved
+  prints 0 sql "$node" 'select count(*) from acknowledged'
 }
