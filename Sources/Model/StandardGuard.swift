@@ -40,7 +40,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
       let isOpen = ".closed == null and (.trouble == null or $target.member.trouble != null)"
       return rule(
         on: [.stop, .remove, .wipe],
-        #"$target.member.healthy != true or $target.member.closed != null or (\#(others) | all(\#(isOpen)) or any(.healthy and \#(isOpen) and .arbitrator != true))"#,
+        #"($target.member | .healthy or .usable | not) or $target.member.closed != null or (\#(others) | all(\#(isOpen)) or any(.healthy and \#(isOpen) and .arbitrator != true))"#,
         because: "${target} is the last member that takes writes",
         evidence: others
           + #" | map(.name + if .trouble then ": \(.trouble)" else " is \(.closed // .health)" end) | join(", ")"#
@@ -62,7 +62,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
     case .oneAtATime:
       return rule(
         on: [.stop, .wipe],
-        #"$target.member == null or $target.member.health == "unhealthy" or (\#(others) | all(.joining or .healthy and (.trouble == null or $target.member.trouble != null)))"#,
+        #"$target.member == null or ($target.member | .health == "unhealthy" and .usable != true) or (\#(others) | all(.joining or .healthy and (.trouble == null or $target.member.trouble != null)))"#,
         because: "another member is not healthy",
         evidence: others
           + #" | map(if .healthy then select(.trouble) | "\(.name): \(.trouble)" else "\(.name) is \(.health)" end) | join(", ")"#

@@ -8,7 +8,9 @@ steps:
     diagnose: Clients will reach it
     when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | contains("bind-address") | not))
     at: ${node}
-    run: setting 'bind[_-]address'
+    run: |                                  # Debian resolves a machine's own name to 127.0.1.1
+      hosts=$(setting 'bind[_-]address') || exit
+      echo "$hosts" | tr , '\n' | while read -r host; do case $host in *[a-z]*) resolve "$host" | grep . || echo "$host" ;; *) echo "$host" ;; esac; done | paste -sd , -
     expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
     otherwise: '"With bind-address=\(.), clients could not connect to it"'
 
@@ -56,7 +58,7 @@ steps:
         awk -F = 'sub(/^__(loose_)?/, "") { value = NF == 1 || $2 ~ /^(on|true)$/ ? 1 : $2 ~ /^(off|false)$/ ? 0 : substr($0, length($1) + 2)
           if ($1 ~ /^plugin_load/) { sub(/[.]so$/, "", value); gsub(/[^a-z0-9]/, "_", value); all["plugin_" value] = 1 } else if (value != "system") all[$1] = value }
           END { for (name in all) print name "=" all[name] }' |
-        grep -vE '^((wsrep_(node|cluster|sst|provider)|ssl|log|slow|long|report|relay|expire|skip_networking)[^=]*|server_id|gtid_domain_id|port|[^=]*(dir|_file|filename|socket|address|_port|cache|cache_size|buffer_size|pool_size|file_size|threads|capacity|read_only|scheduler|offset))=' |
+        grep -vE '^((wsrep_(node|cluster|sst|provider)|ssl|log_(error|warn|slow|slave|quer|output|base|bin_index)|slow|long|report|relay|expire|skip_networking)[^=]*|log_bin|server_id|gtid_domain_id|port|[^=]*(dir|_file|filename|socket|address|_port|cache|cache_size|buffer_size|pool_size|file_size|threads|capacity|read_only|scheduler|offset))=' |
         while IFS== read -r name value; do echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)"; done
     parse: keys
     out: { values: . }

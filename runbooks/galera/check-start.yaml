@@ -77,8 +77,8 @@ steps:
       $inputs.effect == "join"
       and ($before.members | any(.name == $inputs.node.name and .closed != null and (.unsaved | any(IN("read_only", "tx_read_only")))))
     at: ${node}
-    run: options=$(my_print_defaults --mysqld) && printf '%s\n' "$options" | sed -nE '/^--(loose.)?(skip.|transaction.)?read.only/p' | tail -n 1
-    expect: test("(?i)^--(loose.)?(transaction.)?read.only(=(1|on|true))?$")
+    run: read_only
+    expect: . == "yes"
     otherwise: '"It was read-only because of a SET GLOBAL, and would take writes. Write read_only=ON into its configuration"'
 
   scheduler:

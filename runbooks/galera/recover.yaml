@@ -95,7 +95,10 @@ steps:
     diagnose: They have no tables that Galera does not replicate
     when: ($inputs.nodes | length > 1) and ($inputs.discard_local | not)
     at: ${nodes}
-    run: own_rows
+    run: |
+      own_rows && runs=$(if_running) || exit
+      [ -z "$runs" ] || sql -NBe "set session wsrep_on = off; select concat(table_schema, '/', table_name) from information_schema.tables
+        where engine = 'MEMORY' and table_type = 'BASE TABLE' and table_rows > 0"
     expect: . == ""
     otherwise: |
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"

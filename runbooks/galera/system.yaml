@@ -90,6 +90,10 @@ before_run: |
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
   }
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
+  read_only() {               # prints yes or no for the next start
+    options=$(my_print_defaults --mysqld) || return
+    printf '%s\n' "$options" | grep -E '^--(loose.)?(skip.|transaction.)?read.only' | tail -n 1 | grep -qiE '^--(loose.)?(transaction.)?read.only(=(1|on|true))?$' && echo yes || echo no
+  }
   all_stopped() {             # an operator or a reboot may have started a member since the checks
     hosts=$(peers) || exit
     for host in $hosts ${here.address}; do
@@ -139,7 +143,7 @@ before_run: |
     find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
-    rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|threads_connected)';
+    rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
@@ -203,7 +207,7 @@ observe:
     | def on: . != null and (ascii_downcase | IN("true", "yes", "on", "1"));
     if . == null then null
     elif .STARTING != null then {down: "MariaDB is starting"}
-    elif .WSREP_ON != "ON" or .WSREP_PROVIDER == "none" then "MariaDB runs on \($node.name) without Galera, and may take writes" as $alone
+    elif .WSREP_ON != "ON" or .WSREP_PROVIDER == "none" then "MariaDB runs on \($node.name) without Galera, and may take writes. Save them, and add it again without its data" as $alone
       | if $node.state != "member" then error($alone) else
         {cluster: "none (\($alone))", self: $node.address, healthy: true, own: {trouble: $alone}, members: [$node.address | {id: ., name: .}]} end
     elif .WSREP_CLUSTER_STATUS == null then error("MariaDB reports no wsrep_cluster_status")
@@ -230,11 +234,12 @@ observe:
           outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID, unseen: (.UNSEEN // "" | split(" ")),
           events: (.EVENTS // "0" | tonumber), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
+          usable: (.WSREP_READY == "ON" and .WSREP_REJECT_QUERIES == "NONE"),    # also as a donor, or with wsrep_desync
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
           peers: (.PEERS | split(" ") | unique),
-          replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0"),
+          replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0" or (.SLAVE_CONNECTIONS // "0") != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
             | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" as $mode
               | [$status.WSREP_MODE, $status.NEXT_MODE] | all(. // "" | ascii_upcase | contains($mode)) | not)]
@@ -328,7 +333,7 @@ guards:                       # `stop` includes `restart`
   replication:
     on: remove
     require: $target.member.replicates != true
-    because: ${target} replicates from or to a server outside the cluster. Move that replication to another member first
+    because: ${target} replicates from or to a server outside the cluster. Move that replication to another member first. A replica counts until this member restarts, so override this guard afterwards
   events:                     # Galera disables a scheduled event on every member but the one that created it
     on: remove
     require: ($target.member.events // 0) == 0 or $target.member.joining

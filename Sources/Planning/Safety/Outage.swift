@@ -3,6 +3,8 @@ import Model
 extension Member {
   /// Why clients cannot write to this member, although it is healthy. For example, it is drained.
   package var closed: String? { record["closed"]?.stringValue }
+  /// Whether clients can use it, even if it is not healthy.
+  fileprivate var isUsable: Bool { health == .healthy || record["usable"] == .bool(true) }
   /// A summary of its data at its log index.
   fileprivate var content: String? { record["content"]?.stringValue }
 }
@@ -44,7 +46,7 @@ extension Membership {
     let hopeful = ifUnknownMembersServe
     let isClosed =
       !closed.isEmpty
-      && hopeful.members.allSatisfy { $0.closed != nil || $0.health != .healthy || $0.isArbitrator }
+      && hopeful.members.allSatisfy { $0.closed != nil || !$0.isUsable || $0.isArbitrator }
     let stopped = (groups?.list ?? []).compactMap { group -> Outage? in
       let (copies, needed) = (group.copies.serving(in: hopeful).count, max(group.copies.needs, 1))
       let isKnown = group.copies.members.allSatisfy { id in

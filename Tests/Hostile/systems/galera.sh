@@ -872,3 +872,32 @@ case_long_alter_a_stopped_feed_and_data_elsewhere() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start mariadb-server; }
+
+case_only_writer_is_desynced() {
+  start 1
+  as_root n2 'set global read_only = 1'
+  as_root n3 'set global read_only = 1'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'one more writer'
+  on n4 "echo 127.0.1.1 db4.example >> /etc/hosts; printf '[mysqld]\nbind-address=db4.example\n' >> $config"
+  belay 4 add-node n4 --yes
+  says 'bind-address=127.0.1.1'
+  as_root n1 'set global wsrep_desync = 1'
+  belay 4 remove-node n1 --yes
+  says 'last member that takes writes'
+  as_root n2 'set global wsrep_desync = 1'
+  belay 4 restart-node n2 --yes
+  says 'another member is not healthy'
+  write_data
+}
+
+case_source_of_a_stopped_replica() {
+  start 0
+  on n2 "printf '[mysqld]\nlog_bin=changes\n' >> $config; systemctl restart mariadb"
+  eventually 30 "$program" plan remove-node n2
+  as_root n2 'grant replication slave on *.* to app; set global server_id = 22'
+  as_root n3 "change master to master_host = '$(address n2)', master_user = 'app', master_password = 'lab'; start slave io_thread; do sleep(3); stop slave"
+  on n2 "mariadb -NBe \"select concat('kill ', id, ';') from information_schema.processlist where command = 'Binlog Dump'\" | mariadb"
+  belay 4 remove-node n2 --yes
+  says 'server outside the cluster'
+}
