@@ -9,13 +9,8 @@ steps:
     at: ["${node}", "healthy - ${node}"]
     max_failures: 100%                      # a member that has failed since must not keep this one from starting
     run: |
-      own=$(properties) && unit=$(systemctl show-environment && systemctl cat ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
-      by_script='environment java.env zookeeper-env.sh /etc/default/zookeeper'
-      case $(systemctl show -P ExecStart ${here.service}) in *'/java ; argv'*) by_script= ;; esac
-      for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
-        [ ! -e "$file" ] || unit=$(printf '%s\n' "$unit" && cat -- "$file") || exit
-      done
-      { printf '%s\n' "$unit" | sed 's/^ *#.*//' | grep -oE -e "-D(zookeeper|jute|java.security.auth.login)[.][^ \"']+"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
+      own=$(properties) && java=$(java_properties) || exit
+      { printf '%s\n' "$java"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
         sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^extendedTypesEnabled=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_.]+=' |
         sed -E 's/^(secureClientPort|observerMasterPort)=/\1 =/; s/^(java.security.auth.login.config)=.*/\1=set/' |    # the blank keeps them: they switch a feature on
         grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |

@@ -20,6 +20,8 @@ steps:
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       numbers() { for file; do [ ! -s "$file" ] || echo $((0x0$(basename -- "$file" | sed -E 's/^[a-z]+[.]([0-9a-f]*).*/\1/'))); done | sort -n; }
       snapshot=$(numbers "$data"/version-2/snapshot.* | tail -n 1) log=$(numbers "$${logs:-$data}"/version-2/log.* | head -n 1)
+      [ -z "$log" ] || [ -n "$snapshot" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
+        fail "it has logs and no snapshot, so it would not start. Remove this member, and add it again"
       [ -z "$log" ] || [ "$log" -le $((snapshot + 1)) ] || [ $((log % 4294967296)) = 1 ] ||
         fail "a transaction log is missing, so it would start without some of its data. Remove this member, and add it again"
 

@@ -28,6 +28,11 @@ steps:
     timeout: 10s
 
 findings:
+  different_ports:
+    severity: critical
+    when: '[$cluster.members[].ports[]?] | unique | group_by(.id) | map(select(length > 1) | {id: .[0].id, numbers: map(.numbers)})'
+    means: the members have different ports for server.${it.id}, so an election can fail. Correct their `server` lines
+    evidence: $it.numbers
   wrong_number:
     severity: critical
     when: '[$cluster.members[] | select(.mixed_up == true)]'

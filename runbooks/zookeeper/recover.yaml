@@ -97,13 +97,18 @@ steps:
       | if .position == [-1] then "No reachable member has data" else "\(.node) has newer data than \($inputs.keep.name). Recover from \(.node)" end
 
   snapshot:                                 # ZooKeeper would load an older one, and no log has the changes that came with a full copy
-    diagnose: The newest snapshot of ${keep} is complete
+    diagnose: The newest snapshot of ${keep} is complete, and it can load its data
     at: ${keep}
     run: |
       directories && files=$(ls "$snapshots") || exit
       newest=$(echo "$files" | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
-      [ -z "$newest" ] || dump SnapshotFormatter "$snapshots/$newest" | grep -qa '^Session Details' ||
+      [ -n "$newest" ] || exit 0
+      dump SnapshotFormatter "$snapshots/$newest" | grep -qa '^Session Details' ||
         fail "belay cannot read $snapshots/$newest, so changes may be missing. To go on with the older snapshot and the logs, move that file away"
+      java=$(java_properties) && buffer=$(buffer_in "$java") || exit
+      ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"
+        for log in $(find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||
+        fail "with jute.maxbuffer=$buffer, it could not read its data again. Raise this Java property"
     timeout: 10m
 
   # If most of them came back, they would have a majority of their own, and there would be two ensembles.

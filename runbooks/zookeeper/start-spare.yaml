@@ -10,9 +10,15 @@ steps:
     expect: $before.leader != null and ($before.members | all(.id != "\($inputs.node.server_id)"))
     otherwise: 'if $before.leader == null then "The ensemble has no leader" else "A member has the server_id \($inputs.node.server_id) already" end'
 
+  sockets:                                  # both the `server` line and clientPortAddress can name an address
+    diagnose: Read where the members accept clients
+    at: healthy
+    run: ss -Hltn "sport = :${here.port}"
+    out: { everywhere: 'test(" ([*]|0[.]0[.]0[.]0|.::.):[0-9]")' }
+
   exposed:
     diagnose: It would accept clients on no more addresses than the members
-    expect: $inputs.node.listen != "0.0.0.0" or ($before.members | any(.line | test(";0[.]0[.]0[.]0:|;.[0:]+.:[0-9]+$") or (contains(";") | not)))
+    expect: $inputs.node.listen != "0.0.0.0" or any($steps.sockets.nodes[]; .everywhere)
     otherwise: '"Each member accepts clients on one address only. Set listen for \($inputs.node.name) in the inventory, such as \($inputs.node.address)"'
 
   allowed:

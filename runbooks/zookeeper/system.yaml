@@ -60,15 +60,30 @@ before_run: |
     case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
     if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
+  java_properties() (         # those of the next start
+    text=$(systemctl show-environment && systemctl cat ${here.service}) && command=$(systemctl show -P ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
+    by_script='environment java.env zookeeper-env.sh /etc/default/zookeeper' used=.
+    case $command in *'/java ; argv'*)      # without a script, Java gets only its own variables and those in the command
+      by_script= used="(JAVA_TOOL_OPTIONS|_JAVA_OPTIONS$(printf '%s\n' "$command" | grep -oE '[$][{]?\w+' | tr '$' '|' | tr -d '{\n')|^ExecStart)=" ;;
+    esac
+    for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
+      [ ! -e "$file" ] || text=$(printf '%s\n' "$text" && cat -- "$file") || exit
+    done
+    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | grep -oE -e "-D(zookeeper|jute|java.security.auth.login)[.][^ \"']+" || true
+  )
+  buffer_in() {               # JAVA_PROPERTIES
+    size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
+    echo $(($${size:-1048575}))
+  }
   can_write() {               # DIRECTORY
     find_server && has_room "$1" 65536 || return
     set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w "$1"
     if [ "$process" = 0 ]; then "$@"; else nsenter --target "$process" --mount "$@"; fi    # its unit may make that read-only
   }
   can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
-  dump() (                    # TOOL FILE. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
+  dump() (                    # TOOL FILE [BUFFER]. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
     . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
-    java -Djute.maxbuffer=1000000000 -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
+    java -Djute.maxbuffer=$${3:-1000000000} -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
   )
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
@@ -144,9 +159,9 @@ observe:
         lines=$(properties) || exit
         printf '%s\n' "$lines" | grep -E '^(dataDir|dataLogDir|reconfigEnabled|oraclePath|leaderServes)='
         find_server || exit
-        ! grep -qsa -e -Dzookeeper.leaderServes=no "/proc/$process/cmdline" "/proc/$process/environ" || echo leaderServes=no
-        size=$(grep -hsaoE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' "/proc/$process/environ" "/proc/$process/cmdline" | sed -n '$s/.*=//p')
-        echo "buffer=$(($${size:-1048575}))"
+        words=$({ grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n')
+        case $words in *-Dzookeeper.leaderServes=no*) echo leaderServes=no ;; esac
+        echo "buffer=$(buffer_in "$words")"
         echo "saved=$(saved_members)"
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
@@ -175,6 +190,7 @@ observe:
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
                unseen: (.links // "" | split("\n") | sort),
+               ports: [$members[] | {id, numbers: [.line | scan(":([0-9]+:[0-9]+):(?:participant|observer)")[0]][0]}],
                buffer: ($file.buffer // "0" | tonumber),
                cannot_save: ($file.can_save == "no"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
@@ -214,6 +230,12 @@ guards:
     require: $target.member.joining or ($cluster.members | all(.differs != true))
     because: the members have different data, and belay cannot tell whose is right. Compare them. Then remove the wrong ones with this guard overridden, and add them again
     evidence: '[$cluster.members[] | "\(.name) has \(.znodes // "an unknown number of") znodes"] | join(", ")'
+  same_ports:                 # only the leader's peer port is in use, so a difference shows in an election
+    on: [stop, remove]
+    require: |
+      [$cluster.members[] | select(.name != $target.name).ports[]? | select(.id != $target.member.id)] | group_by(.id) | all(unique | length == 1)
+    because: the other members have different ports in their `server` lines, so they could not follow each other. Correct these lines, and restart that member first
+    evidence: '[$cluster.members[].ports[]?] | unique | group_by(.id) | map(select(length > 1) | "server.\(.[0].id) has \(map(.numbers) | join(" or "))") | join(", ")'
   data_dir:
     on: [join, add-learner, remove]
     require: $cluster.members | all(.directories == .expected)

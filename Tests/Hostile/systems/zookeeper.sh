@@ -65,6 +65,11 @@ case_static_configuration() {
   says reconfigEnabled
   belay 0 restart-node n3 --yes
   eventually 60 prints 3 eval 'in_mode . | wc -l'
+  local node
+  node=$(follower)
+  restart_with "$node" "sed -i '/^server.${node#n}=/s/:2888:/:2889:/' $config"
+  belay 4 restart-node "$(leader)" --yes
+  says '2888:3888 or 2889:3888'
 }
 
 case_superuser() {
@@ -634,3 +639,23 @@ case_bound_addresses_a_lowered_buffer_and_a_copied_number() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start zookeeper; }
+
+case_buffer_that_java_does_not_get() {
+  start 1
+  local unit=/usr/lib/systemd/system/zookeeper.service
+  reboot_with "sed -i '/^User=/a Environment=JAVA_TOOL_OPTIONS=-Djute.maxbuffer=8000000' $unit && systemctl daemon-reload"
+  belay 0 plan add-node n4
+  on n4 "sed -i s/JAVA_TOOL_OPTIONS/JVMFLAGS/ $unit && systemctl daemon-reload"
+  belay 4 add-node n4 --yes
+  says jute.maxbuffer
+  on n2 'rm /var/lib/zookeeper/version-2/snapshot.*'
+  belay 4 restart-node n2 --yes
+  says 'logs and no snapshot'
+  client "z.create('/large', b'x' * 3000000)"
+  on n1 "sed -i /JAVA_TOOL_OPTIONS/d $unit && systemctl daemon-reload"
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'could not read its data again'
+}
