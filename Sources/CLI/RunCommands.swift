@@ -63,7 +63,8 @@ extension Command {
       throw Stop(
         .usage, "run \(seen.start.run) has ended: \(seen.machine.stateText)",
         help: RollbackPlan.reasonForNoRollback(of: seen.machine) == nil
-          ? "belay rollback \(seen.start.run) undoes it" : "belay show \(seen.start.run)")
+          ? "belay rollback \(seen.start.run) --plan shows what belay can undo"
+          : "belay show \(seen.start.run)")
     }
     let rulings = try Rulings(arguments, seen)
     let skipped = try arguments.skippedTurns(of: seen.machine)

@@ -127,25 +127,34 @@ extension RunMachine {
     return waiting.contains(task)
   }
 
-  /// Why a deferred act must no longer run: its node has become a member again. Nil if it may run.
-  func reasonNotToRunDeferred(_ task: TaskKey, on node: NodeName, now membership: Membership?) -> String? {
+  /// Why a deferred act must no longer run: its node may be a member again. Nil if it may run.
+  func reasonNotToRunDeferred(_ task: TaskKey, on node: NodeName, now observation: Observation?) -> String? {
     guard deferred.isCatchingUp, deferred.tasks.contains(task), !deferred.wanted.contains(task) else {
       return nil
-    }
-    guard let membership else {
-      return deferred.hadOtherRuns
-        ? "another command has locked the cluster since, and belay cannot find out whether \(node) is a member again"
-        : nil
     }
     // If the cluster's list omits dead members, the node may have come back by itself. Then the act is still wanted,
     // unless another run may have added it, or it has undone a removal that was complete.
     let wasRemoved =
       changes.gone.contains(node) && !deferred.tasks.contains { step($0.step)?.effect?.kind == .remove }
-    guard membership.listsDead == true || deferred.hadOtherRuns || wasRemoved,
-      let now = membership.member(of: node), membershipAtStop?.member(of: node)?.id != now.id
-    else { return nil }
+    let listsDead = (observation?.membership ?? membershipAtStop)?.listsDead == true
+    guard listsDead || deferred.hadOtherRuns || wasRemoved else { return nil }
+    let oldID = membershipAtStop?.member(of: node)?.id
+    let finding: String
+    if let membership = observation?.membership {
+      guard let now = membership.member(of: node), now.id != oldID else { return nil }
+      finding = "\(node) is a member of the cluster again"
+    } else {
+      // A node that returns with its old list is often why the members disagree. Those that stayed can still tell.
+      let stayed = (membershipAtStop?.members ?? []).compactMap(\.node).filter { $0 != node }
+      let lists = stayed.compactMap { observation?.report(of: $0)?.view?.members }
+      guard
+        deferred.hadOtherRuns || lists.isEmpty
+          || lists.joined().contains(where: { $0.node == node && $0.id != oldID })
+      else { return nil }
+      finding = "belay cannot find out whether \(node) is a member again"
+    }
     return
-      "\(node) is a member of the cluster again, and this act could harm it. If the act is no longer needed, add "
+      "\(finding), and this act could harm it. If the act is no longer needed, add "
       + "--settle \(task.step)=done --because \"…\". To run it anyway, add "
       + "--settle \(task.step)=never --because \"…\""
   }

@@ -16,7 +16,7 @@ extension Runner {
       return "\(node) cannot be reached: \(error.message)"
     }
     guard machine.deferred.isCatchingUp else { return nil }
-    let membership = await observe(purpose: "before \(step.id), which had to wait").membership
-    return machine.reasonNotToRunDeferred(key, on: node, now: membership)
+    let observation = await observe(purpose: "before \(step.id), which had to wait").observation
+    return machine.reasonNotToRunDeferred(key, on: node, now: observation)
   }
 }

@@ -106,9 +106,14 @@ extension Runner {
       $0 == observer?.units[node] && act?.before?.isForecast != true
     }
     guard stopsTheUnit ?? (step.effect == PlannedEffect(kind: .start, node: node)),
-      let now = await observe(purpose: "before undoing \(step.id)").observation, now.works,
-      let membership = now.membership, let member = membership.member(of: node), now.mayRun(node)
+      let now = await observe(purpose: "before undoing \(step.id)").observation, now.mayRun(node)
     else { return nil }
+    guard now.works else {
+      // If the others still run, this member may be the cause, and its stop is the remedy.
+      return before.reports.first { before.works && $0.state == .serves && !now.mayRun($0.node) }
+        .map { "\($0.node) has failed since, and the cluster may need \(node). So belay leaves it running" }
+    }
+    guard let membership = now.membership, let member = membership.member(of: node) else { return nil }
     guard before.works else {
       return member.health == .healthy
         ? "the cluster works again with \(node), so belay leaves it running" : nil

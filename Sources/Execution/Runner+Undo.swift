@@ -105,7 +105,14 @@ extension Runner {
     if let observation = attempt.observation {
       record(.observed(purpose: "after undoing \(step.id)", observation: observation))
     }
-    let failure = UndoOutcome.stillToUndo(reason: "the undo ran, but its check failed: \(attempt.reason)")
+    var reason = attempt.reason
+    if let effect = step.undo.effect, effect.kind == .start,
+      let report = attempt.observation?.report(of: effect.node),
+      report.state == .down, let why = report.why
+    {
+      reason = "\(effect.node) does not serve (\(why))"
+    }
+    let failure = UndoOutcome.stillToUndo(reason: "the undo ran, but its check failed: \(reason)")
     record(.undoFinished(task: key, outcome: attempt.outcome == .done ? .undone : failure, output: output))
   }
 

@@ -723,3 +723,22 @@ case_local_client_during_the_trial_of_a_spare() {
   belay 0 run etcd/try-spare n4 --yes
   on n4 'test -e /var/lib/etcd/closed'
 }
+
+case_others_fail_before_the_undo_of_a_start() {
+  start 0
+  on n3 'systemctl stop etcd'
+  eventually 30 takes_writes
+  cat >runbooks/etcd/own.yaml <<'END'
+runbook: etcd/own
+summary: Start a member, and fail once the others have.
+steps:
+  start: { act: Start it, at: n3, service: { name: etcd, state: started } }
+  alone: { verify: The others have failed, at: n3, run: test -e /tmp/alone, within: 2m }
+  last: { verify: It fails, expect: 'false' }
+END
+  (eventually 60 prints 3 member_count && on n1 'systemctl stop etcd' && on n2 'systemctl stop etcd' && on n3 'touch /tmp/alone') &
+  belay 6 run etcd/own --yes
+  says 'the cluster may need n3'
+  on n1 'systemctl start etcd'
+  eventually 30 takes_writes
+}
