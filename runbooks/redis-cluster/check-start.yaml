@@ -13,14 +13,21 @@ steps:
       [ "$enabled" = yes ] || fail "it would start outside the cluster. Write cluster-enabled yes into" ${node.config_file}
       directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
-      # A master that starts from an old snapshot makes its replicas copy that.
+      # A master that starts from old files makes its replicas copy them.
       id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")
       [ -n "$id" ] && ! redis ping >/dev/null 2>&1 || exit 0
-      log=$(setting ${node.config_file} appenddirname) name=$(setting ${node.config_file} appendfilename)
-      [ "$(setting ${node.config_file} appendonly)" != yes ] || [ ! -s "$${log:-appendonlydir}/$${name:-appendonly.aof}.manifest" ] || exit 0
-      replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}")
-      for replica in $replicas; do [ "$(at "$replica" role 2>/dev/null | head -n 1)" != master ] || exit 0; done
-      [ -z "$replicas" ] || fail "it is a master without an append-only file, and could replace newer data on" $replicas". First run CLUSTER FAILOVER FORCE on that replica"
+      replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}") waiting=
+      for replica in $replicas; do
+        case $(at "$replica" role 2>&1) in master*) exit 0 ;; *'Could not connect'* | *'no answer') ;; *) waiting=$replica ;; esac
+      done
+      log=$(setting ${node.config_file} appenddirname) name=$(setting ${node.config_file} appendfilename) snapshot=$(setting ${node.config_file} dbfilename)
+      appends=$(setting ${node.config_file} appendonly) remedy="First run CLUSTER FAILOVER FORCE on that replica"
+      if [ "$appends" != yes ] || [ ! -s "$${log:-appendonlydir}/$${name:=appendonly.aof}.manifest" ]; then
+        [ -z "$replicas" ] || fail "it is a master without an append-only file, and could replace newer data on" $replicas". $remedy"
+        [ "$appends" != yes ] || [ -s "$name" ] || [ ! -s "$${snapshot:-dump.rdb}" ] ||
+          fail "with appendonly yes and no append-only file, it would ignore its snapshot and start empty. Start it with appendonly no"
+      fi
+      [ -z "$waiting" ] || fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 

@@ -63,3 +63,7 @@ findings:
         and .maxmemory > 0 and .memory > .maxmemory and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory))]
     means: after a failover, ${it.name} would drop keys or refuse writes. Raise its maxmemory
     evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'
+  memory_full:
+    when: '[$cluster.members[] | select(.leads and .as_master.policy == "noeviction" and .maxmemory > 0 and .memory > .maxmemory * 0.85)]'
+    means: ${it.name} uses more than 85% of its maxmemory, and refuses each write that does not fit
+    evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'

@@ -43,7 +43,7 @@ steps:
     diagnose: Read the shard and replication offset of each remaining node
     at: ${left}
     run: |
-      nodes=$(redis cluster nodes) && redis info replication keyspace memory stats || exit
+      nodes=$(redis cluster nodes) && redis info && echo users:$(redis acl users) || exit
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
@@ -63,6 +63,8 @@ steps:
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
+      users: .users | split(" ")
 
   own_keys:                                 # a replica that has changed its master keeps the old data and offset until it has a full copy
     diagnose: Each replica has the keys of its own shard
@@ -98,7 +100,7 @@ steps:
       "belay cannot tell which replica has the newest data: \([$steps.copies.nodes[] | select(.restarted) | .node] | join(", ")) has restarted. "
       + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
-      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]).node) | sort | join(",")'
+      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, .rank]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
 
@@ -126,21 +128,14 @@ steps:
       | $self.slots == 0 or ($here.name | IN($steps.newest.masters | split(",")[]) | not) or tonumber < ([$all[] | select(.shard == $self.shard)] | length)
     otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
 
-  users:                                    # Redis does not replicate them
-    diagnose: Read the ACL users of each remaining node
-    at: ${left}
-    max_failures: 100%
-    run: redis acl users
-    out: { names: split("\n") }
-
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
     expect: $steps.newest.slots_without_copy <= $inputs.empty_slots
     otherwise: '"\($steps.newest.slots_without_copy) slots have no copy on the remaining nodes. To give up their keys, add --set empty_slots=\($steps.newest.slots_without_copy)"'
     out:
-      todo: |
-        ([$steps.users.nodes[]?.names[]] | unique) as $all
-        | [$steps.users.nodes[]? | select($all - .names != []) | "\(.node) lacks the users \($all - .names | join(", ")). Create them there with ACL SETUSER"] | join(". ")
+      todo: |                               # Redis does not replicate users
+        [$steps.copies.nodes[] | select(.users != [])] | ([.[].users[]] | unique) as $all
+        | map(select($all - .users != []) | "\(.node) lacks the users \($all - .users | join(", ")). Create them there with ACL SETUSER") | join(". ")
 
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop:                                     # together, the lost masters would be a second cluster

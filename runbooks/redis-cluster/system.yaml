@@ -271,7 +271,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
     because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
-    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped and has a replica, run CLUSTER FAILOVER FORCE there instead" end
+    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped, run CLUSTER FAILOVER FORCE on its replica instead. If it has none, start it with systemctl" end
     overridable: false
   room:                       # a replica ignores its maxmemory until it is the master
     on: transfer-leadership

@@ -81,7 +81,7 @@ steps:
   copies:
     diagnose: Read how much data each remaining node has
     at: ${left}
-    run: redis info
+    run: redis info && echo users:$(redis acl users)
     parse: keys
     out:
       process: .run_id
@@ -94,6 +94,8 @@ steps:
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
+      users: .users | split(" ")
 
   newest:                                   # offsets can be compared only within one history of replication
     diagnose: One node has all data that the others have
@@ -107,7 +109,7 @@ steps:
       name: |
         $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all(.keys == 0 and .history != $one.history and .earlier != $one.history
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
-        | max_by([.keys > 0, .master, .offset]).node
+        | max_by([.keys > 0, .master, .offset, .rank]).node
 
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has
@@ -128,6 +130,9 @@ steps:
     out:
       address: '$inputs.left[] | select(.name == $steps.newest.name) | "\(.address):\(.port)"'
       process: $steps.copies.nodes[] | select(.node == $steps.newest.name).process
+      todo: |                               # Redis does not replicate users
+        [$steps.copies.nodes[] | select(.users != [])] | ([.[].users[]] | unique) as $all
+        | map(select($all - .users != []) | "\(.node) lacks the users \($all - .users | join(", ")). Create them there with ACL SETUSER") | join(". ")
 
   room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
     diagnose: No new master has more data than its maxmemory

@@ -459,7 +459,7 @@ unsupported:
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
-  next_leader: { on: transfer-leadership, use: common/check-redis-master }
+  next_leader: { on: transfer-leadership, use: redis/check-leader }
 
 guards:                       # `stop` includes `restart`
   sentinels:                  # Sentinel's own check, in addition to belay's

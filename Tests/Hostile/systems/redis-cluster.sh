@@ -539,3 +539,36 @@ case_emptied_shard_that_is_too_small_for_a_replica() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start redis-server; }
+
+case_deferred_act_while_no_member_answers() {
+  start 0
+  local node
+  fault n4 stop-host
+  eventually 60 eval "redis n1 cluster nodes | grep 'slave,fail '"
+  belay 7 remove-node n4 --yes
+  for node in n1 n2 n3 n5 n6; do on $node 'systemctl stop redis-server'; done
+  fault n4 start-host
+  eventually 60 redis n4 ping
+  belay 7 resume last
+  says 'cannot find out whether n4'
+  prints PONG redis n4 ping
+  for node in n1 n2 n3 n5 n6; do on $node 'systemctl start redis-server'; done
+  eventually 60 takes_writes
+  belay 0 resume last
+}
+
+case_stopped_master_with_old_files() {
+  start 0
+  redis n4 config set cluster-replica-no-failover yes
+  redis n1 config set appendonly no
+  write_data
+  on n1 "systemctl stop $service"
+  start_by_runbook 4 n1
+  says 'may have newer data than the files here'
+  prints 1 redis n4 dbsize
+  redis n2 save
+  on n5 "systemctl stop $service"
+  on n2 "systemctl stop $service && cd /var/lib/redis && rm -r appendonlydir && sed -i '/ $(address n5):/d' nodes*.conf"
+  start_by_runbook 4 n2
+  says 'would ignore its snapshot'
+}

@@ -932,3 +932,25 @@ case_recover_with_a_disabled_member_that_is_a_spare() {
 }
 
 case_upgrade_that_does_not_start() { upgrade_that_does_not_start redis-server; }
+
+case_sentinel_with_an_old_password() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis $node config set masterauth new; done
+  for node in n1 n2 n3; do on $node "printf 'config set requirepass new\nconfig rewrite\n' | REDISCLI_AUTH=lab redis-cli"; done
+  sentinel n1 set orders auth-pass new
+  belay 4 move-leader --to n2 --yes
+  says 'its sentinel could not watch n2'
+}
+
+case_recover_with_equally_new_replicas() {
+  lab 4 0
+  write_data
+  redis n3 acl setuser app on nopass
+  on n2 'systemctl stop redis-sentinel redis-server'
+  on n1 'systemctl stop redis-sentinel redis-server'
+  recover_words n3,n4 n1,n2
+  belay 0 "${words[@]}" --yes
+  says 'n4 lacks the users app'
+  prints n3 leader
+}

@@ -1,0 +1,18 @@
+runbook: redis/check-leader
+summary: Check that the next master would serve, and that the sentinels could watch it. belay runs it before each failover.
+inputs:
+  node: { type: node, help: the master }
+  to: { type: nodes, help: the replicas that may take over }
+
+steps:
+  server: { use: common/check-redis-master, with: { node: "${node}", to: "${to}" } }
+
+  sentinels:                                # an open link outlives a changed password, and a failover opens a new one
+    diagnose: Each sentinel can log in to it
+    at: healthy
+    each: { next: "${to}" }
+    run: |
+      [ -e ${here.sentinel_file} ] && systemctl is-active --quiet ${here.sentinel_service} || exit 0
+      user=$(setting ${here.sentinel_file} 'sentinel\s+auth-user\s+'${here.master}) && secret=$(setting ${here.sentinel_file} 'sentinel\s+auth-pass\s+'${here.master}) || exit
+      said=$(client 5 "$user" "$secret" ${next.address}:${next.port} ping 2>&1) ||
+        fail "its sentinel could not watch" ${next.name}". Check auth-user and auth-pass on each sentinel: $${said:-no answer}"
