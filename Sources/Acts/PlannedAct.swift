@@ -35,6 +35,8 @@ package protocol PlannedAct: Sendable {
   var transferSize: Int? { get }
   /// Nil if belay has not inspected the node.
   var before: StateBefore? { get }
+  /// What an operator would not expect of this act.
+  var warning: String? { get }
   /// Why a saved plan is stale, if this act is the reason.
   func difference(to fresh: Self, in step: StepID) -> String?
 }
@@ -52,6 +54,7 @@ extension PlannedAct {
   package func changeSinceTheRun(_ now: ProbeResult) -> String? { nil }
   package var transferSize: Int? { nil }
   package var before: StateBefore? { nil }
+  package var warning: String? { nil }
 
   package func difference(toAny fresh: (any PlannedAct)?, in step: StepID) -> String? {
     (fresh as? Self).flatMap { difference(to: $0, in: step) }

@@ -200,6 +200,8 @@ extension RunLog.Replay {
 extension Plan {
   func stopIfRefused() throws {
     if isApplicable { return }
-    throw Stop(.refused, "refused, nothing was changed: \(refusals.map(\.reason).joined(separator: "; "))")
+    var seen: Set<String> = []
+    let reasons = refusals.map(\.reason).filter { seen.insert($0).inserted }
+    throw Stop(.refused, "refused, nothing was changed: \(reasons.joined(separator: "; "))")
   }
 }

@@ -34,6 +34,13 @@ package func nodeValues(_ node: Node, system: ClusterSystem?) -> Value.Object {
       return true
     }
   }
+  // In a query, each text is greater than each number. So `replicas: "2"` would pass `>= 3`.
+  for entry in system?.nodeDefaults ?? [] {
+    guard case .constant(.number) = entry.value, let text = values[entry.name]?.stringValue,
+      let number = Int(text), "\(number)" == text, text.count <= 15
+    else { continue }
+    values[entry.name] = .number(Double(number))
+  }
   return values
 }
 

@@ -1,3 +1,4 @@
+import Acts
 import Expressions
 package import Model
 
@@ -75,6 +76,9 @@ package struct Planner: Sendable {
         guard case .passed(let out)? = facts.results[step.id] else { return [String]() }
         return toDos(in: out)
       }
+    for step in plan.steps where step.condition == .always {
+      plan.warnings += step.tasks.compactMap { $0.act?.warning }.map { "\(step.id) \($0)" }
+    }
     if plan.changesSomething { plan.approval = approval }
     plan.refuseFailedSurvey(facts.results)
     let own = runbook.inputs.compactMap { input in inputs[input.name].map { (input, $0) } }

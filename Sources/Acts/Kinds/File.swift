@@ -81,6 +81,17 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
 
   package var probes: [Probe] { [.content(path)] }
 
+  /// The settings that a template of belay drops or changes. Their values may be secret.
+  package var warning: String? {
+    guard content.hasPrefix("# Written by belay"), case .present(let old, _, _) = previous else { return nil }
+    let kept = Set(content.split(separator: "\n"))
+    let names = old.split(separator: "\n").filter { !kept.contains($0) }.compactMap {
+      $0.prefixMatch(of: /\s*([\w.-]+)\s*=/)?.1
+    }
+    return names.isEmpty
+      ? nil : "replaces \(path), and with it your \(Set(names).sorted().joined(separator: ", "))"
+  }
+
   package var stateAfter: [Probe: ProbeResult] {
     guard parts == nil, previous != .unknown else {
       let unknown = ProbeResult.failed(reason: "an earlier act writes it")

@@ -22,6 +22,8 @@ final class PlanProblems {
   }
 
   func reportMissing(_ reference: Reference, in local: Scope, at text: ScalarText) {
+    // A refused step has no values, and its refusal says why.
+    if reference.path.first == "steps", !refusals.isEmpty { return }
     let parent = local.value(at: Array(reference.path.dropLast()))?.objectValue?.keys ?? []
     let near = didYouMean(reference.path.last ?? "", among: parent)
     report(
