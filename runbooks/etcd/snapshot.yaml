@@ -19,6 +19,8 @@ steps:
     expect: $before.diverged == []
     otherwise: '"belay cannot tell whose data to save: \($before.diverged | join(", ")). Save each one with etcdctl"'
 
+  same_hash: { use: etcd/check-hash }
+
   save:                                     # the trial server has no TLS, so it listens only on sockets in a private directory
     act: Save a snapshot in ${directory}, and start a separate etcd from it
     at: any(members)

@@ -182,6 +182,7 @@ guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
+  same_hash: { on: remove, use: etcd/check-hash }
 
 guards:
   alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota

@@ -323,7 +323,8 @@ case_spare_with_a_smaller_quota() {
   says 'Set ETCD_QUOTA_BACKEND_BYTES=2147483648'
   # If a learner raises the alarm all the same, the rollback takes it out.
   # shellcheck disable=SC2016 # belay expands it
-  sed -i 's/run: check_quota.*/run: "true"/; s/^  promote:/  fill: { verify: x, at: leader, run: "etcdctl --endpoints=${leader.client_url} put a b; false", within: 5s }\n&/' runbooks/etcd/add-node.yaml
+  sed -i 's/^  promote:/  fill: { verify: x, at: leader, run: "etcdctl --endpoints=${leader.client_url} put a b; false", within: 5s }\n&/' runbooks/etcd/add-node.yaml
+  sed -i 's/fail "with a smaller quota/: &/' runbooks/etcd/check-settings.yaml
   belay 6 add-node n4 --yes
   says NOSPACE
   prints 3 eval 'any member list | wc -l'
@@ -709,6 +710,9 @@ case_members_restored_from_different_snapshots() {
   says 'n3 has revision 21'
   belay 4 run etcd/snapshot --yes
   says 'whose data to save'
+  takes_writes
+  belay 4 remove-node n3 --yes --override same_data --because 'a busy cluster hides it'
+  says 'n3 has the hash'
 }
 
 case_local_client_during_the_trial_of_a_spare() {
@@ -741,4 +745,14 @@ END
   says 'the cluster may need n3'
   on n1 'systemctl start etcd'
   eventually 30 takes_writes
+}
+
+case_busy_members_with_the_same_data() {
+  start 1
+  on n1 "cd /etc/etcd/pki && systemd-run --same-dir timeout 300 curl -s --rate 100/s --cacert ca.crt --cert client.crt --key client.key \
+    -d '{\"key\": \"YQ==\"}' 'https://$(address n1):2379/v3/kv/put?[1-99999]'"
+  eventually 20 eval 'any compact 50'
+  belay 0 run etcd/snapshot --yes
+  belay 0 replace-node n3 --with n4 --yes
+  prints 3 voters
 }

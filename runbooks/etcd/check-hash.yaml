@@ -1,0 +1,39 @@
+runbook: etcd/check-hash
+summary: Check that busy members have the same data. The guard `same_data` compares only members at the same log index.
+inputs:
+  node: { type: node, default: none, help: the member that leaves }
+
+steps:
+  revisions:
+    diagnose: Read the revision of each member
+    when: $before.voters | any(.healthy and .name == ($inputs.node.name // .name))
+    at: healthy
+    max_failures: 100%                      # the run may have stopped one since
+    run: etcdctl --endpoints=${here.client_url} endpoint status -w fields
+    parse: keys
+    out: { number: .Revision | tonumber }
+
+  common:
+    diagnose: Find a revision that all of them have
+    out: { differ: '[$steps.revisions.nodes[]?.number] | unique | length > 1', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
+
+  hashes:
+    diagnose: Hash their data up to there
+    when: $steps.common.differ == true
+    at: healthy
+    max_failures: 100%
+    run: etcdctl --endpoints=${here.client_url} --command-timeout=4m endpoint hashkv --rev=${steps.common.revision} -w json
+    parse: json
+    out: { hash: '.[0].HashKV.hash', since: '.[0].HashKV.compact_revision' }
+    timeout: 5m
+
+  same:
+    diagnose: The hashes are equal
+    when: $steps.common.differ == true
+    expect: |
+      ([$steps.hashes.nodes[]?.hash] | unique | length == 1)
+      and [$steps.revisions.nodes[].node] - [$steps.hashes.nodes[].node, ($before.members[] | select(.learner).name)] == []
+    otherwise: |
+      if [$steps.hashes.nodes[]?] | group_by(.since) | any(map(.hash) | unique | length > 1)
+      then "The members have different data: \([$steps.hashes.nodes[] | "\(.node) has the hash \(.hash)"] | join(", ")). Compare them with etcdctl first"
+      else "belay could not compare the data of the members with etcdctl endpoint hashkv. After a compaction, try again" end
