@@ -17,19 +17,28 @@ steps:
   tls:
     diagnose: The next leader offers TLS, if it is switched on
     at: ${to}
-    run: check_tls
+    run: |
+      check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
+      [ -z "$file" ] || openssl x509 -noout -checkend 0 -in "$file" >/dev/null || fail "its certificate $file has expired, or is missing. Clients that verify it could not connect"
 
   hook:
-    diagnose: The next leader has the scripts for its promotion
+    diagnose: The next leader has the scripts for its promotion and its archive
     at: ${to}
     run: |
       all=$(configuration) && user=$(systemctl show -P User ${here.service}) || exit
+      has_scripts() {                       # SETTING WORDS…
+        for word; do
+          case $word in ssh | */ssh | docker | */docker) return ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
+        done
+      }
+      command=$(sql -c "select translate(current_setting('archive_command'), ';&|()<>''\"', '         ')") && set -f && has_scripts archive_command $command || exit
       for hook in pre_promote callbacks.on_role_change; do
         set -f -- $(configured postgresql.$hook "$all" | tr -d "\"'")
         [ $# != 0 ] || continue
         script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
           fail "it cannot run its $hook script $1, which a promotion needs"
         case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
+        has_scripts "$hook" "$@"
       done
 
   standby_names:                            # ALTER SYSTEM wins over Patroni
@@ -56,18 +65,18 @@ steps:
             then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end,
             'far', case when not pg_is_in_recovery() then pg_current_wal_lsn() - restart_lsn > pg_size_bytes(coalesce(current_setting('wal_keep_size', true), '0')) / 2 end)), '[]')
           from pg_replication_slots where slot_type = 'physical' and not temporary") &&
-        printf '[%s, %s]' "$config" "$slots"
+        all=$(configuration) && printf '[%s, %s, "%s"]' "$config" "$slots" "$(configured postgresql.use_slots "$all")"
     parse: json
     out:
       list: |                               # an entry without a name matches by its other keys
-        [.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name] as $ignored | (.[0].slots // {} | keys) as $permanent
+        [(.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name), (select(.[2] == "False") | null)] as $ignored | (.[0].slots // {} | keys) as $permanent
         | .[1] | map(if .name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) then select(.far != false)
           else . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | select(.ignored or (.name | IN($permanent[]))) end)
 
   same_slots:
     diagnose: The next leader has those that Patroni ignores
     expect: $steps.slots.nodes | [.[] | select(.node == $inputs.node.name).list[] | select(.ignored).name] as $old | all($old - [.list[].name] == [])
-    otherwise: '"Patroni does not move the slots in ignore_slots. Create them on the next leader: \([$steps.slots.nodes[].list[] | select(.ignored).name] | unique | join(", "))"'
+    otherwise: '"Patroni does not move the slots in ignore_slots, nor any without use_slots. Create them on the next leader: \([$steps.slots.nodes[].list[] | select(.ignored).name] | unique | join(", "))"'
     out:
       behind: |                             # before 3.2, Patroni makes a permanent slot anew at the promotion
         $steps.slots.nodes as $all | [$all[] | select(.node == $inputs.node.name).list[] | select(.behind and .position != null)
@@ -134,12 +143,11 @@ steps:
   backups:                                  # the rules for the members may differ: the step `follow` tries them
     diagnose: Read the rules for other replication clients
     at: ["${node}", "${to}"]
-    run: |
-      all=$(configuration) && sql -v ON_ERROR_STOP=1 -v own="$(configured postgresql.authentication.replication.username "$all")"
+    run: sql -v ON_ERROR_STOP=1
     stdin: |
       select concat_ws(' ', type, array_to_string(user_name, ','), address, netmask, auth_method) from pg_hba_file_rules
-      where database = '{replication}' and user_name <> array[:'own'] and address !~ '^(127[.]|::1|localhost)'
-    out: { rules: split("\n") }
+      where database = '{replication}' and address !~ '^(127[.]|::1|localhost)'
+    out: { rules: 'split("\n") | map(select(split(" ")[2] | IN($before.members[].host) | not))' }
 
   same_backups:
     diagnose: The next leader accepts them too

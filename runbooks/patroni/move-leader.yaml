@@ -80,3 +80,11 @@ steps:
     otherwise: |
       "The connection broke during the switchover, and Patroni has discarded the end of this log. Each write that waited for a replica is safe. "
       + "Sessions with synchronous_commit = off or local may have lost their last writes: check them"
+
+  archives:                                 # a replica never runs archive_command, so belay cannot try it earlier
+    diagnose: Check whether the new leader archives its log
+    when: $steps.copied.leader == $inputs.node.name
+    at: leader
+    run: unarchived
+    timeout: 90s
+    out: { todo: 'if . == "" then "" else "\($here.name) cannot archive \(.), so its backups are incomplete and its disk fills. Repair archive_command there now" end' }

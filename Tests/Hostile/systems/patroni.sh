@@ -1121,3 +1121,29 @@ case_session_that_waits_for_nobody() {
   grep -q 'may have lost their last writes' moved
   prints 0 sql "$node" 'select count(*) from acknowledged'
 }
+
+case_next_leader_without_what_backups_need() {
+  start 0
+  local old next hba
+  old=$(leader) next=$(follower)
+  hba=$(sql "$old" 'show hba_file')
+  on "$old" "echo 'host replication replicator 192.0.2.9/32 md5' >> $hba && sleep 1"
+  sql "$old" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says 192.0.2.9
+  configure '{"postgresql": {"use_slots": false}}'
+  sleep 6
+  sql "$old" "select pg_create_physical_replication_slot('barman', true)"
+  belay 4 move-leader --to "$next" --yes
+  says 'next leader: barman'
+  configure '{"postgresql": {"callbacks": {"on_role_change": "/bin/bash -e /opt/vip.sh"}}}'
+  sleep 6
+  belay 4 move-leader --to "$next" --yes
+  says '/opt/vip.sh is missing'
+  configure '{"postgresql": {"parameters": {"archive_mode": "on", "archive_command": "/usr/local/bin/push %p"}}}'
+  sleep 6
+  on "$next" 'systemctl restart patroni'
+  eventually 60 "$program" status
+  belay 4 move-leader --to "$next" --yes
+  says '/usr/local/bin/push is missing'
+}
