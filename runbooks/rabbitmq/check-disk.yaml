@@ -9,7 +9,8 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and (.alarms // [] | any(. == "disk"))) | not
     at: ${node}
     run: |
-      for data in ${here.data_dir}/mnesia/${here.rabbit_name} ${here.data_dir}/mnesia ${here.data_dir}; do [ ! -e "$data" ] || break; done
+      settings >/dev/null && base=$(place MNESIA_BASE ${here.data_dir}/mnesia) && own=$(place MNESIA_DIR "$base"/${here.rabbit_name}) || exit
+      for data in "$own" "$${own%/*}" "$${own%/*/*}/" /; do [ ! -e "$data" ] || break; done
       free=$(df -B1 --output=avail -- "$data") && settings=$(cat /proc/meminfo && settings) || exit
       echo "$settings" | awk -F ' *= *' -v free="$${free##*[!0-9]}" '
         /^MemTotal/ { split($0, words, " "); memory = words[2] * 1024 }

@@ -25,17 +25,19 @@ before_run: |
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Single = fun(Key) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Q) end,
-      Key = Single(<<"dead-letter-routing-key">>),
+      Key = Single(<<"dead-letter-routing-key">>), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
       Keys = case {Key, [B || B <- rabbit_binding:list_for_destination(Own), element(4, element(2, B)) /= <<>>]} of
-        {undefined, []} -> [element(4, Own)]; {undefined, Bindings} -> [element(3, B) || B <- Bindings]; _ -> [Key] end,
+        {undefined, []} -> [{direct, element(4, Own)}]; {undefined, Bindings} -> [{Kind(element(2, B)), element(3, B)} || B <- Bindings]; _ -> [{direct, Key}] end,
+      Routes = fun(Type, Bound) -> fun({From, K}) -> lists:member(K, Bound)
+        andalso (From == direct orelse From == topic andalso (Type == topic orelse binary:match(K, [<<"*">>, <<"#">>]) == nomatch)) end end,
       case Single(<<"dead-letter-exchange">>) of
         undefined -> false;
         <<>> -> is_binary(Key) andalso Key /= element(4, Own) andalso element(1, rabbit_amqqueue:lookup(rabbit_misc:r(Own, queue, Key))) == ok;
         Exchange -> Source = rabbit_misc:r(Own, exchange, Exchange),
           Bound = [K || {binding, _, K, To = {resource, _, queue, _}, _} <- rabbit_binding:list_for_source(Source), To /= Own],
-          Bound /= [] andalso case element(3, rabbit_exchange:lookup_or_die(Source)) of
+          Bound /= [] andalso case Kind(Source) of
             fanout -> true;
-            Type -> lists:member(Type, [direct, topic]) andalso (lists:usort(Keys) -- Bound == [] orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
+            Type -> lists:member(Type, [direct, topic]) andalso (lists:all(Routes(Type, Bound), Keys) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
     end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
     Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
@@ -235,6 +237,7 @@ observe:
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
+              {jms, [node()] == (catch mnesia:table_info(x_jms_topic_table, all_nodes)) andalso mnesia:table_info(x_jms_topic_table, size) > 0},
               {pause_if_all_down, is_tuple(application:get_env(rabbit, cluster_partition_handling, ignore))},
               {node_cleanup, is_pid(whereis(rabbit_peer_discovery_cleanup)) andalso (os:getenv("CLEANUP_WARN_ONLY") == "false" orelse
                 false == proplists:get_value(cleanup_only_log_warning, proplists:get_value(node_cleanup, application:get_env(rabbit, cluster_formation, []), [])))},
@@ -284,6 +287,10 @@ unsupported:
     found: .features | any(. == "node_cleanup")
     means: RabbitMQ may remove a stopped node, and delete its queues. Set cluster_formation.node_cleanup.only_log_warning = true
     on: stop
+  jms_topics:
+    found: .features | any(. == "jms")
+    means: this version of the plugin rabbitmq_jms_topic_exchange keeps its exchanges on a single node, and they fail without it
+    on: [stop, remove]
   ram_nodes:
     found: .features | any(. == "ram")
     means: a RAM node keeps no definitions on its disk. Change it with `rabbitmqctl change_cluster_node_type disc`

@@ -645,4 +645,15 @@ case_dead_letter_exchange_with_another_key() {
   says 'mirrored.jobs may drop'
   client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
   belay 0 plan restart-node n2
+  client n1 "c.queue_bind('mirrored.jobs', 'amq.topic', 'jobs.*'); c.queue_bind('orders', 'dead', 'jobs.*')"
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+}
+
+case_jms_exchange_on_one_node() {
+  start 0
+  on n1 '/usr/sbin/rabbitmq-plugins enable rabbitmq_jms_topic_exchange'
+  client n1 "c.exchange_declare('jms', 'x-jms-topic', durable=True)"
+  belay 4 plan restart-node n1
+  says 'keeps its exchanges on a single node'
 }
