@@ -26,6 +26,14 @@ steps:
       drop: ${drop_names}
       repair: true
 
+  own_clients: { use: common/check-authorities, with: { node: "${node}", old: "${node.certs}/ca.crt", new: "${certs}/ca.crt" } }
+
+  clients:
+    when: $before.members | any(.healthy)
+    for: { peer: healthy }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.certs}/ca.crt", new: "${certs}/ca.crt" } }
+
   handed:
     diagnose: Read the new certificate and its CA
     at: controller

@@ -24,8 +24,13 @@ steps:
     diagnose: Every member already has a certificate from the new CA
     needs: [whole, handed]
     at: members
-    run: openssl x509 -in ${here.certs}/chainfire-node-${here.node_id}.crt -noout -issuer -nameopt RFC2253
+    run: check_tls_paths && openssl x509 -in ${here.certs}/chainfire-node-${here.node_id}.crt -noout -issuer -nameopt RFC2253
     expect: ltrimstr("issuer=") == $steps.handed.subject
+
+  clients:
+    for: { peer: members }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.certs}/ca.crt", new: "${certs}/ca.crt", retire: true } }
 
   rolling:
     for: { member: members }

@@ -35,25 +35,33 @@ steps:
           new: ${certs}/chainfire-node-${member.node_id}.crt
           drop: ${drop_names}
 
-  authority:
-    diagnose: Read which CA the members trust
+  handed:
+    diagnose: Read the new CA, and the bundle
     needs: []
-    at: members
-    run: openssl x509 -in ${here.certs}/ca.crt -noout -fingerprint -sha256
-    out: { trusted: . }
-
-  matches:
-    diagnose: The CA is unchanged, or the bundle has two CAs
     at: controller
     run: |
       cd -- ${certs} || exit
+      if [ ${authority} = same ]; then openssl x509 -in ca.crt; exit; fi
+      openssl verify -partial_chain -CAfile ca-bundle.crt ca.crt >&2 || { echo "ca-bundle.crt must hold the old authority and the new one" >&2; exit 1; }
+      cat ca-bundle.crt
+    out: { text: . }
+
+  clients:
+    when: $inputs.authority == "new"
+    for: { peer: members }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.certs}/ca.crt", new: "${certs}/ca-bundle.crt" } }
+
+  matches:
+    diagnose: The members trust that CA, or the bundle has theirs
+    at: members
+    run: |
+      check_tls_paths
       if [ ${authority} = same ]; then
-        [ "$(openssl x509 -in ca.crt -noout -fingerprint -sha256)" = ${steps.authority.trusted} ] ||
+        printf -- '%s\n' ${steps.handed.text} | openssl verify -partial_chain -CAfile ${here.certs}/ca.crt >/dev/null 2>&1 ||
           { echo "ca.crt is not the CA that the nodes trust: --set authority=new makes all members trust both first" >&2; exit 1; }
       else
-        openssl crl2pkcs7 -nocrl -certfile ca-bundle.crt | openssl pkcs7 -print_certs -noout | grep -c subject= | grep -qx 2 &&
-          for line in $(grep -n BEGIN ca-bundle.crt | cut -d : -f 1); do tail -n +"$line" ca-bundle.crt | openssl x509 -noout -fingerprint -sha256; done |
-          grep -qxF ${steps.authority.trusted} ||
+        printf -- '%s\n' ${steps.handed.text} | openssl verify -no_check_time -CAfile /dev/stdin ${here.certs}/chainfire-node-${here.node_id}.crt >/dev/null 2>&1 ||
           { echo "ca-bundle.crt must hold the old authority and the new one" >&2; exit 1; }
       fi
 

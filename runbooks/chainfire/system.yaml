@@ -27,6 +27,13 @@ before_run: |
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
+  unit_and_file() { echo ${here.unit} ${here.config}; }
+  check_tls_paths() {         # otherwise belay would replace files that the server does not read
+    for pair in ca_file,ca.crt cert_file,chainfire-node-${here.node_id}.crt key_file,chainfire-node-${here.node_id}.key; do
+      used=$(grep -oE "^[^#]*\b$${pair%,*} *= *./[[:alnum:]_./-]+" ${here.config} | grep -oE '/[[:alnum:]_./-]+$') own=${here.certs}/$${pair#*,}
+      [ "$used" -ef "$own" ] || { echo "its $${pair%,*} is $${used:-not set}, but belay would replace $own. Correct certs in the inventory" >&2; exit 1; }
+    done
+  }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     journalctl --quiet --lines=1 >/dev/null || exit
     if [ "$1" = all ]; then part=--since=-1d; else part=--lines=$1; fi    # with both, systemd 252 gives the first lines
@@ -37,7 +44,7 @@ before_run: |
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [chainfire-client, client, status, journalctl]
+data_programs: [chainfire-client, check_tls_paths, client, status, journalctl]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
@@ -101,6 +108,7 @@ dialects:
 
 guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
+  readable: { on: start, use: common/check-toml, except: [chainfire/fix-certs, chainfire/install-certs] }
   unit: { on: [stop, remove], use: common/check-unit }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }

@@ -34,10 +34,16 @@ steps:
     needs: []
     with: { certs: "${certs}", name: "flaredb-node-${node.store_id}", address: "${node.address}" }
 
+  clients:
+    when: $inputs.certs != ""
+    for: { peer: pd }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.ca_file}", new: "${certs}/ca.crt" } }
+
   programs:
     use: common/install
     when: $inputs.archive != ""
-    needs: [missing, fits]
+    needs: [missing, clients]
     with: { node: "${node}", programs: "flaredb-server,flaredb-client", archive: "${archive}" }
 
   user: { use: common/add-user, with: { node: "${node}", user: "${node.user}" } }

@@ -25,6 +25,11 @@ steps:
         use: common/check-names
         with: { node: "${machine}", old: "${machine.certs}/placement-driver.crt", new: "${certs}/placement-driver.crt", drop: "${drop_names}", repair: true }
 
+  clients:
+    for: { peer: [pd, "${stores}"] }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.ca_file}", new: "${certs}/ca.crt" } }
+
   handed:
     diagnose: Read PD's new certificate and its CA
     at: controller

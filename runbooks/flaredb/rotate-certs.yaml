@@ -29,7 +29,7 @@ steps:
     use: flaredb/trust
     when: $inputs.authority == "new"
     needs: [pairs, bundle]
-    with: { authorities: "${certs}/ca-bundle.crt", patience: "${patience}" }
+    with: { authorities: "${certs}/ca-bundle.crt", retire: false, patience: "${patience}" }
 
   certificates:                             # refused if the stores do not trust the signing CA: use --set authority=new
     use: flaredb/trust

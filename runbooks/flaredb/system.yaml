@@ -26,6 +26,7 @@ node:                         # defaults for every node; the inventory can overr
   key_file: ${certs}/flaredb-node-${store_id}.key
 
 before_run: |
+  unit_and_file() { echo flaredb ${here.settings}; }
   check_pd_settings() {
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
@@ -108,6 +109,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
+  readable: { on: start, use: common/check-toml, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
   unit: { on: [stop, remove], use: common/check-unit }
   connected: { on: stop, use: flaredb/check-paths }
 

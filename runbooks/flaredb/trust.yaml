@@ -5,6 +5,7 @@ inputs:
   authorities: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'a local file with one CA certificate, or with the old and the new one' }
   certs: { type: string, default: "", pattern: '(/[^\n]+)?', help: 'the certificates to install: the output directory of `belay run flaredb/make-certs`' }
   drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
+  retire: { type: bool, default: true, help: whether the file may lack one CA that the nodes trust }
   patience: { type: duration, default: 2m, help: how long each may take to serve again }
 
 # Updated nodes and nodes that are not yet updated must trust each other. Otherwise a node is refused when it restarts.
@@ -26,6 +27,12 @@ steps:
     when: $inputs.authorities != ""
     at: members
     run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin ${here.cert_file}
+
+  clients:
+    when: $inputs.authorities != ""
+    for: { peer: [pd, members] }
+    steps:
+      one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.ca_file}", new: "${authorities}", retire: "${retire}" } }
 
   pairs:
     use: flaredb/check-certs

@@ -83,7 +83,7 @@ steps:
     when: $inputs.node.pod == ""
     at: ${node}
     effect: { start: "${node}" }
-    run: systemctl enable --now ledger
+    run: rm -f /run/systemd/system/ledger.service.d/zz-join.conf && systemctl enable --now ledger
     idempotent: true
     rollback: { covered-by: join }   # start-node disables it, but only after it has left
 

@@ -50,7 +50,7 @@ steps:
     at: ${survivor}
     run: |
       files=$(tar -tf ${backup}) || exit
-      printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
+      printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -I peers.json -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
         { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
       list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit
       newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
@@ -60,6 +60,11 @@ steps:
       def seconds: [scan("([0-9.]+)(ms|d|h|m|s)") | (.[0] | tonumber) * {d: 86400, h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
     otherwise: '"the backup is \(((.[0].time | tonumber) - (.[1].time | tonumber)) / 3600 | floor) hours old. To use it, raise rpo"'
+
+  older:
+    diagnose: Name what the backup lacks
+    when: $inputs.backup != ""
+    out: { todo: '"The new cluster also lacks what \($inputs.survivor.name) has written since the backup. Its old data stays beside \($inputs.survivor.data_dir)"' }
 
   sure:
     approve: Is the cluster really split or lost, and do you want to keep ${survivor}?
@@ -110,14 +115,7 @@ steps:
   single:                   # for one start only: the next one would force a new cluster again
     act: Add --single to the unit for the next start
     at: ${survivor}
-    run: |
-      unit=$(systemctl cat ledger) || exit
-      command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
-        sed -E 's/\s--(join|single)\b//g; s/\s--(peers|cluster)[= ]+\S+//g')
-      [ -n "$command" ] || fail "belay finds no ExecStart in the unit"
-      mkdir -p /run/systemd/system/ledger.service.d &&
-        printf '[Service]\nExecStart=\nExecStart=%s --single\n' "$command" > /run/systemd/system/ledger.service.d/zz-single.conf &&
-        systemctl daemon-reload
+    run: start_mode single --single
     rollback: { run: rm -f /run/systemd/system/ledger.service.d/zz-single.conf; systemctl daemon-reload }
 
   start:

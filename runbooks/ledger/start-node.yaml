@@ -23,10 +23,29 @@ steps:
     parse: { lines: '^((?<used>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
     out: { used: '[.[].used // empty] | first | tonumber', version: '[.[].version // empty] | first' }
 
+  socket:
+    diagnose: Read where the leader listens
+    at: leader
+    run: ss -Hltn "sport = :${leader.rpc_port}"
+    out: { everywhere: 'test(" ([*]|0[.]0[.]0[.]0|.::.):[0-9]")' }
+
+  own_unit:
+    diagnose: The node has a unit that can join, or belay can write one
+    at: ${node}
+    run: |
+      state=$(systemctl show -P LoadState ledger) || exit
+      [ "$state" != not-found ] || exit 0
+      check_data_dir
+      case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
+      case $data,$all in ?*,*'inferadb-ledger ; argv'*) echo yes ;; *) fail "belay cannot add --join to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
+    expect: . == "yes" or $steps.socket.everywhere
+    otherwise: '"The leader listens on one address, and the unit of belay would listen on all. Give \($inputs.node.name) a unit as on the members"'
+    out: { exists: . == "yes" }
+
   install:
     use: common/install
     when: $inputs.archive != ""
-    needs: [reach, size]
+    needs: [reach, own_unit]
     with: { node: "${node}", programs: "inferadb-ledger,grpcurl", archive: "${archive}" }
 
   vacant:                   # copied data includes node_id, so two members would count as one
@@ -61,6 +80,7 @@ steps:
 
   unit:                     # the document starts it in the foreground, and stops it as a unit
     act: Write the unit that starts it
+    when: $steps.own_unit.exists != true
     at: ${node}
     file: { path: /etc/systemd/system/ledger.service, template: ledger.service, mode: "0644" }
 
@@ -80,10 +100,11 @@ steps:
     act: Start Ledger on it
     at: ${node}
     effect: { start: "${node}" }
-    run: systemctl daemon-reload && systemctl start ledger
+    run: systemctl daemon-reload && start_mode join --peers ${node.data_dir}/peers.json --join && systemctl start ledger
     rollback:               # a node_id that stays behind would keep the next attempt from joining
       effect: { stop: "${node}" }
       run: |
+        rm -f /run/systemd/system/ledger.service.d/zz-join.conf
         systemctl disable --quiet --now ledger
         systemctl reset-failed ledger
         [ -e ${node.data_dir} ] || exit 0

@@ -44,13 +44,21 @@ before_run: |
     exit 1
   }
   fail() { echo "$*" >&2; exit 1; }
+  start_mode() {            # NAME WORDS…: until the next boot, the unit starts with these words in place of its own mode
+    unit=$(systemctl cat ledger) && name=$1 && shift || exit
+    command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
+      sed -E 's/\s--(join|single)\b//g; s/\s--(peers|cluster)[= ]+\S+//g')
+    [ -n "$command" ] || fail "belay finds no ExecStart in the unit"
+    # belay: allow write-in-check because only acts call this function
+    mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=%s %s\n' "$command" "$*" > "/run/systemd/system/ledger.service.d/zz-$name.conf" && systemctl daemon-reload
+  }
   check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
     files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show-environment && systemctl show -P Environment ledger &&
       for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&
       systemctl show -P ExecStart ledger) || exit
     data=$(printf '%s\n' "$all" | sed -nE 's#.*(--data[= ]|LEDGER__DATA=)[^/]?(/[[:alnum:]_./@+-]+).*#\2#p' | tail -n 1)
     case $data,$all in ,*--data[=\ ]* | ,*LEDGER__DATA=*) fail "belay cannot tell which data it starts from. Give --data as a full path, without a variable" ;; esac
-    [ -z "$data" ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
+    [ -z "$data" ] || [ "$data" = ${node.data_dir} ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
   }
 
 data_programs: [grpcurl, rpc, join, leave]

@@ -9,7 +9,7 @@ steps:
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   stop:                                     # a copy of a running server's files is inconsistent
-    act: Stop StemeDB on ${node}
+    act: Stop StemeDB on ${node}; it serves no client during the copy
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: "${node.service}", state: stopped }

@@ -101,3 +101,12 @@ steps:
     act: Write its cluster settings
     at: ${node}
     file: { path: "${node.config_file}", template: cluster.toml, mode: "0644" }
+
+  complete:                                 # replace-node starts it only after the old member is gone
+    verify: The node has the files that its unit needs
+    at: ${node}
+    run: |
+      unit=$(systemctl cat -- ${node.service}) || exit
+      for file in $(printf '%s\n' "$unit" | sed -nE 's,^(EnvironmentFile|WorkingDirectory|ExecStart(Pre|Post)?)=[+!]?(/[^ %]+)( .*)?$,\3,p'); do [ -e "$file" ] || echo "$file"; done
+    expect: . == ""
+    otherwise: '"Its unit needs \(split("\n") | join(", ")). Copy that from a member first"'

@@ -50,9 +50,79 @@ steps:
       directory=$(dirname -- ${balancer.envoy_file})
       [ -d "$directory" ] || { echo "there is no directory $directory" >&2; exit 1; }
 
+  nginx_file:                               # the rest may hold rules for access, and a member may have its own weight
+    diagnose: Put the members into its file, or into a new one
+    needs: [backends]
+    when: $inputs.kind == "nginx"
+    at: ${balancer}
+    run: if [ -s ${balancer.nginx_file} ]; then cat -- ${balancer.nginx_file}; else cat; fi
+    stdin: |
+      # Written by belay; `belay show` tells which run did.
+      upstream stemedb_cluster {
+      }
+
+      server {
+          listen 443 ssl;
+          server_name ${here.server_name};
+          ssl_certificate ${here.certificate};
+          ssl_certificate_key ${here.certificate_key};
+          location / {
+              proxy_pass http://stemedb_cluster;
+              proxy_next_upstream error timeout http_502 http_503;
+              proxy_connect_timeout 5s;
+              proxy_send_timeout 30s;
+              proxy_read_timeout 30s;
+          }
+      }
+    expect: split("upstream stemedb_cluster {\n") | length == 2
+    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), and does not replace your file. Edit it yourself, or move it away"'
+    out:
+      text: |
+        def backend: [scan("^\\s*server\\s+([^\\s;]+)")[0]][0];
+        "upstream stemedb_cluster {\n" as $begin | split($begin) as [$head, $rest] | ($rest | split("}")) as $parts | ($parts[0] | split("\n")) as $old
+        | [$steps.backends.nginx | split("\n")[] | backend as $place | [$old[] | select(backend == $place)][0] // .] + [$old[] | select(test("\\S") and backend == null)]
+        | $head + $begin + join("\n") + "\n}" + ($parts[1:] | join("}")) + "\n"
+
+  envoy_file:
+    diagnose: Put the members into its file, or into a new one
+    needs: [backends]
+    when: $inputs.kind == "envoy"
+    at: ${balancer}
+    run: if [ -s ${balancer.envoy_file} ]; then cat -- ${balancer.envoy_file}; else cat; fi
+    stdin: |
+      {
+        "resources": [
+          {
+            "@type": "type.googleapis.com/envoy.config.cluster.v3.Cluster",
+            "name": "stemedb_cluster",
+            "type": "STRICT_DNS",
+            "connect_timeout": "5s",
+            "load_assignment": {
+              "cluster_name": "stemedb_cluster",
+              "endpoints": [{ "lb_endpoints": [] }]
+            },
+            "health_checks": [
+              {
+                "timeout": "3s",
+                "interval": "5s",
+                "unhealthy_threshold": 3,
+                "healthy_threshold": 2,
+                "http_health_check": { "path": "/v1/health" }
+              }
+            ]
+          }
+        ]
+      }
+    expect: |
+      split("\"lb_endpoints\": ") | length == 2 and (.[0] | contains("\"stemedb_cluster\"")) and (.[1] | split("\n")[0] | endswith("] }]"))
+    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.envoy_file), and does not replace your file. Edit it yourself, or move it away"'
+    out:
+      text: |
+        split("\"lb_endpoints\": ") | "\(.[0])\"lb_endpoints\": \($steps.backends.envoy) }]\n\(.[1] | split("\n")[1:] | join("\n"))\n"
+
   running:
     act: Start nginx if it is stopped
-    needs: [reach, backends, fit, watched]
+    needs: [reach, nginx_file, envoy_file, fit, watched]
     when: $inputs.kind == "nginx"
     at: ${balancer}
     service: { name: nginx, state: started }
@@ -69,7 +139,7 @@ steps:
     act: Write the members into its upstream
     when: $inputs.kind == "nginx"
     at: ${balancer}
-    file: { path: "${balancer.nginx_file}", template: nginx.conf, mode: "0644" }
+    file: { path: "${balancer.nginx_file}", content: "${steps.nginx_file.text}" }
 
   loads:
     verify: The new nginx configuration is valid
@@ -102,7 +172,7 @@ steps:
     act: Write the members into Envoy's clusters
     when: $inputs.kind == "envoy"
     at: ${balancer}
-    file: { path: "${balancer.envoy_file}", template: envoy-cds.json, mode: "0644" }
+    file: { path: "${balancer.envoy_file}", content: "${steps.envoy_file.text}" }
 
   # `--mode validate` checks a bootstrap configuration, but not the files that it refers to. So this step puts the clusters
   # into a bootstrap configuration as static clusters, which have no "@type".

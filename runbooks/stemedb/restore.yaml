@@ -40,6 +40,8 @@ steps:
     run: |                  # a copy of the archive has a new date
       tar -tf ${backup} db wal >/dev/null || exit
       list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit
+      printf '%s\n' "$list" | awk '/^-/ && $3 > 0 && $6 ~ /^(db|wal)\// { found = 1 } END { exit !found }' ||
+        { echo "db and wal are empty in" ${backup}". Choose another backup" >&2; exit 1; }
       newest=$(date -ud "$(printf '%s\n' "$list" | awk '{ print $4, $5 }' | sort | tail -n 1)" +%s) || exit
       echo $((newest < written ? newest : written))
     out: { age: tonumber | now - . | floor, began: now }

@@ -43,6 +43,7 @@ node:                       # defaults for every node; the inventory can overrid
 
 before_run: |
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
+  unit_and_file() { echo ${here.service} ${here.config_file}; }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
     members=$(curl -fsS --max-time 10 ${here.members_url}) || exit
@@ -133,6 +134,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: stemedb/check-start }
+  readable: { on: start, use: common/check-toml }
   unit: { on: [stop, remove], use: common/check-unit }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 

@@ -244,3 +244,28 @@ case_late_rollback_of_a_repair() {
   says 'have caught up'
   prints 1 on "$node" 'jq -r .kv.precious /var/lib/chainfire/raft.json'
 }
+
+case_clients_with_their_own_authority() {
+  STANDIN_PROFILE=tls start 0
+  local certs=/etc/centra-cloud/certs config=/etc/centra-cloud/chainfire.toml
+  on n1 "cat $certs/ca.crt" > old.crt
+  on n2 "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=apps -keyout /dev/null | tee -a $certs/ca.crt" > apps.crt
+  belay 0 run chainfire/make-certs --set nodes=n1,n2,n3 --set "out=$PWD/new" --set "trusted=$PWD/old.crt" --yes
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'n2 trusts CN = apps'
+  cat apps.crt >> new/ca-bundle.crt
+  belay 0 plan rotate-certs --set "certs=$PWD/new" --set authority=new
+  on n3 "cp -a $certs /etc/live && sed -i 's|$certs|/etc/live|' $config"
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'its ca_file is /etc/live/ca.crt'
+  on n2 "echo '[storage]' >> $config"
+  belay 4 backup n2 --yes
+  says twice
+}
+
+case_spare_with_its_own_settings() {
+  start 1
+  on n4 'echo block_cache_size = 8 >> /etc/centra-cloud/chainfire.toml'
+  belay 0 plan add-node n4
+  says 'configure replaces /etc/centra-cloud/chainfire.toml'
+}

@@ -181,3 +181,17 @@ case_store_under_a_host_name() {
   belay 4 restart-node n2 --yes
   says 'that may be n2'
 }
+
+case_clients_with_their_own_authority() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n1 'openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=apps -keyout /dev/null >> /etc/centra-cloud/certs/ca.crt'
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
+  says 'CN = apps'
+  on n3 'chown root /etc/centra-cloud/certs/flaredb-node-3.key'
+  belay 4 restart-node n3 --yes
+  says 'the user flaredb cannot read'
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {replicas: "2", |' "$BELAY_INVENTORY"
+  belay 4 restart-node n2 --yes
+  says 'fewer than three replicas'
+}

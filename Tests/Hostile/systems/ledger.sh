@@ -38,7 +38,7 @@ case_old_member_cannot_come_back() {
 case_backup_with_another_top_directory() {
   start 0
   for node in n1 n2 n3; do on $node 'systemctl stop ledger'; done
-  on n1 'tar -C /var/lib -cf /var/backups/nightly.tar ledger'
+  on n1 'tar -C /var/lib -cf /var/backups/nightly.tar ledger -C /var/lib/ledger peers.json'
   recover_all
   belay 4 "${words[@]}" --set backup=/var/backups/nightly.tar --yes
   says 'does not have the files of a data directory'
@@ -170,4 +170,13 @@ case_start_script_and_an_empty_survivor() {
   recover_all
   belay 4 "${words[@]}" --set lost=n2,n3 --yes
   says 'name a backup'
+}
+
+case_spare_with_its_own_unit() {
+  start 1
+  local unit=/etc/systemd/system/ledger.service
+  on n1 "sed 's/0.0.0.0:50051/$(address n4):50051/' $unit" | tee unit | on n4 "cat > $unit && systemctl daemon-reload"
+  belay 0 add-node n4 --yes
+  on n4 "systemctl cat ledger | sed 1d" | diff unit -
+  on n4 "ss -Hltn | grep -F $(address n4):50051"
 }

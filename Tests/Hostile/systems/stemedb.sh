@@ -203,3 +203,21 @@ case_removal_of_a_member_that_the_others_forgot() {
   belay 4 backup n1 --yes
   says 'none_forgotten'
 }
+
+case_files_of_the_operator() {
+  start 2
+  local file=/etc/nginx/conf.d/stemedb.conf node
+  belay 0 load-balancer n5 --yes
+  on n5 "sed -i 's/$(address n3):/192.0.2.3:/; /$(address n1):/s/weight=1/weight=5/; /location/a deny $(address n4);' $file"
+  belay 0 load-balancer n5 --yes
+  on n5 "grep weight=5 $file && grep $(address n3): $file && ! grep 192.0.2.3 $file"
+  prints 403 on n4 "curl -sk -o /dev/null -w '%{http_code}' https://$(address n5)/v1/health"
+  belay 0 load-balancer n5 --set kind=envoy --yes
+  on n5 "sed -i 's/$(address n3)/192.0.2.3/; s/3s/4s/' /etc/envoy/stemedb-cds.json"
+  belay 0 load-balancer n5 --set kind=envoy --yes
+  on n5 "grep 4s /etc/envoy/stemedb-cds.json && grep $(address n3) /etc/envoy/stemedb-cds.json"
+  for node in n1 n2 n3; do on $node "touch /etc/stemedb/env && sed -i '/^ExecStart=/i EnvironmentFile=/etc/stemedb/env' /etc/systemd/system/$service.service && systemctl daemon-reload"; done
+  belay 5,6 replace-node n3 --with n4 --yes
+  says 'needs /etc/stemedb/env'
+  prints 3 member_count
+}

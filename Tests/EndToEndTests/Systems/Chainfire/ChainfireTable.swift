@@ -120,7 +120,7 @@ enum ChainfireTable {
           what: "it does not restart, because its settings are damaged",
           trouble: [
             .run(
-              "sed -i.kept 's/^.raft.$/[raft/' /etc/centra-cloud/chainfire.toml", on: "{follower}",
+              "sed -i.kept 's/^.raft.$/raft]/' /etc/centra-cloud/chainfire.toml", on: "{follower}",
               cure:
                 "cd /etc/centra-cloud && mv chainfire.toml.kept chainfire.toml && systemctl restart chainfire"
             )

@@ -32,7 +32,7 @@ extension ChainfireTable {
           what: "the settings of one are damaged",
           trouble: [
             .run(
-              "sed -i.kept 's/^.raft.$/[raft/' /etc/centra-cloud/chainfire.toml", on: "n2",
+              "sed -i.kept 's/^.raft.$/raft]/' /etc/centra-cloud/chainfire.toml", on: "n2",
               cure: "cd /etc/centra-cloud && mv chainfire.toml.kept chainfire.toml")
           ], exit: 7, says: ["FAILED elected @n2", "Connection refused", "does not roll back across start"],
           unchanged: false),
