@@ -35,7 +35,7 @@ package protocol PlannedAct: Sendable {
   var transferSize: Int? { get }
   /// Nil if belay has not inspected the node.
   var before: StateBefore? { get }
-  /// What an operator would not expect of this act.
+  /// A side effect for the warnings of the plan.
   var warning: String? { get }
   /// Why a saved plan is stale, if this act is the reason.
   func difference(to fresh: Self, in step: StepID) -> String?

@@ -86,13 +86,13 @@ import Testing
   private func unknownNames(in source: String, _ contract: Contract, _ path: String) -> [String] {
     source.split(separator: "\n", omittingEmptySubsequences: false).enumerated().flatMap { number, line in
       guard !line.drop(while: \.isWhitespace).hasPrefix("#") else { return [String]() }
-      // The name of a log's target has a colon behind it: `chainfire_raft: Leader elected`.
+      // The name of a log's target has a colon behind it: `chainfire_raft: Leader elected`. So has the key of a text in JSON.
       let names = line.utf8.split { byte in
         !(byte == UInt8(ascii: "_") || UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte
           || UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte)
       }
       let metrics = names.filter {
-        $0.endIndex == line.endIndex || line.utf8[$0.endIndex] != UInt8(ascii: ":")
+        !line[$0.endIndex...].hasPrefix(":") && !line[$0.endIndex...].hasPrefix("\": \"")
       }
       .compactMap { String($0) }.filter { name in
         contract.prefixes.contains { name.hasPrefix($0) } && !contract.accepts(metric: name)

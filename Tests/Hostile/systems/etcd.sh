@@ -749,8 +749,7 @@ END
 
 case_busy_members_with_the_same_data() {
   start 1
-  on n1 "cd /etc/etcd/pki && systemd-run --same-dir timeout 300 curl -s --rate 100/s --cacert ca.crt --cert client.crt --key client.key \
-    -d '{\"key\": \"YQ==\"}' 'https://$(address n1):2379/v3/kv/put?[1-99999]'"
+  on n1 "cd /etc/etcd/pki && systemd-run --same-dir timeout 300 curl -s --rate 100/s --cacert ca.crt --cert client.crt --key client.key -d '{\"key\": \"YQ==\"}' 'https://$(address n1):2379/v3/kv/put?[1-99999]'"
   eventually 20 eval 'any compact 50'
   belay 0 run etcd/snapshot --yes
   belay 0 replace-node n3 --with n4 --yes
