@@ -740,7 +740,7 @@ steps:
   alone: { verify: The others have failed, at: n3, run: test -e /tmp/alone, within: 2m }
   last: { verify: It fails, expect: 'false' }
 END
-  (eventually 60 prints 3 member_count && on n1 'systemctl stop etcd' && on n2 'systemctl stop etcd' && on n3 'touch /tmp/alone') &
+  (eventually 60 prints 3 member_count; on n1 'systemctl stop etcd'; on n2 'systemctl stop etcd'; on n3 'touch /tmp/alone') &
   belay 6 run etcd/own --yes
   says 'the cluster may need n3'
   on n1 'systemctl start etcd'
