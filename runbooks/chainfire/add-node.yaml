@@ -68,6 +68,16 @@ steps:
     run: chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
     expect: . == $steps.vacant.version
 
+  listens:                                  # a new member must not be open to more networks than the others
+    diagnose: Read where the leader listens
+    needs: []
+    at: leader
+    run: ss -Hltn
+    out:
+      hosts: |
+        . as $sockets | $here | {client_port, raft_port, gossip_port} | map_values(. as $port
+          | if $sockets | test(" ([*]|0[.]0[.]0[.]0|.::.):\($port) ") then "0.0.0.0" else $inputs.node.address end)
+
   unique:
     diagnose: The node_id is valid and not in use
     needs: []
@@ -105,7 +115,7 @@ steps:
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, near, version, cluster, trusted]
+    needs: [reach, near, version, listens, cluster, trusted]
     at: ${node}
     file: { path: "${node.config}", template: chainfire.toml, mode: "0644" }
 

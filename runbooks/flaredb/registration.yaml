@@ -70,7 +70,7 @@ findings:
     when: |
       [$nodes[] | {key: .name, value: "\(.address):\(.store_port)"}] | from_entries as $addresses
       | [$steps.store.nodes[] | select(.active == "active") | . as $store
-         | $cluster.members[] | select(.id == $store.id and .address != $addresses[$store.node])
+         | $cluster.members[] | select(.id == $store.id and (.address | IN($addresses[$store.node], $store.addr) | not))
          | {node: $store.node, id, address, name}]
     means: ${it.node} has the same ID as a registered store
     evidence: ['"store_id=\($it.id) is \($it.name) at \($it.address)"', $steps.pd_log.lines]

@@ -9,6 +9,11 @@ inputs:
 
 # If the certificates still work, use `belay rotate-certs`: it causes no outage.
 steps:
+  paths:
+    diagnose: The stores read the files that belay replaces
+    at: ${stores}
+    run: check_tls_paths
+
   pairs:
     for: { store: "${stores}" }
     steps:

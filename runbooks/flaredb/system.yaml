@@ -27,6 +27,15 @@ node:                         # defaults for every node; the inventory can overr
 
 before_run: |
   unit_and_file() { echo flaredb ${here.settings}; }
+  check_tls_paths() {
+    set -- ca_file ${here.ca_file} cert_file ${here.cert_file} key_file ${here.key_file}
+    text=$(cat -- ${here.settings}) || exit
+    for _ in ca cert key; do
+      used=$(printf '%s\n' "$text" | grep -E "^ *(tls[.])?$1 *=" | tr "'" '"' | cut -d '"' -f 2)
+      [ "$${used:-$2}" = "$2" ] || { echo "it reads $used, and belay would replace $2. Correct $1 in the inventory" >&2; exit 1; }
+      shift 2
+    done
+  }
   check_pd_settings() {
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do

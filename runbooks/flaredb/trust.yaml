@@ -15,6 +15,11 @@ steps:
     needs: []
     expect: $inputs.authorities + $inputs.certs != ""
 
+  paths:
+    diagnose: The stores read the files that belay replaces
+    at: members
+    run: check_tls_paths
+
   readable:
     diagnose: The file holds certificates, and they are valid
     when: $inputs.authorities != ""

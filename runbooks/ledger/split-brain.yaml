@@ -61,11 +61,6 @@ steps:
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
     otherwise: '"the backup is \(((.[0].time | tonumber) - (.[1].time | tonumber)) / 3600 | floor) hours old. To use it, raise rpo"'
 
-  older:
-    diagnose: Name what the backup lacks
-    when: $inputs.backup != ""
-    out: { todo: '"The new cluster also lacks what \($inputs.survivor.name) has written since the backup. Its old data stays beside \($inputs.survivor.data_dir)"' }
-
   sure:
     approve: Is the cluster really split or lost, and do you want to keep ${survivor}?
 
@@ -101,12 +96,20 @@ steps:
     move-aside: { path: "${here.data_dir}", missing: ok }
 
   copy:                     # -T: if the data has its own disk, the mount point still exists
-    act: Give ${survivor} the data that the new cluster starts from
+    act: Give ${survivor} a copy of its data
+    when: $inputs.backup == ""
     at: ${survivor}
+    run: cp -aT -- ${survivor.data_dir}.set-aside-${run.id}/. ${survivor.data_dir}
+    timeout: 1h
+    rollback: { covered-by: aside }
+
+  unpack:
+    act: Give ${survivor} the data of the backup
+    when: $inputs.backup != ""
+    at: ${survivor}
+    danger: lose what ${survivor} has written since the backup
     run: |
-      backup=${backup}
-      [ -n "$backup" ] || exec cp -aT -- ${survivor.data_dir}.set-aside-${run.id}/. ${survivor.data_dir}
-      mkdir -p -- ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf "$backup" || exit
+      mkdir -p -- ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf ${backup} || exit
       user=$(systemctl show --property=User --value ledger)
       [ -z "$user" ] || chown -R -- "$user": ${survivor.data_dir}
     timeout: 1h

@@ -269,3 +269,14 @@ case_spare_with_its_own_settings() {
   belay 0 plan add-node n4
   says 'configure replaces /etc/centra-cloud/chainfire.toml'
 }
+
+case_members_on_one_address() {
+  start 1
+  local node
+  for node in n1 n2 n3; do
+    on $node "sed -i '/^raft_addr/s/0.0.0.0/$(address $node)/' /etc/centra-cloud/chainfire.toml && systemctl restart $service"
+  done
+  eventually 30 takes_writes
+  belay 0 add-node n4 --yes
+  on n4 "ss -Hltn | grep -F $(address n4):2380"
+}

@@ -180,6 +180,8 @@ case_store_under_a_host_name() {
   on n3 "systemctl stop $service"
   belay 4 restart-node n2 --yes
   says 'that may be n2'
+  belay 0,4,10 diagnose flaredb/registration
+  never_says 'same ID'
 }
 
 case_clients_with_their_own_authority() {
@@ -194,4 +196,12 @@ case_clients_with_their_own_authority() {
   sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {replicas: "2", |' "$BELAY_INVENTORY"
   belay 4 restart-node n2 --yes
   says 'fewer than three replicas'
+}
+
+case_store_reads_another_certificate() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n2 "cd /etc/centra-cloud && cp -p certs/flaredb-node-2.crt certs/own.crt && sed -i s/flaredb-node-2.crt/own.crt/ flaredb.toml"
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
+  says 'it reads /etc/centra-cloud/certs/own.crt'
 }

@@ -180,3 +180,14 @@ case_spare_with_its_own_unit() {
   on n4 "systemctl cat ledger | sed 1d" | diff unit -
   on n4 "ss -Hltn | grep -F $(address n4):50051"
 }
+
+case_backup_in_place_of_newer_data() {
+  start 0
+  on n1 'tar -C /var/lib/ledger -cf /var/backups/old.tar .'
+  on n2 "systemctl stop $service"
+  on n3 "systemctl stop $service"
+  recover_all
+  belay 4 "${words[@]}" --set backup=/var/backups/old.tar --yes
+  says 'lose what n1 has written since the backup'
+  prints '' on n1 'find /var/lib -maxdepth 1 -name "ledger.set-aside*"'
+}

@@ -38,7 +38,8 @@ extension EndToEndTests.OnLedger {
       try await ledger.fault("two-leaders n1 n2 n3")
       let anew = try await ledger.run(
         "split-brain", "n1", "n2,n3", "--approve", "sure", "--confirm",
-        "start anew from n1 and lose what only n2,n3 have", "--set", "backup=\(backup.dropLast())")
+        "start anew from n1 and lose what only n2,n3 have", "--set", "backup=\(backup.dropLast())",
+        "--confirm", "lose what n1 has written since the backup")
       #expect(anew.exit == 0 && anew.says("n1 serves again after"), "\(anew)")
       #expect(anew.says("belay scale-out n2,n3"), "\(anew)")
       #expect(try await ledger.members() == ["n1"])
