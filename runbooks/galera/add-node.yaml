@@ -109,15 +109,4 @@ steps:
     otherwise: '"It runs with pc.ignore_sb, pc.ignore_quorum, or another pc.weight than 1"'
     within: 20s
 
-  tables:                                   # Galera calls it synced even without the plugin or the key of a table
-    verify: It can open every table
-    at: ${node}
-    run: |
-      sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
-        where table_type not like '%VIEW' and table_rows is null limit 5"
-    expect: . == ""
-    otherwise: '"It cannot open \(split("\n") | join(", ")). Give it the plugins and the keys of the members"'
-    within: 10s
-    timeout: 10m
-
-  events: { use: galera/check-events }
+  started: { use: galera/check-started, with: { node: "${node}" } }

@@ -75,7 +75,7 @@ steps:
     out:
       names: |
         ($steps.settings.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.settings.nodes[] | select(.node != $inputs.node.name).values] as $others
-        | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + (["encryption_keys", "plugin_file_key_management"] - ($own | keys))
+        | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + ["encryption_keys" | select($others | any(.encryption_keys))] + (["plugin_file_key_management"] - ($own | keys))
           else [$own, $others[] | keys[]] | unique end
         | map(select(. as $name | $others != [] and ($others | all(.[$name] != $own[$name])))) - ($inputs.node.may_differ | [splits("[, ]")])
 

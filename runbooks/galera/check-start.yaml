@@ -12,6 +12,26 @@ steps:
       said=$(try_settings) ||
         fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
 
+  running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
+    diagnose: It would find and read the same tables as now
+    when: $before.members | any(.name == $inputs.node.name and .peers != null)
+    at: ${node}
+    run: |
+      now=$(sql -NBe 'show global variables') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      has() { printf '%s\n' "$now" | sed -n "s/^$1\t//p"; }
+      next=$(setting datadir) && names=$(try_settings | sed -n 's/^lower-case-table-names *//p') || exit
+      [ "$${next:-/var/lib/mysql}" -ef "$(has datadir)" ] || fail "it serves from $(has datadir), and would start from $${next:-/var/lib/mysql}. Correct its datadir"
+      [ "$names" = "$(has lower_case_table_names)" ] || fail "with another lower_case_table_names, it may not find its tables. Set that to $(has lower_case_table_names) again"
+      for option in $(setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | cut -s -d = -f 1); do   # the server lists some only when they are set
+        has wsrep_provider_options | grep -qF -e "$option =" || grep -qaz -e "$${option#*.}\$" "$(has wsrep_provider)" ||
+          fail "MariaDB would not start: Galera does not know $option. Correct wsrep_provider_options"
+      done
+      keys=$(has file_key_management_filename) next=$(setting '.*file.key.management.filename')
+      case ${node.may_differ},$keys in *encryption_keys*,* | *,) exit 0 ;; esac
+      began=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) || exit
+      cmp -s -- "$keys" "$next" && [ "$(stat -Lc %Z -- "$keys")" -le "$(date -d "$began" +%s)" ] ||
+        fail "its key file has changed since MariaDB read $keys. If it still has each old key, name encryption_keys in the variable may_differ of the inventory"
+
   history:                                  # Galera would add the missing changes, and keep those that only this node has
     diagnose: It has taken no writes outside of the cluster
     at: ${node}

@@ -213,7 +213,7 @@ steps:
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
       all_stopped
-      sed -i 's/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno: -1/' ${here.data_dir}/grastate.dat &&
+      sed -i '1s/^#.*/# renewed by belay/; s/^uuid:.*/uuid: 00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno: -1/' ${here.data_dir}/grastate.dat &&
         rm -f -- ${here.data_dir}/gvwstate.dat
     idempotent: true
     rollback: none

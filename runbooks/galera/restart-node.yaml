@@ -22,4 +22,4 @@ steps:
     every: 1s
     steady: 3
 
-  events: { use: galera/check-events }
+  started: { use: galera/check-started, with: { node: "${node}" } }

@@ -21,4 +21,4 @@ rolling:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
   after:
-    events: { use: galera/check-events }
+    started: { use: galera/check-started, with: { node: "${member}" } }

@@ -66,7 +66,7 @@ before_run: |
     answer=$(if_running) || return
     case $answer in *STATE_COMMENT=Inconsistent*) echo "the others have voted it out"; return ;; esac
     state=$(cat -- ${here.data_dir}/grastate.dat) && members=$(last_view) || return
-    case $state in *00000000-0000-0000-0000-000000000000*) [ -n "$members" ] || echo "the others have voted it out, or a copy has failed" ;; esac
+    case $state in '# renewed by belay'*) ;; *00000000-0000-0000-0000-000000000000*) [ -n "$members" ] || echo "the others have voted it out, or a copy has failed" ;; esac
   }
   run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
     since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
@@ -83,7 +83,7 @@ before_run: |
       stops=$(journalctl -q --since "@$written" -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_RESULT=done) || return
       ended=$${stops%%.*}
     fi
-    find -H ${here.data_dir} -name '*.ibd' -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
+    find -H ${here.data_dir} -name '*.ibd' ! -name 'wsrep_cluster*' -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
@@ -141,6 +141,10 @@ before_run: |
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
     filters && cd ${here.data_dir} && find . -maxdepth 1 -type l -xtype d || return
     find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+  }
+  closed_tables() {
+    sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
+      where table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';

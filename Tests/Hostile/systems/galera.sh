@@ -465,6 +465,7 @@ fork_the_cluster() {
 
 case_second_recover_after_a_fork() {
   start 0
+  write_data
   fork_the_cluster
   on n1 'systemctl stop mariadb'
   eventually 60 prints '' serving
@@ -900,4 +901,51 @@ case_source_of_a_stopped_replica() {
   on n2 "mariadb -NBe \"select concat('kill ', id, ';') from information_schema.processlist where command = 'Binlog Dump'\" | mariadb"
   belay 4 remove-node n2 --yes
   says 'server outside the cluster'
+}
+
+case_files_changed_under_all_members() {
+  start 0
+  local node more=/etc/mysql/mariadb.conf.d/zz.cnf
+  for node in n1 n2 n3; do on "$node" "printf '[mysqld]\nlower_case_table_names=1\n' > $more"; done
+  belay 4 rolling-restart --yes
+  says 'another lower_case_table_names'
+  for node in n1 n2 n3; do on "$node" "rm $more"; done
+  on n3 "install -d -o mysql /srv/new && printf '[mysqld]\ndatadir=/srv/new\n' > $more"
+  belay 4 restart-node n3 --yes
+  says 'would start from /srv/new'
+  on n3 "printf '[mysqld]\nwsrep_provider_options=gcache.sise=1G\n' > $more"
+  belay 4 restart-node n3 --yes
+  says 'does not know gcache.sise'
+  on n3 "printf '[mysqld]\nwsrep_provider_options=gcache.size=16M; socket.ssl_key=/key\n' > $more"
+  belay 0 plan restart-node n3
+  prints 3 member_count
+}
+
+case_key_changed_under_all_members() {
+  start 0
+  local node lines='[mysqld]\nplugin_load_add=file_key_management\nfile_key_management_filename=/etc/mysql/keys\n'
+  for node in n1 n2 n3; do on "$node" "printf '1;%064d\n' 7 > /etc/mysql/keys && printf '$lines' >> $config && systemctl restart mariadb"; done
+  as_root n1 'create table lab.secret (id int primary key) encrypted=yes; insert into lab.secret values (1)'
+  belay 0 plan rolling-restart
+  for node in n1 n2 n3; do on "$node" "printf '1;%064d\n' 8 > /etc/mysql/keys"; done
+  belay 4 rolling-restart --yes
+  says 'its key file has changed'
+  sed -i '/^ *n[0-9]: /s|vars: {|vars: {may_differ: encryption_keys, |' "$BELAY_INVENTORY"
+  belay 5,6,7 rolling-restart --yes
+  says 'cannot open lab.secret'
+  prints 1 sql n2 'select count(*) from secret'
+}
+
+case_second_recover_after_the_new_identifier() {
+  start 0
+  write_data
+  local node
+  for node in n3 n2 n1; do as_root $node 'set global innodb_fast_shutdown = 0'; on $node 'systemctl stop mariadb'; done
+  fault n3 stop-host
+  recover n1,n2 n3
+  belay 7 "${words[@]}" --yes --rehearse-failure renew:after
+  belay 7 "${words[@]}" --yes
+  prints 2 member_count
+  data_is_whole
+  prints '# GALERA saved state' on n1 'head -n 1 /var/lib/mysql/grastate.dat'
 }

@@ -1,0 +1,33 @@
+runbook: galera/check-started
+summary: Check that a node has its tables and scheduled events after a start. Galera calls it synced without them.
+inputs:
+  node: { type: node, help: the node that has started }
+
+steps:
+  damaged:
+    diagnose: Read which tables another member cannot open either
+    at: any(healthy - ${node})
+    empty: ok
+    run: closed_tables
+    timeout: 10m
+    out: { tables: split("\n") }
+
+  tables:
+    verify: It can open every other table
+    at: ${node}
+    run: closed_tables
+    expect: split("\n") - [$steps.damaged.nodes[]?.tables[]] == []
+    otherwise: '"It cannot open \(split("\n")[:5] | join(", ")). Give it the plugins and the keys of the members"'
+    within: 10s
+    timeout: 10m
+
+  events:                                   # a full copy of the data can stop them, or run them twice
+    verify: Each scheduled event runs as often as before
+    expect: |
+      ([$cluster.members[].all_events // 0] | max) as $all
+      | $all == 0 or ($cluster.members | all(.events != null or .arbitrator)
+        and ([.[].events // 0] | add | IN(([$before.members[].events // 0] | add), $all)))
+    otherwise: |
+      "Scheduled events: \([$cluster.members[] | select(.arbitrator != true) | "\(.events // "unknown") on \(.name)"] | join(", ")); before, there were \([$before.members[].events // 0] | add) in all. "
+      + "Give each member its own server_id, and enable each event on one of them"
+    within: 10s
