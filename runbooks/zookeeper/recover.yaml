@@ -6,6 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   keep: { type: node, help: the member with the newest data }
   lost: { type: nodes, help: "all other members, dead or alive: z2,z3" }
+  without_log: { type: bool, default: false, help: whether to start from a snapshot although no transaction log is there }
 
 steps:
   lost_nodes:
@@ -50,6 +51,19 @@ steps:
       words=$(tr '\0' '\n' < "/proc/$process/cmdline") || exit
       ! printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false' ||
         fail "an observer with syncEnabled=false has its newest data only in memory, and would start with old data. Keep a voter. To give the newest data up, stop ZooKeeper there first"
+
+  log:                                      # otherwise it would start from its last snapshot
+    diagnose: Its next start finds its transaction log
+    at: ${keep}
+    run: |
+      directories && find_server || exit
+      [ "$process" = 0 ] || for open in $(find "/proc/$process/fd" -lname '*/version-2/log.*' 2>/dev/null); do
+        file=$(readlink "$open") && file=$${file% (deleted)} || continue
+        [ "$open" -ef "$logs/$${file##*/}" ] || cmp -s "$open" "$logs/$${file##*/}" ||
+          fail "it writes $file, which its next start would not find in $logs. Keep it running. Correct dataLogDir, or copy $open to that name"
+      done
+      [ ${without_log} = true ] || ! ls "$snapshots" 2>/dev/null | grep -q '^snapshot[.]' || ls "$logs" | grep -q '^log[.]' ||
+        fail "$logs has no transaction log, so all changes since its last snapshot would be lost. Correct dataLogDir, or add --set without_log=true"
 
   others:
     diagnose: Read the position of each member's data

@@ -69,7 +69,7 @@ before_run: |
     for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
       [ ! -e "$file" ] || text=$(printf '%s\n' "$text" && cat -- "$file") || exit
     done
-    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | grep -oE -e "-D(zookeeper|jute|java.security.auth.login)[.][^ \"']+" || true
+    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | grep -oE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true
   )
   buffer_in() {               # JAVA_PROPERTIES
     size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
@@ -139,8 +139,7 @@ observe:
         # With each change, a server compares the digest of its data with the leader's.
         mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.//p'; }
         seen=$(mismatches) || exit
-        since=$(date +%s.%N -d '-0.02 seconds') logs=$(setting dataLogDir)
-        [ -n "$logs" ] || logs=$(setting dataDir)
+        since=$(date +%s.%N -d '-0.02 seconds')
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
           # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.
           [ "$(setting localSessionsEnabled)" != true ] || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
@@ -150,7 +149,7 @@ observe:
         [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs
         case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
-        [ -d "$logs/version-2" ] || logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
+        logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
         [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
         for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
         fail "it does not write its log in $logs. Its disk may hang"

@@ -659,3 +659,27 @@ case_buffer_that_java_does_not_get() {
   belay 4 "${words[@]}" --yes
   says 'could not read its data again'
 }
+
+case_recover_without_the_open_log() {
+  start 0
+  write_data
+  fault n3 stop-host
+  fault n2 stop-host
+  on n1 'rm /var/lib/zookeeper/version-2/log.*'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'Keep it running'
+  on n1 "systemctl stop $service"
+  belay 4 "${words[@]}" --yes
+  says 'has no transaction log'
+}
+
+case_stale_host_name() {
+  start 1
+  reboot_with "echo $(address n1) zk1 >> /etc/hosts; sed -i 's/^server.1=$(address n1)/server.1=zk1/' $config*"
+  belay 0 plan restart-node n3
+  on n2 "echo $(address n4) zk1 > /etc/hosts"
+  belay 4 remove-node n3 --yes
+  says 'election port of n1 at zk1'
+  takes_writes
+}
