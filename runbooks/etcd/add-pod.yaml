@@ -18,6 +18,8 @@ steps:
       for name in server peer; do
         openssl verify -CAfile ${node.ca} -verify_ip ${node.address} ${directory}/pki/etcd/"$name".crt ||
           fail "make a new certificate: kubeadm init phase certs etcd-$name"
+        [ "$(openssl x509 -noout -pubkey -in ${directory}/pki/etcd/"$name".crt)" = "$(openssl pkey -pubout -in ${directory}/pki/etcd/"$name".key)" ] ||
+          fail "$name.key is missing, or does not belong to $name.crt"
       done
 
   reach:
@@ -39,6 +41,7 @@ steps:
         | split($host) | join("://\($new.address):") | split("\n")
         | map(select(test("- --(initial-cluster-state|force-new-cluster)") | not) | split("- --")[0] as $indent
           | if contains("- --name=") then "\($indent)- --name=\($new.name)"
+            elif test("advertise-client-urls[=:]") then capture("(?<key>.*advertise-client-urls[=:] *)").key + "\($new.scheme)://\($new.address):\($new.client_port)"
             elif contains("- --initial-cluster=") then "\($indent)- --initial-cluster=\($all)\n\($indent)- --initial-cluster-state=existing"
             else . end)
         | join("\n")
@@ -105,6 +108,19 @@ steps:
     retries: 5                              # etcd refuses until its members have been connected for 5 s
     every: 2s
     rollback: { covered-by: join }
+
+  same_data:                                # it may have replayed a log that does not match the leader's data. A learner tells no hash
+    verify: It has the same data as the leader
+    at: leader
+    run: |
+      revision=$(etcdctl --endpoints=${node.client_url} endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3)
+      hash_at ${node.client_url},${leader.client_url} "$revision"
+    parse: json
+    expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
+    otherwise: '"etcdctl endpoint hashkv does not show the same data on both. A forced start can cause this: restore the cluster from a snapshot of the leader"'
+    timeout: 9m
+    within: 30s
+    every: 2s
 
   healthy:
     verify: It is a healthy voter of a cluster with a quorum

@@ -1,5 +1,5 @@
 runbook: etcd/check-hash
-summary: Check that busy members have the same data. The guard `same_data` compares only members at the same log index.
+summary: Check that the members have the same data. The guard `same_data` compares only revisions, and only at the same log index.
 inputs:
   node: { type: node, default: none, help: the member that leaves }
 
@@ -15,21 +15,23 @@ steps:
 
   common:
     diagnose: Find a revision that all of them have
-    out: { differ: '[$steps.revisions.nodes[]?.number] | unique | length > 1', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
+    out: { several: '[$steps.revisions.nodes[]?] | length > 1', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
 
   hashes:
     diagnose: Hash their data up to there
-    when: $steps.common.differ == true
+    when: $steps.common.several == true
     at: healthy
     max_failures: 100%
-    run: etcdctl --endpoints=${here.client_url} --command-timeout=4m endpoint hashkv --rev=${steps.common.revision} -w json
+    run: |                                  # a learner refuses, and etcdctl would retry until it times out
+      case $(etcdctl --endpoints=${here.client_url} endpoint status) in *', false, true, '*) exit 1 ;; esac
+      hash_at ${here.client_url} ${steps.common.revision}
     parse: json
     out: { hash: '.[0].HashKV.hash', since: '.[0].HashKV.compact_revision' }
     timeout: 5m
 
   same:
     diagnose: The hashes are equal
-    when: $steps.common.differ == true
+    when: $steps.common.several == true
     expect: |
       ([$steps.hashes.nodes[]?.hash] | unique | length == 1)
       and [$steps.revisions.nodes[].node] - [$steps.hashes.nodes[].node, ($before.members[] | select(.learner).name)] == []

@@ -10,7 +10,7 @@ steps:
     each: { peer: healthy }
     run: |
       all=$(settings) && theirs=$(metrics ${peer.client_url}) || exit
-      own=$(quota_of "$all")
+      own=$(quota_of "$all") || exit
       wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||

@@ -20,11 +20,12 @@ steps:
         fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
-      [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | grep -iE '(key|cert|ca|crl).file')"); do
+      [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | grep -iE '(key|cert|ca|crl).file')"
+          path_of priv-key "$all"; path_of pub-key "$all"); do
         runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- test -r "$file" ||
           fail "it would not start: the user $user cannot read $file"
       done
-      size=$(stat -c %s "$data/member/snap/db") && printf 'size=%s\nquota=%s\n' "$size" "$(quota_of "$all")"
+      size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && printf 'size=%s\nquota=%s\n' "$size" "$quota"
     parse: keys
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'

@@ -101,7 +101,7 @@ steps:
   copy:
     act: Keep a copy of its data
     at: ${keep}
-    run: |                                  # only a complete copy gets the name that the undo of `start` looks for
+    run: |                                  # only a complete copy gets the name that the undo of `compact` looks for
       cp -a -- ${keep.data_dir}/member ${keep.data_dir}/member.part-${run.id} &&
         mv -- ${keep.data_dir}/member.part-${run.id} ${keep.data_dir}/member.before-${run.id}
     timeout: 10m
@@ -109,6 +109,35 @@ steps:
       run: |
         # belay: allow rm-of-reference because the name ends with the ID of this run
         rm -rf -- ${keep.data_dir}/member.part-${run.id}
+
+  # A forced start drops the end of the log, although the database may have those writes. A new member that replays
+  # this log would then have other data. After a Raft snapshot and a restart, it gets the database instead.
+  compact:
+    act: Start it once without a network, so that new members will get a copy of its database
+    at: ${keep}
+    run: |
+      data=${keep.data_dir} program=$(systemctl show -P ExecStart etcd | sed -n 's|^{ path=\([^ ]*/etcd\) .*|\1|p')
+      ! systemctl is-active --quiet etcd || fail "etcd runs there again"
+      owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
+      env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$${program:-etcd}" --data-dir "$data" \
+        --force-new-cluster --snapshot-count 1 --quota-backend-bytes=-1 \
+        --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > "$log" 2>&1 &
+      server=$!
+      trap 'kill $server 2>/dev/null; wait; rm -r -- "$place" "$log"' EXIT
+      for _ in $(seq 1200); do
+        grep -q 'ready to serve client' "$log" && [ -n "$(find "$data/member/snap/" -name '*.snap' -newer began)" ] && exit
+        kill -0 $server 2>/dev/null || break
+        sleep 0.5
+      done
+      ! grep -q 'removed all voters' "$log" || fail "it is a learner, and etcd cannot start a cluster from one. Keep a voter, or restore a snapshot"
+      fail "etcd does not start from this data: $(grep -m 1 '^panic' "$log" || tail -n 2 "$log")"
+    timeout: 15m
+    idempotent: true
+    rollback: |
+      cd ${keep.data_dir} || exit
+      [ -e member.before-${run.id} ] || exit 0
+      ! systemctl is-active --quiet etcd || fail "etcd runs there again. Stop it first, or keep it"
+      { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
 
   alone:                                    # for one start only: the next one would force a new cluster again
     act: Configure it to start as a new cluster of one
@@ -122,10 +151,7 @@ steps:
     timeout: 5m
     idempotent: true
     # belay: allow stop-without-effect because belay runs this undo only while no node serves
-    rollback: |
-      systemctl stop etcd && cd ${keep.data_dir} || exit
-      [ -e member.before-${run.id} ] || exit 0
-      { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
+    rollback: systemctl stop etcd
     final: true                             # clients write to it from then on, and a rollback would put the old data back
 
   normal:

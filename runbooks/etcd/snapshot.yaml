@@ -11,7 +11,7 @@ steps:
     at: healthy
     run: |
       all=$(settings) || exit
-      ! printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" ||
+      ! printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" && ! page ${here.client_url}/v2/stats/self >/dev/null 2>&1 ||
         fail "a snapshot would lack the keys of the v2 API. Save them with ETCDCTL_API=2 etcdctl backup, and add --set without_v2=true"
 
   same_data:

@@ -17,15 +17,15 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail]
+data_programs: [fail, hash_at]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
   [ -n "$ETCDCTL_CACERT" ] || unset ETCDCTL_CACERT    # etcdctl warns of empty ones
   [ -n "$ETCDCTL_CERT" ] || unset ETCDCTL_CERT ETCDCTL_KEY
-  metrics() {                 # [URL]
-    [ $# = 1 ] || set -- ${here.client_url}
-    set -- --silent --show-error --fail --noproxy '*' --max-time 3 "$1/metrics"
+  metrics() { [ $# = 1 ] || set -- ${here.client_url}; page "$1/metrics"; }
+  page() {                    # URL
+    set -- --silent --show-error --fail --noproxy '*' --max-time 3 "$1"
     [ -z "$ETCDCTL_CACERT" ] || set -- --cacert "$ETCDCTL_CACERT" "$@"
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
@@ -56,6 +56,7 @@ before_run: |
   }
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   quota_of() {                # SETTINGS
+    ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
     bytes=$(printf '%s\n' "$1" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
     [ "$${bytes:-0}" != 0 ] || bytes=2147483648
     echo "$bytes"
@@ -69,6 +70,10 @@ before_run: |
         case $(openssl verify -CAfile "$ca" -untrusted "$file" "$file" 2>&1) in *'has expired'*) echo "an authority in $ca or $file" ;; esac
       done
     done
+  }
+  hash_at() {                 # URLS REVISION. etcd hashes a revision that it has compacted only as "the newest one"
+    etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv --rev="$2" -w json 2>/dev/null | grep HashKV ||
+      etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv -w json | grep "revision.:$2,.*compact_revision.:$2[,}]" || fail "etcd tells no hash of revision $2"
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }

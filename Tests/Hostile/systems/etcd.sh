@@ -755,3 +755,70 @@ case_busy_members_with_the_same_data() {
   belay 0 replace-node n3 --with n4 --yes
   prints 3 voters
 }
+
+case_write_in_the_database_and_not_in_the_log() {
+  start 0
+  local node
+  [ "$(leader)" = n1 ] || belay 0 move-leader --to n1 --yes
+  for node in n1 n2 n3; do
+    on $node "mkdir -p /etc/systemd/system/etcd.service.d && printf '[Service]\nRestart=no\n' > /etc/systemd/system/etcd.service.d/once.conf && systemctl daemon-reload"
+  done
+  etcd n1 put last acknowledged
+  sleep 2
+  for node in n1 n2 n3; do on $node 'systemctl kill -s KILL etcd'; done
+  for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  belay 0 "${words[@]}" --yes
+  belay 0 add-node n2 --yes
+  for node in n1 n2; do prints acknowledged etcd $node get --print-value-only last; done
+}
+
+case_other_data_at_the_same_revision() {
+  start 1
+  any put balance VALUE1000
+  any compact 2
+  belay 0 add-node n4 --yes
+  belay 0 plan remove-node n3
+  on n1 'systemctl stop etcd && sed -i s/VALUE1000/VALUE0000/g /var/lib/etcd/default/member/snap/db && systemctl start etcd'
+  prints VALUE0000 etcd n1 get --print-value-only balance
+  belay 4 remove-node n3 --yes
+  says 'n3 has the hash'
+  belay 4 run etcd/snapshot --yes
+}
+
+case_log_does_not_match_the_data() {
+  start 1
+  local node
+  any put balance VALUE1000
+  for node in n1 n2 n3; do on $node 'systemctl stop etcd && sed -i s/VALUE1000/VALUE0000/g /var/lib/etcd/default/member/snap/db && systemctl start etcd'; done
+  belay 5 add-node n4 --yes
+  says 'does not show the same data'
+  prints 3 voters
+}
+
+case_recover_from_a_stopped_learner() {
+  start 1
+  local node
+  belay 0 add-node n4 --yes
+  belay 0 remove-node n4 --yes
+  eventually 20 any member add n4 --learner "--peer-urls=https://$(address n4):2380"
+  on n4 'systemctl start etcd && systemctl stop etcd'
+  inventory_says n4 member
+  for node in n1 n2 n3; do fault $node stop-host; done
+  belay 6 recover n4 n1,n2,n3 --timeout 2s --yes --confirm 'start anew from n4 and lose its last writes and what only n1,n2,n3 have'
+  says 'it is a learner'
+  on n4 '! grep FORCE /etc/default/etcd'
+}
+
+case_settings_that_the_next_start_needs() {
+  start 0
+  on n1 'echo ETCD_ENABLE_V2=true >> /etc/default/etcd && systemctl restart etcd && sed -i /ENABLE_V2/d /etc/default/etcd'
+  belay 4 run etcd/snapshot --yes
+  says 'v2 API'
+  on n2 'install -m 600 /dev/null /etc/etcd/jwt.key && echo ETCD_AUTH_TOKEN=jwt,priv-key=/etc/etcd/jwt.key,sign-method=RS256 >> /etc/default/etcd'
+  belay 4 restart-node n2 --yes
+  says 'cannot read /etc/etcd/jwt.key'
+  on n3 "echo 'DAEMON_ARGS=--quota-backend-bytes=\$QUOTA' >> /etc/default/etcd"
+  belay 4 restart-node n3 --yes
+  says 'cannot tell its quota'
+}
