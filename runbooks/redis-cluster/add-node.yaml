@@ -99,7 +99,9 @@ steps:
     act: Introduce it to the cluster
     at: any(members)
     effect: { join: "${node}", like: "${beside}" }
-    run: at ${node.address}:${node.port} ping && redis cluster meet ${node.address} ${node.port}
+    run: |                                  # the last word is its cluster-port
+      own=$(at ${node.address}:${node.port} cluster nodes) &&
+        redis cluster meet ${node.address} ${node.port} "$(echo "$own" | grep myself | grep -oE '@[0-9]+' | tr -d @)"
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
@@ -109,7 +111,7 @@ steps:
   known:
     verify: All members know it
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
-    otherwise: '"\($inputs.node.name) has not joined. Check that all nodes reach each other on the cluster bus (port + 10000)"'
+    otherwise: '"\($inputs.node.name) has not joined. Check that all nodes reach each other on the cluster bus (cluster-port, or port + 10000)"'
     within: 1m
 
   copy:

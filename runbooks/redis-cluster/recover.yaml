@@ -62,7 +62,7 @@ steps:
       skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
-      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
       rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
       users: .users | split(" ")
 
@@ -100,9 +100,10 @@ steps:
       "belay cannot tell which replica has the newest data: \([$steps.copies.nodes[] | select(.restarted) | .node] | join(", ")) has restarted. "
       + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
-      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, .rank]).node) | sort | join(",")'
+      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), (.too_small | not), .rank]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
-      slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(map(.slots) | max) | add)'
+      # An empty replica may have come from another shard, and never have copied this one.
+      slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]) | select(.master or .keys > 0).slots) | add // 0)'
 
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has
@@ -113,7 +114,7 @@ steps:
       "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys\(if .skipped then " and has skipped writes" else "" end)"] | join(", ")). "
       + "Stop Redis on the nodes whose data you give up, and name them as lost"
 
-  room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
+  room:                                     # a replica ignores its maxmemory until it is the master
     diagnose: No new master has more data than its maxmemory
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and (.node | IN($steps.newest.masters | split(",")[])))] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
@@ -131,7 +132,7 @@ steps:
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`
     expect: $steps.newest.slots_without_copy <= $inputs.empty_slots
-    otherwise: '"\($steps.newest.slots_without_copy) slots have no copy on the remaining nodes. To give up their keys, add --set empty_slots=\($steps.newest.slots_without_copy)"'
+    otherwise: '"\($steps.newest.slots_without_copy) slots have no copy on the remaining nodes, or only an empty one. To give up their keys, add --set empty_slots=\($steps.newest.slots_without_copy)"'
     out:
       todo: |                               # Redis does not replicate users
         [$steps.copies.nodes[] | select(.users != [])] | ([.[].users[]] | unique) as $all

@@ -16,7 +16,7 @@ steps:
 
   whole:                                    # a master that is full may give slots away
     diagnose: All nodes are healthy, and no slot is half moved
-    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and (.moving | not)))
+    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and .trouble == null and (.moving | not)))
     otherwise: |
       if $before.members | any(.moving) then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
 
@@ -35,8 +35,8 @@ steps:
         if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $inputs.to.member.shard)] | length) > 3 then ""
         else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
 
-  # One slot may have nearly all data. A server that drops keys needs room for that, and for its replication backlog, which the move fills.
-  # The others stop with an error, so an estimate is enough.
+  # One slot may have nearly all data. A server that drops keys needs room for that.
+  # The others stop with an error, so an estimate is enough. The move also fills the replication backlog.
   space:
     diagnose: Compare the data with the maxmemory of the second shard
     out:
@@ -46,7 +46,7 @@ steps:
         # The nodes of a shard that gives all its slots away become replicas of the second one.
         | [$before.members[] | (select(.shard == $inputs.to.member.shard),
              (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
-           | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor else $data + .free_backlog end)) as $needed
+           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
            | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
 
@@ -126,6 +126,16 @@ steps:
       saving($inputs.to.member.shard) as $next | saving($inputs.from.member.shard)
       | $next.aof or (.aof | not) and (.points | all(. as [$seconds, $changes] | $next.points | any(.[0] <= $seconds and .[1] <= $changes)))
     otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
+
+  disk:                                     # twice, because Redis writes a new file beside the old one
+    diagnose: The disks of the second shard have room for the keys
+    at: members
+    run: lines=$(redis config get dir) && df -B1 --output=avail -- "$(echo "$lines" | sed 1d)" | tr -dc 0-9
+    expect: |
+      ($before.members | all(.name != $here.name or .shard != $inputs.to.member.shard))
+      or ($steps.saving.nodes | any(.node == $here.name and (.aof | not) and .points == []))
+      or tonumber > [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * 2 * $inputs.slots / $steps.shards.owned
+    otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
 

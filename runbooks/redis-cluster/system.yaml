@@ -23,7 +23,7 @@ before_run: |                 # the password stays on the node
   values() {                  # FILE KEY: also from included files
     [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
-      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else set +f; for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
     done
   }
   setting() {                 # FILE KEY: the last value, without quotes
@@ -237,6 +237,7 @@ observe:
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
+          cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | contains("fail?")) | .id],
           as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
@@ -295,6 +296,10 @@ guards:                       # `stop` includes `restart`
       [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .shard == $target.member.shard))] as $others
       | ($before.members | all(.name != $target.name or .healthy != true or .reluctant)) or $others == [] or ($others | any(.reluctant != true))
     because: each other replica has cluster-replica-no-failover, so none would replace the master
+  can_exit:
+    on: [stop, remove]
+    require: $target.member.cannot_exit != true
+    because: ${target} cannot save its data, so Redis would refuse to exit. Repair its disk and run BGSAVE, or run CONFIG SET save "" there
   saved:
     on: stop
     require: ($target.member.unsaved // "") == ""

@@ -93,7 +93,7 @@ steps:
       skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
-      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit * 1.1
+      too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
       rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
       users: .users | split(" ")
 
@@ -109,7 +109,7 @@ steps:
       name: |
         $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all(.keys == 0 and .history != $one.history and .earlier != $one.history
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
-        | max_by([.keys > 0, .master, .offset, .rank]).node
+        | max_by([.keys > 0, .master, .offset, (.incomplete | not), (.too_small | not), .rank]).node
 
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has
@@ -134,7 +134,7 @@ steps:
         [$steps.copies.nodes[] | select(.users != [])] | ([.[].users[]] | unique) as $all
         | map(select($all - .users != []) | "\(.node) lacks the users \($all - .users | join(", ")). Create them there with ACL SETUSER") | join(". ")
 
-  room:                                     # a replica ignores its maxmemory until it is the master. That of a full cache is a little above it
+  room:                                     # a replica ignores its maxmemory until it is the master
     diagnose: No new master has more data than its maxmemory
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and .node == $steps.newest.name)] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'

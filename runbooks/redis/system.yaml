@@ -27,7 +27,7 @@ before_run: |                 # passwords stay on the node
   values() {                  # FILE KEY: also from included files
     [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
-      if [ "$kind" = v ]; then printf '%s\n' "$value"; else for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
+      if [ "$kind" = v ]; then printf '%s\n' "$value"; else set +f; for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
     done
   }
   setting() {                 # FILE KEY: the last value, without quotes
@@ -428,6 +428,7 @@ observe:
           role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
+          cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
@@ -517,6 +518,10 @@ guards:                       # `stop` includes `restart`
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
+  can_exit:
+    on: [stop, remove]
+    require: $target.member.cannot_exit != true
+    because: ${target} cannot save its data, so Redis would refuse to exit. Repair its disk and run BGSAVE, or run CONFIG SET save "" there
   saved:
     on: stop
     require: ($target.member.unsaved // "") == ""

@@ -572,3 +572,36 @@ case_stopped_master_with_old_files() {
   start_by_runbook 4 n2
   says 'would ignore its snapshot'
 }
+
+case_reshard_to_a_master_that_cannot_take_it() {
+  lab 3 0
+  redis n1 setrange b 8000000 x
+  redis n2 client pause 200000 write
+  belay 4 reshard n1 n2 --set slots=10 --yes
+  redis n2 client unpause
+  redis n2 config set repl-backlog-size 20mb maxmemory 14mb
+  belay 4 reshard n1 n2 --set slots=5000 --yes
+  says 'Raise maxmemory'
+  redis n2 config set maxmemory 0
+  on n2 'mount -t tmpfs -o size=5m tmpfs /var/lib/redis'
+  redis n2 "config set save '3600 1'"
+  belay 4 reshard n1 n2 --set slots=5000 --yes
+  says 'Its disk has only'
+}
+
+case_own_bus_port() {
+  lab 3 1
+  on n4 'echo cluster-port 7777 >> /etc/redis/redis.conf'
+  belay 0 add-node n4 --yes
+  prints 4 member_count
+}
+
+case_recover_from_an_empty_replica() {
+  start 0
+  redis n2 set c 1
+  eventually 20 prints 1 redis n5 dbsize
+  on n1 'systemctl stop redis-server'
+  on n2 'systemctl stop redis-server'
+  belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  says '5461 slots have no copy'
+}

@@ -954,3 +954,33 @@ case_recover_with_equally_new_replicas() {
   says 'n4 lacks the users app'
   prints n3 leader
 }
+
+case_replica_just_above_its_limit() {
+  start 0
+  redis n1 setrange large 20000000 x
+  eventually 20 prints 20000001 redis n3 strlen large
+  lose_quorum
+  redis n3 config set maxmemory $(($(redis n3 info memory | sed -n 's/^used_memory://p') * 95 / 100)) maxmemory-policy allkeys-lru
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'Raise maxmemory on n3'
+}
+
+case_settings_behind_a_pattern() {
+  start 0
+  on n2 "mkdir /etc/redis/conf.d && echo maxmemory 1mb > /etc/redis/conf.d/own.conf && echo 'include /etc/redis/conf.d/*.conf' >> /etc/redis/redis.conf"
+  belay 4 restart-node n2 --yes
+  says 'would lose users or settings'
+}
+
+case_server_that_cannot_exit() {
+  start 0
+  redis n3 "config set save '3600 1'"
+  on n3 'chown root: /var/lib/redis'
+  redis n3 bgsave schedule
+  eventually 20 eval 'redis n3 info persistence | grep rdb_last_bgsave_status:err'
+  belay 4 remove-node n3 --yes
+  says 'would refuse to exit'
+  redis n3 "config set save ''"
+  belay 0 remove-node n3 --yes
+}
