@@ -27,6 +27,7 @@ steps:
     run: |
       all=$(configuration) && user=$(systemctl show -P User ${here.service}) || exit
       has_scripts() {                       # SETTING WORDS…
+        case $${2:-} in *[%\$]*) ;; /*) [ -e "$2" ] || fail "its $1 script $2 is missing, and a leader needs it" ;; esac
         for word; do
           case $word in ssh | */ssh | docker | */docker) return ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
         done
@@ -87,6 +88,20 @@ steps:
     expect: $steps.same_slots.behind == []
     otherwise: '"Only the old leader keeps the log for the slot \($steps.same_slots.behind | join(", ")). Let its client connect and catch up first"'
 
+  changes:                                  # Patroni copies a logical slot to a new member, but not the older log that it points to
+    diagnose: The next leader has the log of each logical slot
+    at: ${to}
+    run: |
+      for _ in $(seq 30); do
+        slot=$(sql -c "select min(slot_name::text) from pg_replication_slots, int8(restart_lsn - '0/0') place
+          where slot_type = 'logical' and not temporary and pg_is_in_recovery() and not exists (select from pg_ls_waldir() where lower(substr(name, 9))
+            = lpad(to_hex(place >> 32), 8, '0') || lpad(to_hex(place % 4294967296 / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0'))") || exit
+        [ -n "$slot" ] || exit 0
+        sleep 1
+      done
+      fail "it lacks the log of the slot $slot, so the client of this slot would lose changes. Let that client catch up first"
+    timeout: 90s
+
   loaded:                                   # the guard `same_access` can only compare the files
     diagnose: The old and the next leader have loaded their files
     at: ["${node}", "${to}"]
@@ -116,7 +131,7 @@ steps:
     run: |
       sql -c "select name || '=' || left(md5(case when source !~ 'user|database' then setting else   -- a setting of this role hides that of the server
           coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), boot_val, '') end), 8)
-        from pg_settings own where (pg_is_in_recovery() or not pending_restart)   -- only the old leader restarts
+        from pg_settings own where (pg_is_in_recovery() or not pending_restart and setting <> '(disabled)')   -- only the old leader restarts
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
         union all select name || '=' || (setting <> '') from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')

@@ -22,6 +22,8 @@ steps:
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
       for name in ssl_ca_file ssl_crl_file ssl_dh_params_file; do file=$(next $name) && readable "$file" || exit; done
+      file=$(next ssl_ca_file) || exit
+      [ -z "$file" ] || openssl x509 -noout -in "$file" 2>/dev/null || fail "PostgreSQL would not start again: $file holds no certificate"
       ciphers=$(next ssl_ciphers) || exit
       openssl ciphers "$ciphers" >/dev/null 2>&1 || fail "PostgreSQL would not start again: ssl_ciphers names no cipher of TLS 1.2"
       case $(stat -Lc %U,%a -- "$key") in postgres,?00 | root,?[04]0) ;; *) fail "PostgreSQL would not start again. It needs $key, with the owner postgres and mode 0600" ;; esac

@@ -151,9 +151,10 @@ before_run: |
       where place.name = 'PKGLIBDIR' and not exists (
         select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
         where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)
-      union all select 'lacks the text search file ' || used[1] from pg_ts_dict, pg_config place,
-        regexp_matches(dictinitoption, '(?:synonyms|stopwords|file|rules) = ''([^'']+)', 'g') used
-      where place.name = 'SHAREDIR' and used[1] not in (select split_part(pg_ls_dir(place.setting || '/tsearch_data'), '.', 1))"
+      union all select 'lacks the text search file ' || used[2] from pg_ts_dict, pg_config place,
+        regexp_matches(dictinitoption, '(syn|stop|dict|aff|rules)(?:onyms|words|file)? = ''([^'']+)', 'g') used
+      where place.name = 'SHAREDIR' and used[2] || '.' || used[1] not in (
+        select replace(replace(pg_ls_dir(place.setting || '/tsearch_data'), '.affix', '.aff'), '.ths', '.dict'))"
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
     command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit

@@ -1147,3 +1147,37 @@ case_next_leader_without_what_backups_need() {
   belay 4 move-leader --to "$next" --yes
   says '/usr/local/bin/push is missing'
 }
+
+case_new_member_without_the_log_of_a_slot() {
+  start 1
+  local old
+  configure '{"postgresql": {"parameters": {"wal_level": "logical", "archive_mode": "on", "archive_command": "true"}}}'
+  eventually 30 prints $'n1\nn2\nn3' listed .pending_restart
+  belay 0 rolling-restart --yes
+  old=$(leader)
+  configure '{"slots": {"cdc": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}'
+  eventually 30 prints cdc sql "$old" "select slot_name from pg_replication_slots where plugin is not null"
+  write_data
+  belay 0 add-node n4 --yes
+  eventually 90 "$program" plan move-leader --to "$(follower)"
+  belay 4 move-leader --to n4 --yes
+  says 'lacks the log of the slot cdc'
+  prints "$old" leader
+}
+
+case_files_that_only_look_right() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  on "$old" 'cd /usr/share/postgresql/15/tsearch_data && cp ispell_sample.dict english.dict && cp ispell_sample.affix english.affix'
+  sql "$old" 'create text search dictionary sample (template = ispell, dictfile = ispell_sample, afffile = ispell_sample)'
+  belay 0 plan move-leader --to "$next"
+  sql "$old" 'create text search dictionary own (template = ispell, dictfile = english, afffile = english)'
+  belay 4 move-leader --to "$next" --yes
+  says 'lacks the text search file english'
+  on "$next" ': > /etc/patroni/ca'
+  sql "$next" "alter system set ssl_ca_file = '/etc/patroni/ca'"
+  sql "$next" 'alter system set ssl = on'
+  belay 4 restart-node "$next" --yes
+  says 'holds no certificate'
+}
