@@ -53,4 +53,16 @@ steps:
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json
     expect: .names == []
-    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds each of its keys to another queue"'
+    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a queue without one"'
+
+  overfull:                                 # a classic queue that starts applies its limit before its `overflow`
+    diagnose: No classic queue on ${node} has more messages than its limit
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      ask '#{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), lists:member(Kind, [classic, mirrored]), Nodes /= Down, amqqueue:qnode(Q) == node(),
+        {Key, Item} <- [{"max-length", messages}, {"max-length-bytes", message_bytes}], Most <- [Setting(Key, Q)], is_integer(Most), not DeadLetters(Q),
+        case catch rabbit_amqqueue:info(Q, [Item]) of [{Item, Count}] -> Count > Most; _ -> true end]}'
+    parse: json
+    expect: .names == []
+    otherwise: '"RabbitMQ would cut \(.names[:5] | join(", ")) to its max-length or max-length-bytes, also with reject-publish. Let consumers shorten it first"'

@@ -10,6 +10,8 @@ steps:
     at: ${node}
     run: |
       settings >/dev/null || exit
+      log=$(printf '%s\n' "$erlang" | sed -n 's/^[^%]*wal_data_dir *, *"\([^"]*\)".*/\1/p')
+      [ -z "$log" ] || [ -n "$(find -H "$log" -name '*.wal' 2>/dev/null)" ] || { echo "it would not find the log of its quorum queues in $log. Correct wal_data_dir" >&2; exit 1; }
       name=$(echo "$variables" | sed -nE 's/^(export +)?(RABBITMQ_)?NODENAME=[^[:alnum:]]?([[:alnum:]_.@-]+).*/\3/p' | head -n 1)
       case ${node.rabbit_name} in "$name"*) ;; *) echo "it would start as $name, not as" ${node.rabbit_name}". Correct NODENAME" >&2; exit 1 ;; esac
       host=$(uname -n) || exit

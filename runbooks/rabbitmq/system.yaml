@@ -26,15 +26,15 @@ before_run: |
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Single = fun(Key) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Q) end,
       Key = Single(<<"dead-letter-routing-key">>), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
-      Keys = case {Key, [B || B <- rabbit_binding:list_for_destination(Own), element(4, element(2, B)) /= <<>>]} of
-        {undefined, []} -> [{direct, element(4, Own)}]; {undefined, Bindings} -> [{Kind(element(2, B)), element(3, B)} || B <- Bindings]; _ -> [{direct, Key}] end,
+      Keys = case Key of undefined -> [{direct, element(4, Own)} | [{Kind(element(2, B)), element(3, B)} || B <- rabbit_binding:list_for_destination(Own)]]; _ -> [{direct, Key}] end,
+      Keeps = fun(To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} -> Setting("dead-letter-exchange", Next) == undefined; _ -> false end end,
       Routes = fun(Type, Bound) -> fun({From, K}) -> lists:member(K, Bound)
         andalso (From == direct orelse From == topic andalso (Type == topic orelse binary:match(K, [<<"*">>, <<"#">>]) == nomatch)) end end,
       case Single(<<"dead-letter-exchange">>) of
         undefined -> false;
-        <<>> -> is_binary(Key) andalso Key /= element(4, Own) andalso element(1, rabbit_amqqueue:lookup(rabbit_misc:r(Own, queue, Key))) == ok;
+        <<>> -> is_binary(Key) andalso Keeps(rabbit_misc:r(Own, queue, Key));
         Exchange -> Source = rabbit_misc:r(Own, exchange, Exchange),
-          Bound = [K || {binding, _, K, To = {resource, _, queue, _}, _} <- rabbit_binding:list_for_source(Source), To /= Own],
+          Bound = [K || {binding, _, K, To = {resource, _, queue, _}, _} <- rabbit_binding:list_for_source(Source), Keeps(To)],
           Bound /= [] andalso case Kind(Source) of
             fanout -> true;
             Type -> lists:member(Type, [direct, topic]) andalso (lists:all(Routes(Type, Bound), Keys) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end

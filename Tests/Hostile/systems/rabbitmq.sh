@@ -657,3 +657,31 @@ case_jms_exchange_on_one_node() {
   belay 4 plan restart-node n1
   says 'keeps its exchanges on a single node'
 }
+
+case_queue_above_its_limit() {
+  start 0
+  client n1 "c.queue_declare('mirrored.jobs', durable=True, arguments={'x-max-length': 5, 'x-overflow': 'reject-publish'})
+for _ in range(20): publish('mirrored.jobs', 1); c.basic_get('mirrored.jobs')"
+  belay 4 restart-node n1 --yes
+  says 'would cut queue mirrored.jobs'
+  belay 0 plan restart-node n2
+  on n2 "echo '[{ra, [{wal_data_dir, \"/srv/log\"}]}].' > /etc/rabbitmq/advanced.config"
+  belay 4 restart-node n2 --yes
+  says 'Correct wal_data_dir'
+}
+
+case_dead_letters_that_get_lost() {
+  start 0
+  client n1 "c.exchange_declare('dead', durable=True); c.queue_bind('orders', 'dead', 'key')
+c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 600000, 'x-dead-letter-exchange': 'dead'})
+c.queue_bind('mirrored.jobs', 'amq.direct', 'key'); publish('mirrored.jobs', 5)"
+  on n2 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_get('mirrored.jobs'); c.connection.sleep(300)\""
+  sleep 3
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+  client n1 "c.queue_declare('mirrored.delay', durable=True, arguments={'x-message-ttl': 500, 'x-dead-letter-exchange': ''}); c.queue_bind('mirrored.delay', 'dead', 'mirrored.jobs')"
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+  client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
+  belay 0 plan restart-node n2
+}
