@@ -60,7 +60,7 @@ extension PlannedStep {
   package func undoWaits(
     on node: NodeName?, for step: PlannedStep, on other: NodeName?, in membership: Membership?
   ) -> Bool {
-    if step.isFinal == true { return true }
+    if step.isFinal == true || node == other && waitsForData(from: step, on: node) { return true }
     if undo.effect == nil, effect == nil, node != .controller, let new = step.effect, new.kind.addsAMember,
       let member = membership?.member(of: new.node), member.health != .unhealthy
     {
@@ -79,6 +79,13 @@ extension PlannedStep {
       return true
     }
     return [.start, .stop].contains(own.kind) && undoCheck != nil && (later?.node ?? other) == own.node
+  }
+
+  /// A server that starts before its data is back would be empty, or serve the copy that the run has made.
+  private func waitsForData(from step: PlannedStep, on node: NodeName?) -> Bool {
+    guard let node, step.setsDataAside(on: node) else { return false }
+    return undo.effect?.node == node && undo.effect?.kind.startsAServer == true
+      || tasks.contains { $0.place.name == node && $0.act?.undoStartsAUnit == true }
   }
 
   /// A helper is a unit that the members need and no guard knows, such as FlareDB's placement driver. While a member runs on

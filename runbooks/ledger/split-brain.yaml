@@ -61,6 +61,22 @@ steps:
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
     otherwise: '"the backup is \(((.[0].time | tonumber) - (.[1].time | tonumber)) / 3600 | floor) hours old. To use it, raise rpo"'
 
+  room:
+    use: common/check-room
+    when: $inputs.backup == ""
+    with: { node: "${survivor}", data: "${survivor.data_dir}", to: "${survivor.data_dir}.set-aside" }
+
+  room_for_backup:
+    diagnose: There is room to unpack the backup
+    when: $inputs.backup != ""
+    at: ${survivor}
+    run: |
+      place=${survivor.data_dir}
+      [ -e "$place" ] || place=$(dirname -- "$place")
+      list=$(tar --numeric-owner -tvf ${backup}) && free=$(df -B1 --output=avail -- "$place") || exit
+      [ "$(echo "$free" | tr -dc 0-9)" -gt "$(printf '%s\n' "$list" | awk '{ sum += $3 } END { printf "%.0f", sum }')" ] || fail "There is no room for the backup in $place"
+    timeout: 1h
+
   sure:
     approve: Is the cluster really split or lost, and do you want to keep ${survivor}?
 
@@ -126,6 +142,7 @@ steps:
     at: ${survivor}
     # belay: allow stop-without-effect because the undo stops only the new one-node cluster
     run: |                  # in one act: after a pause, the next start would force a new cluster again
+      start_mode single --single || exit    # a failed attempt has removed it
       systemctl start ledger; status=$?
       rm -f /run/systemd/system/ledger.service.d/zz-single.conf && systemctl daemon-reload && exit $status
     rollback: { run: systemctl stop ledger }

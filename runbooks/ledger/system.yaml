@@ -109,7 +109,7 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: ledger/check-start }
-  unit: { on: [stop, remove], use: common/check-unit }
+  unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

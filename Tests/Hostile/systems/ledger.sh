@@ -191,3 +191,34 @@ case_backup_in_place_of_newer_data() {
   says 'lose what n1 has written since the backup'
   prints '' on n1 'find /var/lib -maxdepth 1 -name "ledger.set-aside*"'
 }
+
+# The start fails until /etc/ledger.env exists.
+pause_a_split_brain() {
+  start 0
+  on n1 "sed -i '/^ExecStart/i EnvironmentFile=/etc/ledger.env' /etc/systemd/system/ledger.service && systemctl daemon-reload && standin fault two-leaders n2 n3"
+  recover_all
+  belay 7 "${words[@]}" --set rto=30s --yes
+  on n1 'touch /etc/ledger.env && standin heal'
+}
+
+case_resume_after_a_failed_first_start() {
+  pause_a_split_brain
+  belay 0 resume last
+  prints 1 member_count
+}
+
+case_rollback_without_the_old_data() {
+  pause_a_split_brain
+  on n1 'systemd-run -u shell -p WorkingDirectory=/var/lib/ledger sleep 300'
+  belay 6 rollback last --yes --confirm 'roll back across start'
+  prints $'n2\nn3' running
+  says 'the undo of aside must succeed first'
+}
+
+case_no_room_for_the_copy() {
+  start 0
+  on n1 'fallocate -l 560M /var/lib/ledger/big && standin fault two-leaders n2 n3'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'no room for a copy'
+}
