@@ -55,6 +55,7 @@ belay() {
 killed_after() {
   local pattern=$1 process
   shift
+  : >"$scratch/killed"
   "$program" "$@" >"$scratch/killed" 2>&1 &
   process=$!
   timeout 300 grep -q -- "$pattern" <(tail -n +1 -f --pid=$process "$scratch/killed") || fail "belay did not say: $pattern"

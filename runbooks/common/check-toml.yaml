@@ -6,7 +6,7 @@ inputs:
 steps:
   files:                                    # `unit_and_file` is a function of system.yaml
     diagnose: The configuration of ${node} has no table or key twice, and its user can read the files for TLS
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
     at: ${node}
     run: |
       set -- $(unit_and_file)

@@ -35,4 +35,4 @@ steps:
         done
       done
     expect: . == ""
-    otherwise: '"systemd would stop \(split("\n") | join(", ")) together with \($inputs.unit), and only restart-node starts it again. Stop it yourself first, or use Wants= in its unit"'
+    otherwise: '"systemd would stop \(split("\n") | join(", ")) together with \($inputs.unit), and belay may not start it again. Stop it yourself first, or use Wants= in its unit"'

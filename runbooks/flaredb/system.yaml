@@ -89,6 +89,7 @@ observe:
       optional: true
   view: |
     .process as $process
+    | ($process.serves == "true" and ([.metrics[]? | select(.name == "flaredb_store_state").value] | max) != 0) as $serves
     | (([.metrics[]? | select(.name == "flaredb_pending_peers_total") | .value] | add) // .unfinished.pending_peers?) as $pending
     | [ .stores
         | if type == "object" and (.stores | type) == "array" then .stores[] else error("PD gave no list of stores") end
@@ -104,9 +105,9 @@ observe:
     | {
         cluster: "flaredb",
         self: ($self.id // "none at \($process.address)"),
-        healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
+        healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
         own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-              pending: $pending, listens: ($process.serves == "true")},
+              pending: $pending, listens: $serves},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses
@@ -163,7 +164,7 @@ guards:
     on: [stop, remove, wipe]
     require: |
       def holds_nothing: .regions == 0 or (has("regions") | not);
-      $target.member == null or ($target.member | holds_nothing)
+      $target.member == null or ($target.member | holds_nothing or $effect == "stop" and .health == "unhealthy" and .listens != true)
       or ($cluster.members | all(.name == $target.member.name or .pending == 0 or (has("pending") | not)))
     because: other stores have incomplete replicas, or do not report how many
     evidence: '[$cluster.members[] | "\(.name): \(.pending // "unknown") pending"]'
@@ -207,6 +208,7 @@ dialects:
           | (.time + "Z" | fromdateiso8601)
             - (if .sign == "-" then -60 else 60 end) * ([.h, .m | tonumber? // 0] | .[0] * 60 + .[1]);
         .process as $process | .cluster as $cluster
+        | ($process.serves == "true" and ([.metrics[]? | select(.name == "flaredb_store_state").value] | max) != 0) as $serves
         | (([.metrics[]? | select(.name == "flaredb_pending_peers_total") | .value] | add) // .unfinished.count?) as $pending
         | [ .stores
             | if type == "object" and (.stores | type) == "array" then .stores[] else error("PD gave no list of stores") end
@@ -225,8 +227,8 @@ dialects:
         | {
             cluster: [$cluster // "" | scan("\"id\": ?([0-9]+)")[0]][0],
             self: ($self.id // "none at \($process.address)"),
-            healthy: ($self.state == "Up" and $process.serves == "true" | if . and $process.hangs != null then null else . end),
+            healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
             own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-                  pending: $pending, listens: ($process.serves == "true"), replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
+                  pending: $pending, listens: $serves, replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
             members: $stores
           }

@@ -24,13 +24,14 @@ steps:
     needs: []
     at: members
     run: |
+      [ ${here.scheme} = https ] || [ -e ${here.cert_file} ] || { echo unused=yes; exit; }
       openssl x509 -in ${here.cert_file} -noout -enddate -issuer -nameopt RFC2253 &&
       end=$(openssl x509 -in ${here.cert_file} -noout -enddate | cut -d= -f2) &&
       end=$(date -d "$end" +%s) &&
       echo "left=$(( (end - $(date +%s)) / 86400 ))" &&
       echo "authority=$(openssl x509 -in ${here.ca_file} -noout -subject -nameopt RFC2253 | sed 's/^subject=//')"
     parse: keys
-    out: { end: .notAfter, left: '.left | tonumber', issuer: .issuer, authority: .authority }
+    out: { end: .notAfter, left: 'if .unused then null else .left | tonumber end', issuer: .issuer, authority: .authority }
     timeout: 10s
 
   chain:
@@ -65,7 +66,7 @@ findings:
     mend: belay run flaredb/reissue-certs --set stores=${it.node} --set certs=DIRECTORY
   expired:
     severity: critical
-    when: '[$steps.dates.nodes[] | select(.ok and .left <= 0)]'
+    when: '[$steps.dates.nodes[] | select(.ok and .left != null and .left <= 0)]'
     means: the certificate of ${it.node} has expired
     evidence: '"it was valid until \($it.end)"'
     mend: belay run flaredb/reissue-certs --set stores=${it.node} --set certs=DIRECTORY
@@ -87,7 +88,7 @@ findings:
     severity: critical
     when: |
       ([$steps.dates.nodes[].node] | join(",")) as $stores
-      | [select([$steps.dates.nodes[] | select(.ok) | .authority] | unique | length > 1) | {stores: $stores}]
+      | [select([$steps.dates.nodes[] | select(.ok) | .authority | values] | unique | length > 1) | {stores: $stores}]
     means: the stores trust different CAs
     evidence: '[$steps.dates.nodes[] | select(.ok) | "\(.node): \(.authority)"]'
     mend: belay run flaredb/reissue-certs --set stores=${it.stores} --set certs=DIRECTORY

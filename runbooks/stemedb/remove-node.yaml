@@ -15,6 +15,10 @@ steps:
     diagnose: The members still know what the node holds
     expect: $before.members | any(.name == $inputs.node.name)
     otherwise: '"No member lists \($inputs.node.name), so it may have assertions that they lack. Start it first, or give them up with belay force-remove"'
+    out:
+      todo: |                               # the counts of the others have grown since it stopped
+        if $before.members | any(.name == $inputs.node.name and .healthy) then ""
+        else "\($inputs.node.name) does not serve, so its last assertions may have no copy. belay leaves its data there: keep its disk" end
 
   remove:
     act: Tell the cluster to move the node's shards and then remove the node

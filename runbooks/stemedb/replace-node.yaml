@@ -29,6 +29,6 @@ steps:
   others:                                   # otherwise they would contact the old address at their next start
     act: Replace the old node with the new one in the other members' seeds
     at: members - ${old}
-    run: sed -i "s/\"${old.address}:${old.gossip_port}\"/\"${new.address}:${new.gossip_port}\"/" ${here.config_file}
+    run: sed -i "s/[\"']${old.address}:${old.gossip_port}[\"']/\"${new.address}:${new.gossip_port}\"/" ${here.config_file}
     rollback:
-      run: sed -i "s/\"${new.address}:${new.gossip_port}\"/\"${old.address}:${old.gossip_port}\"/" ${here.config_file}
+      run: sed -i "s/[\"']${new.address}:${new.gossip_port}[\"']/\"${old.address}:${old.gossip_port}\"/" ${here.config_file}

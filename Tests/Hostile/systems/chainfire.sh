@@ -280,3 +280,22 @@ case_members_on_one_address() {
   belay 0 add-node n4 --yes
   on n4 "ss -Hltn | grep -F $(address n4):2380"
 }
+
+case_kept_member_could_not_start() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  on n1 'echo "[raft]" >> /etc/centra-cloud/chainfire.toml'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would not start again'
+}
+
+case_service_that_stops_with_the_leader() {
+  start 0
+  local node
+  node=$(leader)
+  on "$node" 'systemd-run -u app -p Requires=chainfire.service sleep 300'
+  belay 4 step-down "$node" --yes
+  says 'would stop app.service'
+}

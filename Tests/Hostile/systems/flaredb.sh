@@ -205,3 +205,12 @@ case_store_reads_another_certificate() {
   belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
   says 'it reads /etc/centra-cloud/certs/own.crt'
 }
+
+case_store_that_cannot_register_again() {
+  STANDIN_SPEED=1 start 0
+  local node
+  belay 0 diagnose flaredb/tls
+  for node in n1 n2 n3; do on $node 'sed -i s/:2379/:2378/ /etc/centra-cloud/flaredb.toml'; done
+  belay 6,7 tune throttle --yes --set patience=8s
+  for node in n2 n3; do client $node put probe 1; done
+}

@@ -190,6 +190,7 @@ case_functions_follow_the_slots() {
 case_recover_with_a_half_moved_slot() {
   start 0
   local node
+  redis n3 set a 1
   stop_a_reshard_half_way 6
   redis n2 wait 1 5000
   for node in n2 n3; do fault "$node" stop-host & done
@@ -298,6 +299,7 @@ case_new_replica_would_migrate() {
 case_recover_with_a_replica_that_missed_a_move() {
   start 0
   local node
+  redis n3 set a 1
   redis n1 mset '{06S}deleted' old '{06S}changed' old
   redis n1 set b 1
   eventually 20 prints 3 redis n4 dbsize

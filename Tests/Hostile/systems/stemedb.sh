@@ -221,3 +221,13 @@ case_files_of_the_operator() {
   says 'needs /etc/stemedb/env'
   prints 3 member_count
 }
+
+case_seeds_in_single_quotes() {
+  start 1
+  on n1 "sed -i \"/18183/s/\\\"/'/g\" /etc/stemedb/cluster.toml && grep -F \"'$(address n3):18183'\" /etc/stemedb/cluster.toml"
+  on n3 "systemctl stop $service"
+  eventually 30 prints 2 member_count
+  belay 0 replace-node n3 --with n4 --yes
+  says 'keep its disk'
+  on n1 "grep -F $(address n4):18183 /etc/stemedb/cluster.toml"
+}
