@@ -106,7 +106,8 @@ import Testing
         "join.join",
         "join.start",
         "join.caught_up",
-        "join.promote", "join.healthy", "living.paths.data_dir", "living.data", "living.heir",
+        "join.promote", "join.same_data", "join.healthy", "living.paths.data_dir", "living.data",
+        "living.heir",
         "living.remove", "living.quiet", "living.aside",
         "living.gone",
       ])
@@ -125,7 +126,8 @@ import Testing
         "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.settings.quota",
         "join.settings.read", "join.settings.same", "join.paths.data_dir",
         "join.seeds",
-        "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.healthy",
+        "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.same_data",
+        "join.healthy",
       ])
     #expect(stopped.timeline.map(\.voters.count) == [3, 2, 2, 2, 3])
     // Cleaning up an unreachable node is a deferred act.

@@ -30,7 +30,7 @@ import Testing
       even.unknown
         == [
           "reach", "vacant", "settings.quota", "settings.read", "settings.same", "paths.data_dir",
-          "seeds", "configure", "caught_up", "promote",
+          "seeds", "configure", "caught_up", "promote", "same_data",
           "healthy",
         ].map { StepID($0) })
     #expect(even.text.hasPrefix("about 9 s, judging by 3 earlier runs; never measured: reach, "))

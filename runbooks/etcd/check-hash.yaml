@@ -8,14 +8,14 @@ steps:
     diagnose: Read the revision of each member
     when: $before.voters | any(.healthy and .name == ($inputs.node.name // .name))
     at: healthy
-    max_failures: 100%                      # the run may have stopped one since
+    max_failures: 100%                      # the last step needs the hash of each healthy voter
     run: etcdctl --endpoints=${here.client_url} endpoint status -w fields
     parse: keys
     out: { number: .Revision | tonumber }
 
   common:
     diagnose: Find a revision that all of them have
-    out: { several: '[$steps.revisions.nodes[]?] | length > 1', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
+    out: { several: '[$before.voters[] | select(.healthy).name] | length > 1 and any(. == ($inputs.node.name // .))', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
 
   hashes:
     diagnose: Hash their data up to there
@@ -34,8 +34,8 @@ steps:
     when: $steps.common.several == true
     expect: |
       ([$steps.hashes.nodes[]?.hash] | unique | length == 1)
-      and [$steps.revisions.nodes[].node] - [$steps.hashes.nodes[].node, ($before.members[] | select(.learner).name)] == []
+      and [$before.voters[] | select(.healthy).name] - [$steps.hashes.nodes[].node] == []
     otherwise: |
       if [$steps.hashes.nodes[]?] | group_by(.since) | any(map(.hash) | unique | length > 1)
       then "The members have different data: \([$steps.hashes.nodes[] | "\(.node) has the hash \(.hash)"] | join(", ")). Compare them with etcdctl first"
-      else "belay could not compare the data of the members with etcdctl endpoint hashkv. After a compaction, try again" end
+      else "belay could not compare the data of the members with etcdctl endpoint hashkv. It needs the role root, and an answer from each one. After a compaction, try again" end

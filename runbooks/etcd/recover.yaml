@@ -18,6 +18,8 @@ steps:
     at: ${keep}
     run: |
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      link=$(find ${keep.data_dir}/member -type l -print -quit) || exit
+      [ -z "$link" ] || fail "$link is a link, so belay could not keep a copy of the data. Move the data there first"
       check_env_file
       all=$(settings) || exit
       data=$(path_of data.dir "$all" | tail -n 1)

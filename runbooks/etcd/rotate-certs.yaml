@@ -11,7 +11,10 @@ steps:
     at: controller
     each: { peer: members }
     run: |
-      openssl x509 -noout -checkend 604800 -in ${certs}/${peer.name}.crt >&2 || exit
+      openssl x509 -noout -in ${certs}/${peer.name}.crt || exit
+      for line in $(grep -n 'BEGIN CERTIFICATE' ${certs}/${peer.name}.crt | cut -d : -f 1); do
+        tail -n +"$line" ${certs}/${peer.name}.crt | openssl x509 -noout -checkend 604800 >&2 || exit
+      done
       [ "$(openssl x509 -noout -pubkey -in ${certs}/${peer.name}.crt)" = "$(openssl pkey -pubout -in ${certs}/${peer.name}.key)" ] ||
         { echo "the key belongs to another certificate" >&2; exit 1; }
 

@@ -34,7 +34,7 @@ before_run: |
   # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
   contents() {
     for file; do
-      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); print }' "$file" || return
+      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":"); print }' "$file" || return
     done
   }
   settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, a configuration file, and the manifest of kubeadm
@@ -111,6 +111,10 @@ before_run: |
   check_spare() {
     type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
     ! systemctl is-active --quiet etcd || fail "etcd is already running"
+    loaded=$(systemctl show -p DropInPaths etcd) || exit    # `systemctl enable` would load what belay has not seen
+    for file in /etc/systemd/system/etcd.service.d/*.conf; do
+      case $loaded in *"$file"*) ;; *) [ ! -e "$file" ] || fail "systemd has not loaded $file. Run systemctl daemon-reload there" ;; esac
+    done
     check_start
     check_env_file
     [ -z "$(path_of wal.dir "$all")" ] || fail "belay does not support a wal-dir outside of the data directory"

@@ -822,3 +822,33 @@ case_settings_that_the_next_start_needs() {
   belay 4 restart-node n3 --yes
   says 'cannot tell its quota'
 }
+
+case_settings_in_other_spellings() {
+  start 1
+  on n4 'echo DAEMON_ARGS=-auto-compaction-retention=5s >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION'
+  on n3 "echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd &&
+    printf '\"%s\": %s\n' data-dir /var/lib/etcd/default quota-backend-bytes 1000 > /etc/etcd.yml"
+  belay 4 restart-node n3 --yes
+  says 'a quota of 1000'
+  on n4 'systemctl enable etcd && mkdir -p /etc/systemd/system/etcd.service.d && echo [Service] > /etc/systemd/system/etcd.service.d/new.conf'
+  belay 4 add-node n4 --yes
+  says 'systemd has not loaded'
+}
+
+case_founder_is_started_after_its_removal() {
+  start 0
+  on n1 "sed -i '/^ETCD_INITIAL_CLUSTER=/s/,[^\"]*//' /etc/default/etcd"
+  belay 0 remove-node n1 --yes
+  on n1 '! systemctl start etcd'
+}
+
+case_recover_with_a_linked_log() {
+  start 0
+  lose_quorum
+  on n1 'cd /var/lib/etcd && mv default/member/wal fast && ln -s /var/lib/etcd/fast default/member/wal'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'is a link'
+}
