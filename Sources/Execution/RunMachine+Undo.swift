@@ -68,7 +68,7 @@ extension RunMachine {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
       guard let later = self.step(other.step) else { return false }
-      return step.undoWaits(on: node, for: later, on: sentTo[other], in: membership)
+      return step.undoWaits(on: node, for: later, on: sentTo[other], in: membership, of: plan)
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
   }

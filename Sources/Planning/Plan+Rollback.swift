@@ -57,10 +57,12 @@ extension PlannedStep {
   /// A start or stop with a check keeps its place in the order, so that a second rollback can go on from there.
   /// And while a removed member cannot come back, the node that took its place stays. Every undo waits for that of a
   /// final act. A new member that is still listed needs all that was prepared for it, also on the other nodes.
+  /// No guard judges the undos of a recovery, so on each node they stop at the first one that fails.
   package func undoWaits(
-    on node: NodeName?, for step: PlannedStep, on other: NodeName?, in membership: Membership?
+    on node: NodeName?, for step: PlannedStep, on other: NodeName?, in membership: Membership?, of plan: Plan
   ) -> Bool {
-    if step.isFinal == true || node == other && waitsForData(from: step, on: node) { return true }
+    if step.isFinal == true { return true }
+    if node == other, plan.isRecovery || waitsForData(from: step, on: node) { return true }
     if undo.effect == nil, effect == nil, node != .controller, let new = step.effect, new.kind.addsAMember,
       let member = membership?.member(of: new.node), member.health != .unhealthy
     {

@@ -144,7 +144,7 @@ package struct RollbackPlan: Sendable {
     if let first = undos.first(where: { other in
       other.obstacle != nil && other.task.step != step.id
         && plan.step(other.task.step).map {
-          step.undoWaits(on: undo.node, for: $0, on: other.node, in: observation?.membership)
+          step.undoWaits(on: undo.node, for: $0, on: other.node, in: observation?.membership, of: plan)
         } == true
     }) {
       undo.block("the undo of \(first.task.step) must succeed first")

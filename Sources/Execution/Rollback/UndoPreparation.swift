@@ -108,8 +108,14 @@ extension RunMachine {
   /// when they were planned. So belay must not run them now.
   func hasRecovered(_ now: Observation?) -> Bool {
     guard let now, plan.before?.works == false else { return false }
-    let hasReachedTheLine = plan.line?.taskKeys.contains { attempts[$0] != nil } == true
-    return hasReachedTheLine && now.reports.contains { $0.state == .serves } || hasEndedWell && now.works
+    let line = plan.line?.taskKeys.filter { attempts[$0] != nil } ?? []
+    var serving = now.reports.filter { $0.state == .serves }.map(\.node)
+    // A rollback has started the old members again. It may go on where it changes none of them.
+    if line.allSatisfy({ undos[$0] == .undone }) {
+      let open = plan.steps.filter(\.undo.acts).flatMap(\.taskKeys).filter(mayBeUndone)
+      serving = serving.filter { node in open.contains { sentTo[$0] == node } }
+    }
+    return !line.isEmpty && !serving.isEmpty || hasEndedWell && now.works
   }
 
   /// Whether the undo of another act may explain what the cluster shows. Then it does not prove that nothing is left of

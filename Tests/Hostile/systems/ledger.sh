@@ -213,6 +213,9 @@ case_rollback_without_the_old_data() {
   belay 6 rollback last --yes --confirm 'roll back across start'
   prints $'n2\nn3' running
   says 'the undo of aside must succeed first'
+  on n1 'systemctl stop shell'
+  belay 0,5 rollback last --yes
+  eventually 60 prints 3 member_count
 }
 
 case_no_room_for_the_copy() {
