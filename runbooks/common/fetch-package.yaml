@@ -39,6 +39,21 @@ steps:
       printf '%s\n' "$files" - "$open" "$started" | awk '$0 == "-" { open = 1 } !open { own[$0] } open && /^\// && ($1 in own) { found = 1 } END { exit !found }' ||
         { echo "no running program uses a file of" ${package}", so an upgrade of it would change nothing" >&2; exit 1; }
 
+  loaded:                                   # the checks of the next start see only what systemd has loaded
+    diagnose: The installation will load no forgotten change of a systemd unit
+    at: members - ${skip}
+    run: |
+      units=$(systemctl list-units --type=service --state=running --plain --no-legend) || exit
+      for unit in $(printf '%s\n' "$units" | cut -d ' ' -f 1); do
+        loaded=$(systemctl show -p DropInPaths -p NeedDaemonReload -- "$unit") || exit
+        case $loaded in *Reload=yes*) echo "$unit"; continue ;; esac
+        for file in /etc/systemd/system/"$unit".d/*.conf; do
+          case $loaded in *"$file"*) ;; *) [ ! -e "$file" ] || echo "$file" ;; esac
+        done
+      done
+    expect: . == ""
+    otherwise: '"systemd has not loaded a change of \(split("\n") | join(", ")). Read it, and run systemctl daemon-reload there"'
+
   directory:
     act: Make a directory for the packages
     at: members - ${skip}

@@ -107,10 +107,8 @@ steps:
       cp -a -- ${keep.data_dir}/member ${keep.data_dir}/member.part-${run.id} &&
         mv -- ${keep.data_dir}/member.part-${run.id} ${keep.data_dir}/member.before-${run.id}
     timeout: 10m
-    rollback:
-      run: |
-        # belay: allow rm-of-reference because the name ends with the ID of this run
-        rm -rf -- ${keep.data_dir}/member.part-${run.id}
+    # belay: allow rm-of-reference because the name ends with the ID of this run
+    rollback: rm -rf -- ${keep.data_dir}/member.part-${run.id}
 
   # A forced start drops the end of the log, although the database may have those writes. A new member that replays
   # this log would then have other data. After a Raft snapshot and a restart, it gets the database instead.
@@ -182,6 +180,13 @@ steps:
     within: 2m
     every: 1s
     steady: 2
+
+  never_new:
+    act: Configure the others never to begin an empty cluster
+    at: ${lost}
+    unreachable: later
+    max_failures: 100%
+    file: { path: "${here.env_file}", format: env, create: true, set: { ETCD_INITIAL_CLUSTER_STATE: existing } }
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`

@@ -11,8 +11,9 @@ steps:
     at: healthy
     run: |
       all=$(settings) || exit
-      ! printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" && ! page ${here.client_url}/v2/stats/self >/dev/null 2>&1 ||
+      ! printf '%s\n' "$all" | grep -qiE "^[^#]*enable.v2([=:] *[\"']?[t1]| |\$)" && ! said=$(page ${here.client_url}/v2/stats/self 2>&1) ||
         fail "a snapshot would lack the keys of the v2 API. Save them with ETCDCTL_API=2 etcdctl backup, and add --set without_v2=true"
+      case $said in *'error: 404'*) ;; *) fail "belay could not ask whether the v2 API is on: $said. If you need none of its keys, add --set without_v2=true" ;; esac
 
   same_data:
     diagnose: The members have the same data

@@ -111,7 +111,8 @@ before_run: |
   check_spare() {
     type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
     ! systemctl is-active --quiet etcd || fail "etcd is already running"
-    loaded=$(systemctl show -p DropInPaths etcd) || exit    # `systemctl enable` would load what belay has not seen
+    loaded=$(systemctl show -p DropInPaths -p NeedDaemonReload etcd) || exit    # `systemctl enable` would load what belay has not seen
+    case $loaded in *Reload=yes*) fail "systemd has not loaded a change of the unit etcd. Run systemctl daemon-reload there" ;; esac
     for file in /etc/systemd/system/etcd.service.d/*.conf; do
       case $loaded in *"$file"*) ;; *) [ ! -e "$file" ] || fail "systemd has not loaded $file. Run systemctl daemon-reload there" ;; esac
     done

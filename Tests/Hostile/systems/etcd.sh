@@ -852,3 +852,48 @@ case_recover_with_a_linked_log() {
   belay 4 "${words[@]}" --yes
   says 'is a link'
 }
+
+case_recovery_whose_data_cannot_be_put_back() {
+  start 0
+  write_data
+  for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /var/lib/etcd/away'; done
+  on n1 "printf '#!/bin/sh\ncase \$2 in member.made-*) exit 1 ;; esac\nexec /bin/mv \"\$@\"\n' > /usr/local/bin/mv && chmod +x /usr/local/bin/mv"
+  recover_all
+  belay 6 "${words[@]}" --yes --rehearse-failure alone:before
+  prints inactive on n1 'systemctl is-active etcd || true'
+  on n1 'rm /usr/local/bin/mv'
+  # Without a quorum, etcd does not answer after its start.
+  belay 6 rollback last --yes
+  says 'undone stop '
+  for node in n2 n3; do on $node 'mv /var/lib/etcd/away /var/lib/etcd/default/member && systemctl start etcd'; done
+  is_whole 3
+}
+
+case_founder_is_started_after_a_recovery() {
+  start 0
+  on n2 "sed -i -E '/^ETCD_INITIAL_CLUSTER=/s/n1=[^,]*,|,n3=[^\"]*//g' /etc/default/etcd"
+  for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /var/lib/etcd/away'; done
+  recover_all
+  belay 0 "${words[@]}" --yes
+  on n2 '! systemctl start etcd'
+}
+
+case_changes_that_systemd_has_not_loaded() {
+  start 1
+  local node version file=/etc/systemd/system/etcd.service.d/more.conf
+  for node in n2 n4; do
+    on $node "mkdir -p ${file%/*} && echo [Service] > $file && systemctl enable etcd && sleep 1 && echo Environment=ETCD_QUOTA_BACKEND_BYTES=1000 >> $file"
+  done
+  belay 4 add-node n4 --yes
+  says 'systemd has not loaded'
+  for node in n1 n2 n3; do version=$(on $node 'standin offer etcd-server')+lab; done
+  belay 4 rolling-upgrade --set "version=$version" --yes
+  says 'systemd has not loaded a change of etcd.service'
+}
+
+case_no_answer_about_the_v2_api() {
+  start 0
+  on n1 'echo ETCD_ENABLE_V2=true >> /etc/default/etcd && systemctl restart etcd && sed -i /ENABLE_V2/d /etc/default/etcd && ln -s /bin/false /usr/local/bin/curl'
+  belay 4 run etcd/snapshot --yes
+  says 'could not ask whether the v2 API is on'
+}

@@ -26,11 +26,13 @@ extension LabDescription {
         let order = names.filter { $0 != leader }
         let directory = "/etc/systemd/system/\(unit).service.d"
         let fail = "[Service]\\nExecStartPre=/bin/sh -c \"! dpkg-query -W \(package) | grep +lab\"\\n"
-        _ = try await output(order[1], "mkdir -p \(directory) && printf '\(fail)' > \(directory)/fail.conf")
+        _ = try await output(
+          order[1],
+          "mkdir -p \(directory) && printf '\(fail)' > \(directory)/fail.conf && systemctl daemon-reload")
         try await belay.run(upgrade, exits: 7)
         #expect(try await upgraded() == [order[0]])
         #expect(try await belay.run("status").says(": healthy"))
-        _ = try await output(order[1], "rm \(directory)/fail.conf")
+        _ = try await output(order[1], "rm \(directory)/fail.conf && systemctl daemon-reload")
         try await belay.run("resume last", exits: 0)
       } else {
         try await belay.run(upgrade, exits: 0)
