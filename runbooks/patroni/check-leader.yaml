@@ -93,9 +93,7 @@ steps:
     at: ${to}
     run: |
       for _ in $(seq 30); do
-        slot=$(sql -c "select min(slot_name::text) from pg_replication_slots, int8(restart_lsn - '0/0') place
-          where slot_type = 'logical' and not temporary and pg_is_in_recovery() and not exists (select from pg_ls_waldir() where lower(substr(name, 9))
-            = lpad(to_hex(place >> 32), 8, '0') || lpad(to_hex(place % 4294967296 / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0'))") || exit
+        slot=$(slot_without_log) || exit
         [ -n "$slot" ] || exit 0
         sleep 1
       done

@@ -91,12 +91,13 @@ steps:
       # After a restart, a replica does not know how much it had received.
       known=$(sql -c "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'") && more=$(next_transaction "$timeline" "$known") || exit
       [ "$more" != found ] || fail "it has log that it has not applied, so belay cannot compare it. Wait, or end its recovery_min_apply_delay or its pause"
+      slot=$(slot_without_log) && echo "broken_slot=$slot" || exit
       sql -v ON_ERROR_STOP=1 -v timeline="$timeline" && sql -c "$access union all $read_only"
     stdin: |
       select line[1] || '=' || (line[2]::pg_lsn - '0/0')
       from regexp_matches(pg_read_file('pg_wal/' || lpad(upper(to_hex(:timeline)), 8, '0') || '.history', 0, 1000000, true), '^(\d+)\s+(\S+)', 'gn') line
     parse: keys
-    out: { clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
+    out: { broken_slot: .broken_slot, clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
 
   one_history:                              # a replica that was promoted by hand has the highest timeline, and old data
     diagnose: It has all that the others have
@@ -107,6 +108,13 @@ steps:
     otherwise: |
       "The nodes have different histories: \([$steps.position.nodes[] | "\(.node) is at \(.position[1]) on timeline \(.position[0])"] | join(", ")). "
       + "Compare their data. Stop Patroni on the nodes whose data you give up, and name them as lost"
+
+  slots:
+    diagnose: It has the log of each logical slot
+    expect: $steps.histories.nodes | any(.node == $steps.first.name and .broken_slot == "")
+    otherwise: |
+      "\($steps.first.name) lacks the log of the slot \($steps.histories.nodes[] | select(.node == $steps.first.name).broken_slot), so the client of this slot would lose changes. "
+      + "To accept that, drop the slot there with pg_drop_replication_slot, and let its client copy the data anew afterwards"
 
   same_access:
     diagnose: It would accept the clients that the others accept

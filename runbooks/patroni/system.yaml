@@ -120,6 +120,11 @@ before_run: |
     done
     fail "the switchover would wait for $late, which does not confirm its changes. Stop that client first"
   }
+  slot_without_log() {        # prints a logical slot that points to log which this replica does not have
+    sql -c "select min(slot_name::text) from pg_replication_slots, int8(restart_lsn - '0/0') place
+      where slot_type = 'logical' and not temporary and pg_is_in_recovery() and not exists (select from pg_ls_waldir() where lower(substr(name, 9))
+        = lpad(to_hex(place >> 32), 8, '0') || lpad(to_hex(place % 4294967296 / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0'))"
+  }
   unarchived() {              # prints the log file that waits for archive_command. pg_stat_archiver misses a command that is killed or not found
     oldest="select replace(min(file), '.ready', '') from pg_ls_dir('pg_wal/archive_status') file
       where file like '%.ready' and current_setting('archive_mode') <> 'off' and not pg_is_in_recovery()"

@@ -1163,6 +1163,14 @@ case_new_member_without_the_log_of_a_slot() {
   belay 4 move-leader --to n4 --yes
   says 'lacks the log of the slot cdc'
   prints "$old" leader
+  configure '{"synchronous_mode": true}'
+  tag n4 nosync true
+  eventually 30 prints 1 eval "listed '.role == \"sync_standby\" and .name != \"n4\"' | wc -l"
+  for node in n1 n2 n3; do on $node 'systemctl kill -s STOP patroni'; done
+  for node in n1 n2 n3; do on $node 'systemctl stop --no-block patroni && pkill -9 -u postgres'; done
+  sleep 25
+  belay 4 recover n4 n1,n2,n3 --yes --confirm 'go on without n1,n2,n3 and lose what only they have'
+  says 'n4 lacks the log of the slot cdc'
 }
 
 case_files_that_only_look_right() {
