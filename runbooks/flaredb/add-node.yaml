@@ -11,17 +11,17 @@ inputs:
 
 steps:
   modes:
-    diagnose: Read the default consistency of the stores
+    diagnose: Read the consistency of the stores
     when: $inputs.consistency != "strong"
     at: healthy
     empty: ok
-    run: awk '/^ *\[/ { table = $1 } table == "[namespace_modes]" && /^ *default *=.*strong/ { print "strong" }' ${here.settings}
-    out: { mode: . }
+    run: awk '/^[ \t]*\[/ { table = $0 } { sub(/#.*/, "") } (table $0) ~ /namespace_modes.*=.*strong/' ${here.settings}
+    out: { strong: . }
 
-  same_mode:
+  same_mode:                                # the new store gets only a default
     diagnose: The new store is as consistent as they are
-    expect: '[$steps.modes.nodes[]?.mode] | all(. != "strong")'
-    otherwise: '"A store has the consistency strong. Add --set consistency=strong"'
+    expect: '[$steps.modes.nodes[]?.strong] | all(. == "")'
+    otherwise: '"A store has \([$steps.modes.nodes[].strong] | max | split("\n") | join(", ")). Add --set consistency=strong"'
 
   reach_pd:
     diagnose: The new node reaches PD

@@ -18,6 +18,12 @@ steps:
     expect: |
       $before.healthy and ($before.members | length > 1) and (.shards | length > 0)
       and ($inputs.shards != "" or (.shards | all(.owner != null and (.replicas | type == "array"))))
+      and ($inputs.shards | split(" ")) - ["", .shards[].id] == []
+    otherwise: |
+      (($inputs.shards | split(" ")) - ["", .shards[]?.id]) as $unknown
+      | if $unknown != [] then "There is no shard \($unknown | join(", ")). The names look like \(.shards[0].id)"
+        elif $before.healthy and ($before.members | length > 1) then "The list of shards has no owners and replicas. Name the shards with --set shards="
+        else "Shards can move only in a healthy cluster of several members. See belay status" end
     out:                                    # a text such as "shard-01=node2 shard-07=node3"
       moves: |
         .shards as $shards | $inputs.node.node_id as $to | ($inputs.shards | split(" ")) as $named

@@ -214,3 +214,10 @@ case_store_that_cannot_register_again() {
   belay 6,7 tune throttle --yes --set patience=8s
   for node in n2 n3; do client $node put probe 1; done
 }
+
+case_one_namespace_is_strong() {
+  start 1
+  on n2 "sed -i '/namespace_modes/a billing = \"strong\"' /etc/centra-cloud/flaredb.toml"
+  belay 4 add-node n4 --yes
+  says 'billing = "strong"'
+}

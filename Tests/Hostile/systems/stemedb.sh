@@ -231,3 +231,9 @@ case_seeds_in_single_quotes() {
   says 'keep its disk'
   on n1 "grep -F $(address n4):18183 /etc/stemedb/cluster.toml"
 }
+
+case_rebalance_of_an_unknown_shard() {
+  start 0
+  belay 4 rebalance n2 --set shards=shard-1 --yes
+  says 'There is no shard shard-1'
+}
