@@ -84,5 +84,11 @@ prints() {
   return 1
 }
 
+# drop_in NODE NAME LINE…: changes the unit of the database.
+drop_in() {
+  printf '%s\n' '[Service]' "${@:3}" |
+    on "$1" "cd /etc/systemd/system && mkdir -p $service.service.d && cat > $service.service.d/$2.conf && systemctl daemon-reload"
+}
+
 # inventory_says NODE member|spare
 inventory_says() { sed -i -E "/^ +$1: /s/state: [a-z]+/state: $2/" "$BELAY_INVENTORY"; }

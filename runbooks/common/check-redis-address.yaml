@@ -5,6 +5,10 @@ inputs:
   file: { type: string, pattern: '/[\w/.@+-]+', help: its configuration }
 
 steps:
+  unit:
+    use: common/check-options
+    with: { node: "${node}", unit: "${node.service}", harmless: supervised daemonize pidfile logfile loglevel }
+
   address:                                  # Sentinel would make the master a replica of itself
     diagnose: ${node} announces its own address in ${file}
     at: ${node}

@@ -4,6 +4,13 @@ inputs:
   node: { type: node, help: the node that starts }
 
 steps:
+  unit:                                     # the guard `starts_alone` judges the first two
+    use: common/check-options
+    with:
+      node: ${node}
+      unit: ${node.service}
+      harmless: defaults-file wsrep-new-cluster wsrep-start-position basedir user pid-file log-error open-files-limit interleave
+
   address:
     diagnose: Clients will reach it
     when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | contains("bind-address") | not))

@@ -130,4 +130,12 @@ steps:
       feeds=$(sql -Ee 'show all slaves status') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
       case $feeds in *'_Running: No'*) fail "a restart would resume its replication from another server. Run RESET SLAVE ALL there, or set skip-slave-start" ;; esac
 
+  unknown_feed:
+    diagnose: Its start would not begin a replication from a server outside the cluster
+    when: $before.members | any(.name == $inputs.node.name and .peers != null) | not
+    at: ${node}
+    run: |
+      source=$(next_source) || exit
+      [ -z "$source" ] || fail "it would replicate from" $source", and belay cannot tell whether somebody had stopped that. Set skip-slave-start, or override this guard"
+
   strangers: { use: galera/check-addresses, with: { node: "${node}" } }

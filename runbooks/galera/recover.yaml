@@ -103,6 +103,24 @@ steps:
     otherwise: |
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
 
+  next_start:                               # the guard `clients` compares a node only with members that run
+    diagnose: They would find their tables, and begin no replication from another server
+    at: ${nodes}
+    run: |
+      source=$(next_source) || exit
+      [ -z "$source" ] || fail "it would replicate from" $source", and belay cannot tell whether somebody had stopped that. Set skip-slave-start, and run START SLAVE afterwards"
+      names=$(setting lower.case.table.names) && keys=$(setting '.*file.key.management.filename') && cd ${here.data_dir} || exit
+      case ${here.may_differ},$keys in *encryption_keys*,* | *,) keys= ;; *) keys=$(sha256sum < "$keys") || exit ;; esac
+      [ "$${names:-0}" = 0 ] || ! table=$(find -L . -mindepth 2 -maxdepth 2 -name '*.frm' | sed 's/@..//g' | grep -m 1 '[[:upper:]]') ||
+        fail "with lower_case_table_names=$names, it would not find $table. Set that to 0 again"
+      echo "$${names:-0} $keys" | cut -c 1-8
+    out: { reads: . }
+
+  same_start:
+    diagnose: They would read their tables alike
+    expect: '[$steps.next_start.nodes[].reads] | unique | length == 1'
+    otherwise: '"The nodes differ in lower_case_table_names or in their key files. Make them equal. For the keys, you can name encryption_keys in the variable may_differ of the inventory"'
+
   addresses:
     for: { member: "${nodes}" }
     steps:

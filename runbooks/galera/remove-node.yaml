@@ -9,7 +9,11 @@ steps:
     diagnose: belay can stop it, or it has left already
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown")
     otherwise: '"\($inputs.node.name) still runs as a member, but belay cannot ask it. Repair the access, or switch the machine off"'
-    out: { todo: '"Take \($inputs.node.address) out of wsrep_cluster_address on the other members"' }
+    out:
+      todo: |
+        "Take \($inputs.node.address) out of wsrep_cluster_address on the other members"
+        + if $before.members | any(.name == $inputs.node.name and .peers != null) then ""
+          else ". belay could not ask \($inputs.node.name) about a replication from or to another server. If it had one, move it to a member" end
 
   stop:                                     # a clean stop removes the node's vote from the quorum; a crash does not
     act: Stop and disable MariaDB on it

@@ -142,6 +142,12 @@ before_run: |
     filters && cd ${here.data_dir} && find . -maxdepth 1 -type l -xtype d || return
     find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
   }
+  next_source() (             # for a server that is stopped: the hosts outside the cluster from which its next start replicates
+    options=$(my_print_defaults --mysqld) && name=$(setting master.info.file) && cd ${here.data_dir} || exit
+    ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
+    name=$${name:-master.info}
+    for file in "$name" "$${name%.*}"-*."$${name##*.}"; do [ ! -e "$file" ] || sed -n 4p -- "$file" || exit; done
+  )
   closed_tables() {
     sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
       where table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"

@@ -35,6 +35,26 @@ steps:
         if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $inputs.to.member.shard)] | length) > 3 then ""
         else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
 
+  masters:
+    diagnose: Find the masters of both shards
+    out:
+      from: $before.members[] | select(.id == $inputs.from.member.shard).place
+      to: $before.members[] | select(.id == $inputs.to.member.shard).place
+
+  moving:                                   # redis-cli moves the lowest slots
+    diagnose: Count the keys in the slots that move
+    at: ${from}
+    # belay: allow text-may-run because the values are numbers and an address from the observation
+    run: |
+      secret=$(password) || exit
+      for range in $(echo ${from.member.shard_slots} | tr -c 0-9- ' '); do seq -f 'cluster countkeysinslot %g' "$${range%-*}" "$${range#*-}"; done |
+        client 50 ${from.user} "$secret" ${steps.masters.from} |
+        awk -v first=${slots} '/^[0-9]+$/ { all += $1; if (++slots <= first) keys = all } END { print "[" slots + 0 "," (all ? keys / all : 0) "]" }'
+    parse: json
+    expect: .[0] == $steps.shards.owned
+    otherwise: '"belay could not count the keys in each slot"'
+    out: { share: '[.[1], $inputs.slots / $steps.shards.owned] | max' }
+
   # One slot may have nearly all data. A server that drops keys needs room for that.
   # The others stop with an error, so an estimate is enough. The move also fills the replication backlog.
   space:
@@ -46,7 +66,7 @@ steps:
         # The nodes of a shard that gives all its slots away become replicas of the second one.
         | [$before.members[] | (select(.shard == $inputs.to.member.shard),
              (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
-           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" then $data * $inputs.slots / $steps.shards.owned | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
+           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" then $data * $steps.moving.share | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
            | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
 
@@ -73,12 +93,6 @@ steps:
     diagnose: The second shard has the replicas that min-replicas-to-write needs
     expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
-
-  masters:
-    diagnose: Find the masters of both shards
-    out:
-      from: $before.members[] | select(.id == $inputs.from.member.shard).place
-      to: $before.members[] | select(.id == $inputs.to.member.shard).place
 
   reach:                                    # a master answers no client while it waits for the other one
     diagnose: All nodes reach the master of the second shard
@@ -134,7 +148,7 @@ steps:
     expect: |
       ($before.members | all(.name != $here.name or .shard != $inputs.to.member.shard))
       or ($steps.saving.nodes | any(.node == $here.name and (.aof | not) and .points == []))
-      or tonumber > [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * 2 * $inputs.slots / $steps.shards.owned
+      or tonumber > [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * 2 * $steps.moving.share
     otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }

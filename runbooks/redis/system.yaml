@@ -39,7 +39,7 @@ before_run: |                 # passwords stay on the node
         print rest }'
   }
   follows() {                 # the master after the next start
-    lines=$(setting ${here.config_file} replicaof && setting ${here.config_file} slaveof) || exit
+    lines=$(setting ${here.config_file} '[a-z]+of') || exit              # replicaof or slaveof
     echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # a line without a port makes it a master
   }
   password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }

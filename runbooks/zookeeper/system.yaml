@@ -61,15 +61,19 @@ before_run: |
     if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
   java_properties() (         # those of the next start
-    text=$(systemctl show-environment && systemctl cat ${here.service}) && command=$(systemctl show -P ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
+    text=$(systemctl show -P Environment ${here.service}) && command=$(systemctl show -p ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
+    [ "$(systemctl show -P NeedDaemonReload ${here.service})" = no ] || fail "systemd has not loaded a change of its unit. Run systemctl daemon-reload there"
+    text=$(systemctl show-environment && printf '%s\n' "$text" | grep -oE '"([^"\\]|\\.)*"|[^ ]+' | sed 's/^"//' && printf '%s\n' "$command") || exit
     by_script='environment java.env zookeeper-env.sh /etc/default/zookeeper' used=.
     case $command in *'/java ; argv'*)      # without a script, Java gets only its own variables and those in the command
       by_script= used="(JAVA_TOOL_OPTIONS|_JAVA_OPTIONS$(printf '%s\n' "$command" | grep -oE '[$][{]?\w+' | tr '$' '|' | tr -d '{\n')|^ExecStart)=" ;;
     esac
-    for file in $by_script $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//'); do
+    for file in $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//') $by_script; do
       [ ! -e "$file" ] || text=$(printf '%s\n' "$text" && cat -- "$file") || exit
     done
-    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | grep -oE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true
+    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | tac |
+      awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac |
+      grep -oE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true
   )
   buffer_in() {               # JAVA_PROPERTIES
     size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')

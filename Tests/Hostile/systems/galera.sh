@@ -443,7 +443,8 @@ case_replacement_that_clients_cannot_use() {
   start 1
   on n4 "printf '[mysqld]\nport=3307\n' >> $config"
   belay 4 replace-node n1 --with n4 --yes
-  on n4 "sed -i /^port=/d $config && systemctl set-environment MYSQLD_OPTS=--port=3307"
+  on n4 "sed -i /^port=/d $config"
+  drop_in n4 own 'ExecStartPre=+/bin/systemctl set-environment MYSQLD_OPTS=--port=3307'
   belay 5 replace-node n1 --with n4 --yes
   says 'belay keeps n1'
   sql n1 'replace into writes values (0)'
@@ -948,4 +949,38 @@ case_second_recover_after_the_new_identifier() {
   prints 2 member_count
   data_is_whole
   prints '# GALERA saved state' on n1 'head -n 1 /var/lib/mysql/grastate.dat'
+}
+
+case_settings_in_the_unit() {
+  start 1
+  drop_in n4 own Environment=MYSQLD_OPTS=--datadir=/srv/mysql
+  belay 4 add-node n4 --yes
+  says 'gives it --datadir'
+  drop_in n3 own 'Environment=MYSQLD_OPTS="--user=mysql --lower_case_table_names=1"'
+  belay 4 restart-node n3 --yes
+  says 'gives it --lower-case-table-names'
+}
+
+case_checks_for_members_that_are_down() {
+  start 0
+  local node own=/etc/mysql/mariadb.conf.d/99-own.cnf
+  sql n1 'create table Orders (id int primary key)'
+  as_root n3 "change master to master_host = '$(address n2)', master_port = 3399"
+  on n3 'systemctl stop mariadb'
+  belay 4 restart-node n3 --yes
+  says "would replicate from $(address n2)"
+  for node in n2 n1; do on $node 'systemctl stop mariadb'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would replicate from'
+  on n3 "printf '[mysqld]\\nskip-slave-start\\nlower_case_table_names=1\\n' > $own"
+  belay 4 "${words[@]}" --yes
+  says 'would not find ./lab/Orders'
+  on n3 "sed -i /^lower/d $own"
+  drop_in n1 own Environment=MYSQLD_OPTS=--datadir=/srv/mysql
+  belay 4 "${words[@]}" --yes
+  says 'gives it --datadir'
+  drop_in n1 own
+  belay 0 "${words[@]}" --yes
+  prints 0 sql n3 'select count(*) from Orders'
 }

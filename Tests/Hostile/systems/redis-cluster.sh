@@ -33,7 +33,8 @@ recover_all() { words=(recover 'n2,n3,n5,n6' 'n1,n4' --set empty_slots=16384 --c
 # n2 runs out of memory while it takes slot 0, which has the keys {06S}….
 stop_a_reshard_half_way() {
   local used
-  redis n1 "eval 'for i = 1, 20000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 200)) end' 1 '{06S}'"
+  redis n1 "eval 'for i = 1, 200 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 20000)) end' 1 '{06S}'"
+  redis n1 "eval 'for i = 1, 20000 do redis.call(\"set\", KEYS[1] .. i, 1) end' 1 '{b}'"
   used=$(redis n2 info memory | sed -n 's/^used_memory://p')
   redis n2 config set maxmemory $((used + 1200000))
   belay "$1" reshard n1 n2 --set slots=1 --yes
@@ -196,7 +197,7 @@ case_recover_with_a_half_moved_slot() {
   for node in n2 n3; do fault "$node" stop-host & done
   wait
   belay 7 recover n1,n4,n5,n6 n2,n3 --yes --confirm 'go on without n2,n3 and lose what only they have'
-  prints 20000 redis n1 "eval 'local n = 0 for i = 1, 20000 do n = n + redis.call(\"exists\", KEYS[1] .. i) end return n' 1 '{06S}'"
+  prints 200 redis n1 "eval 'local n = 0 for i = 1, 200 do n = n + redis.call(\"exists\", KEYS[1] .. i) end return n' 1 '{06S}'"
 }
 
 case_master_and_replica_differ() {
@@ -606,4 +607,16 @@ case_recover_from_an_empty_replica() {
   on n2 'systemctl stop redis-server'
   belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
   says '5461 slots have no copy'
+}
+
+case_memory_that_the_files_and_averages_hide() {
+  start 1
+  drop_in n7 own 'Environment="MORE=--maxmemory 8mb"' ExecStart= "ExecStart=/usr/bin/redis-server /etc/redis/redis.conf --supervised systemd --daemonize no \$MORE"
+  belay 4 add-node n7 --set beside=n1 --yes
+  says 'gives it --maxmemory'
+  redis n1 "eval 'for i = 1, 2000 do redis.call(\"set\", \"{06S}\" .. i, string.rep(\"x\", 10000)) end' 1 06S"
+  redis n2 config set maxmemory 10mb
+  belay 4 reshard n1 n2 --set slots=10 --yes
+  says 'Raise maxmemory'
+  prints OK redis n2 set c 1
 }

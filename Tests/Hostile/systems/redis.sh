@@ -984,3 +984,17 @@ case_server_that_cannot_exit() {
   redis n3 "config set save ''"
   belay 0 remove-node n3 --yes
 }
+
+case_settings_in_the_unit() {
+  start 1
+  drop_in n4 own ExecStart= 'ExecStart=/usr/bin/redis-server /etc/redis/redis.conf --supervised systemd --daemonize no --dir /var/lib/redis/own'
+  belay 4 add-node n4 --yes
+  says 'gives it --dir,'
+}
+
+case_master_under_both_spellings() {
+  start 0
+  on n3 "echo slaveof $(address n1) 6379 >> /etc/redis/redis.conf"
+  belay 0 restart-node n3 --yes
+  prints 3 member_count
+}

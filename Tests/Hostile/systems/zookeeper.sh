@@ -683,3 +683,17 @@ case_stale_host_name() {
   says 'election port of n1 at zk1'
   takes_writes
 }
+
+case_property_that_is_overridden() {
+  start 0
+  local node
+  for node in n1 n2 n3; do drop_in $node 10 'Environment="JAVA_TOOL_OPTIONS=-Xss1m -Djute.maxbuffer=8000000"'; done
+  belay 0 plan restart-node n1
+  drop_in n1 20 Environment=JAVA_TOOL_OPTIONS=-Xss1m
+  belay 4 restart-node n1 --yes
+  says jute.maxbuffer
+  on n1 'echo JAVA_TOOL_OPTIONS=-Xss1m > /etc/own.env'
+  drop_in n1 20 EnvironmentFile=/etc/own.env
+  belay 4 restart-node n1 --yes
+  says jute.maxbuffer
+}

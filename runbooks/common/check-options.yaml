@@ -1,0 +1,24 @@
+runbook: common/check-options
+summary: Check that a server gets its settings from its files. belay reads only those, and an option in its unit would override them.
+inputs:
+  node: { type: node, help: the node that starts }
+  unit: { type: string, help: its systemd unit }
+  harmless: { type: string, help: "the options that belay need not know, without dashes in front: user pid-file" }
+
+steps:
+  options:                                  # only their names, because a value may be a password
+    diagnose: The unit ${unit} on ${node} overrides no setting
+    at: ${node}
+    # belay: allow text-may-run because the value is the unit from system.yaml
+    run: |
+      text=$(systemctl show -P ExecStart -- ${unit}) || exit
+      case $text in *'$'*)
+        files=$(systemctl show -P EnvironmentFiles -- ${unit}) &&
+          text=$(printf '%s\n' "$text" && systemctl show-environment && systemctl show -P Environment -- ${unit} &&
+            for file in $(printf '%s\n' "$files" | cut -d ' ' -f 1); do [ ! -e "$file" ] || grep -v '^\s*[#;]' "$file" || [ $? = 1 ] || exit; done) || exit ;;
+      esac
+      printf '%s\n' "$text" | grep -oE "(^|[[:space:]=\"'])--[[:alpha:]][[:alnum:]_-]*" | cut -d - -f 3- | tr _ - | sort -u
+    expect: split("\n") - ($inputs.harmless | split(" ")) == []
+    otherwise: |
+      "The unit \($inputs.unit) gives it --\(split("\n") - ($inputs.harmless | split(" ")) | join(", --")), so belay cannot tell how it would start. "
+      + "Move that into its configuration file"
