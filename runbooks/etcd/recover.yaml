@@ -186,7 +186,11 @@ steps:
     at: ${lost}
     unreachable: later
     max_failures: 100%
-    file: { path: "${here.env_file}", format: env, create: true, set: { ETCD_INITIAL_CLUSTER_STATE: existing } }
+    run: |                                  # `file:` would have to read it for the plan
+      printf '\n# recovery %s\nETCD_INITIAL_CLUSTER_STATE=existing\n' ${run.id} >> ${here.env_file}
+    idempotent: true
+    rollback: |
+      ! grep -qsx '# recovery '${run.id} ${here.env_file} || sed -i '/^# recovery '${run.id}'$/,+1d' ${here.env_file}
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`
