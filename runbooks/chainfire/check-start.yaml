@@ -4,6 +4,8 @@ inputs:
   node: { type: node, help: the member that starts }
 
 steps:
+  unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level } }
+
   place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
 
   data:

@@ -3,22 +3,25 @@ summary: Check that a server gets its settings from its files. belay reads only 
 inputs:
   node: { type: node, help: the node that starts }
   unit: { type: string, help: its systemd unit }
-  harmless: { type: string, help: "the options that belay need not know, without dashes in front: user pid-file" }
+  programs: { type: string, pattern: '[\w,-]+', help: "the names of the server: mariadbd,mysqld" }
+  harmless: { type: string, help: "the options that belay need not know: --user --pid-file" }
 
 steps:
   options:                                  # only their names, because a value may be a password
     diagnose: The unit ${unit} on ${node} overrides no setting
     at: ${node}
-    # belay: allow text-may-run because the value is the unit from system.yaml
+    # belay: allow text-may-run because the values are names from the runbooks of a system
     run: |
-      text=$(systemctl show -P ExecStart -- ${unit}) || exit
+      names=$(echo ${programs} | tr , '|') && text=$(systemctl show -P ExecStart -- ${unit}) || exit
+      [ -z "$text" ] || text=$(printf '%s\n' "$text" | grep -v /init.d/ | grep -oE "[/ =]($names) .*") ||
+        { echo "the unit" ${unit} "runs a script, so belay cannot tell how the server would start. Let ExecStart run the server itself" >&2; exit 1; }
       case $text in *'$'*)
         files=$(systemctl show -P EnvironmentFiles -- ${unit}) &&
           text=$(printf '%s\n' "$text" && systemctl show-environment && systemctl show -P Environment -- ${unit} &&
             for file in $(printf '%s\n' "$files" | cut -d ' ' -f 1); do [ ! -e "$file" ] || grep -v '^\s*[#;]' "$file" || [ $? = 1 ] || exit; done) || exit ;;
       esac
-      printf '%s\n' "$text" | grep -oE "(^|[[:space:]=\"'])--[[:alpha:]][[:alnum:]_-]*" | cut -d - -f 3- | tr _ - | sort -u
+      printf '%s\n' "$text" | grep -oE "(^|[[:space:]=\"'])-(-[[:alnum:]_-]+|[[:alpha:]])" | grep -o -e '-.*' | tr _ - | sort -u
     expect: split("\n") - ($inputs.harmless | split(" ")) == []
     otherwise: |
-      "The unit \($inputs.unit) gives it --\(split("\n") - ($inputs.harmless | split(" ")) | join(", --")), so belay cannot tell how it would start. "
+      "The unit \($inputs.unit) gives it \(split("\n") - ($inputs.harmless | split(" ")) | join(", ")), so belay cannot tell how it would start. "
       + "Move that into its configuration file"

@@ -7,7 +7,7 @@ inputs:
 steps:
   unit:
     use: common/check-options
-    with: { node: "${node}", unit: "${node.service}", harmless: supervised daemonize pidfile logfile loglevel }
+    with: { node: "${node}", unit: "${node.service}", programs: "redis-server,valkey-server", harmless: --supervised --daemonize --pidfile --logfile --loglevel }
 
   address:                                  # Sentinel would make the master a replica of itself
     diagnose: ${node} announces its own address in ${file}

@@ -4,6 +4,8 @@ inputs:
   node: { type: node, help: the store that starts }
 
 steps:
+  unit: { use: common/check-options, with: { node: "${node}", unit: flaredb, programs: flaredb-server, harmless: --config --log-level } }
+
   data:
     diagnose: ${node} will find its data
     when: $before.members | $before.agreed == false or any(.name == $inputs.node.name and .regions != 0)

@@ -9,7 +9,8 @@ steps:
     with:
       node: ${node}
       unit: ${node.service}
-      harmless: defaults-file wsrep-new-cluster wsrep-start-position basedir user pid-file log-error open-files-limit interleave
+      programs: mariadbd,mysqld
+      harmless: --defaults-file --wsrep-new-cluster --wsrep-start-position --basedir --user --pid-file --log-error --open-files-limit
 
   address:
     diagnose: Clients will reach it

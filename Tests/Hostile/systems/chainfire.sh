@@ -299,3 +299,13 @@ case_service_that_stops_with_the_leader() {
   belay 4 step-down "$node" --yes
   says 'would stop app.service'
 }
+
+case_settings_in_the_unit() {
+  start 0
+  local node
+  node=$(follower)
+  belay 0 restart-node "$node" --yes
+  drop_in "$node" own ExecStart= 'ExecStart=chainfire-server --config /etc/centra-cloud/chainfire.toml --data-dir /srv/other'
+  belay 4 restart-node "$node" --yes
+  says 'gives it --data-dir'
+}

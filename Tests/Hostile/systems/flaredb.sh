@@ -221,3 +221,13 @@ case_one_namespace_is_strong() {
   belay 4 add-node n4 --yes
   says 'billing = "strong"'
 }
+
+case_settings_in_the_unit() {
+  start 0
+  local node
+  node=$(follower)
+  belay 0 restart-node "$node" --yes
+  drop_in "$node" own ExecStart= 'ExecStart=flaredb-server --config /etc/centra-cloud/flaredb.toml --data-dir /srv/other'
+  belay 4 restart-node "$node" --yes
+  says 'gives it --data-dir'
+}

@@ -959,6 +959,10 @@ case_settings_in_the_unit() {
   drop_in n3 own 'Environment=MYSQLD_OPTS="--user=mysql --lower_case_table_names=1"'
   belay 4 restart-node n3 --yes
   says 'gives it --lower-case-table-names'
+  drop_in n4 own Environment=MYSQLD_OPTS=-h/srv/mysql
+  belay 4 add-node n4 --yes
+  says 'gives it -h,'
+  belay 0 plan restart-node n2
 }
 
 case_checks_for_members_that_are_down() {

@@ -990,6 +990,11 @@ case_settings_in_the_unit() {
   drop_in n4 own ExecStart= 'ExecStart=/usr/bin/redis-server /etc/redis/redis.conf --supervised systemd --daemonize no --dir /var/lib/redis/own'
   belay 4 add-node n4 --yes
   says 'gives it --dir,'
+  drop_in n4 own ExecStart= ExecStart=/usr/local/bin/start-redis
+  belay 4 add-node n4 --yes
+  says 'runs a script'
+  drop_in n4 own
+  belay 0 plan add-node n4
 }
 
 case_master_under_both_spellings() {
