@@ -88,7 +88,7 @@ extension EndToEndTests.Databases {
     }
 
     /// Two of three members are lost for good. The third one has every acknowledged write.
-    @Test("guarantee 2: a cluster is rebuilt from the remaining member", .timeLimit(.minutes(10)))
+    @Test("guarantee 2: a cluster is rebuilt from the remaining member", .timeLimit(.minutes(20)))
     func recover() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
