@@ -96,6 +96,8 @@ struct ShippedCast {
     "etcd/remove-node": ["orders-1", "orders-3"].map { Part(with: ["node": $0]) },
     "etcd/replace-node": ["orders-1", "orders-3"].map { Part(with: ["old": $0]) },
     "etcd/rolling-upgrade": [Part(with: ["version": "3.4.24"])],
+    "flaredb/add-node": [Part(granted: ["flaredb/add-node:same_mode"])],
+    "flaredb/replace-node": [Part(granted: ["flaredb/add-node:same_mode"])],
     "flaredb/mend-registration": ["network", "settings", "duplicate-id", "tls"].map {
       Part(with: ["node": "series-4", "cause": $0])
     },
