@@ -110,11 +110,14 @@ extension RunMachine {
     guard let now, plan.before?.works == false else { return false }
     let line = plan.line?.taskKeys.filter { attempts[$0] != nil } ?? []
     var serving = now.reports.filter { $0.state == .serves }.map(\.node)
-    // A rollback has started the old members again. It may go on where it changes none of them.
-    if line.allSatisfy({ undos[$0] == .undone }) {
-      let open = plan.steps.filter(\.undo.acts).flatMap(\.taskKeys).filter(mayBeUndone)
-      serving = serving.filter { node in open.contains { sentTo[$0] == node } }
+    let open = plan.steps.filter(\.undo.acts).flatMap(\.taskKeys).filter(mayBeUndone).compactMap {
+      sentTo[$0]
     }
+    let listsAll = open.allSatisfy { $0 == .controller || now.membership?.member(of: $0) != nil }
+    // Somebody has built a cluster without these nodes. Their undos could start the old one beside it.
+    if plan.isRecovery, now.works, now.membership?.listsDead == true, !listsAll { return true }
+    // A rollback has started the old members again. It may go on where it changes none of them.
+    if listsAll, line.allSatisfy({ undos[$0] == .undone }) { serving = serving.filter(open.contains) }
     return !line.isEmpty && !serving.isEmpty || hasEndedWell && now.works
   }
 

@@ -853,7 +853,7 @@ case_recover_with_a_linked_log() {
   says 'is a link'
 }
 
-case_recovery_whose_data_cannot_be_put_back() {
+fail_a_recovery_and_its_rollback() {
   start 0
   write_data
   for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /var/lib/etcd/away'; done
@@ -862,6 +862,18 @@ case_recovery_whose_data_cannot_be_put_back() {
   belay 6 "${words[@]}" --yes --rehearse-failure alone:before
   prints inactive on n1 'systemctl is-active etcd || true'
   on n1 'rm /usr/local/bin/mv'
+}
+
+case_rollback_of_a_recovery_beside_a_new_cluster() {
+  fail_a_recovery_and_its_rollback
+  on n2 'mv /var/lib/etcd/away /var/lib/etcd/default/member && echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd && systemctl start etcd'
+  belay 4 rollback last --yes
+  says 'the cluster serves again'
+  prints inactive on n1 'systemctl is-active etcd || true'
+}
+
+case_recovery_whose_data_cannot_be_put_back() {
+  fail_a_recovery_and_its_rollback
   # Without a quorum, etcd does not answer after its start.
   belay 6 rollback last --yes
   says 'undone stop '
