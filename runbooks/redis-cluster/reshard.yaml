@@ -42,18 +42,25 @@ steps:
       to: $before.members[] | select(.id == $inputs.to.member.shard).place
 
   moving:                                   # redis-cli moves the lowest slots
-    diagnose: Count the keys in the slots that move
+    diagnose: Measure the keys in the slots that move
     at: ${from}
     # belay: allow text-may-run because the values are numbers and an address from the observation
     run: |
       secret=$(password) || exit
-      for range in $(echo ${from.member.shard_slots} | tr -c 0-9- ' '); do seq -f 'cluster countkeysinslot %g' "$${range%-*}" "$${range#*-}"; done |
-        client 50 ${from.user} "$secret" ${steps.masters.from} |
-        awk -v first=${slots} '/^[0-9]+$/ { all += $1; if (++slots <= first) keys = all } END { print "[" slots + 0 "," (all ? keys / all : 0) "]" }'
+      send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
+      moving() { for_slots ${from.member.shard_slots} "$1" | awk -v last=${slots} 'NR <= last'; }
+      keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
+      bytes=$(moving 'cluster getkeysinslot %g 1000' | send --no-raw | sed -nE 's/^ *[0-9]+\) (".*")$/memory usage \1 samples 1000/p' | send | add_up)
+      printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
+    timeout: ${patience}
     parse: json
-    expect: .[0] == $steps.shards.owned
+    expect: .keys.answers == $inputs.slots
     otherwise: '"belay could not count the keys in each slot"'
-    out: { share: '[.[1], $inputs.slots / $steps.shards.owned] | max' }
+    out:
+      share: |
+        [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] as $all
+        | if .keys.sum == 0 then 0 elif .bytes.answers == 0 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
+        | [., $inputs.slots / $steps.shards.owned] | max
 
   # One slot may have nearly all data. A server that drops keys needs room for that.
   # The others stop with an error, so an estimate is enough. The move also fills the replication backlog.
@@ -119,13 +126,12 @@ steps:
     # belay: allow text-may-run because the values are numbers and an address from the observation
     run: |
       secret=$(password) || exit
-      for range in $(echo ${from.member.shard_slots} | tr -c 0-9- ' '); do seq -f 'cluster countkeysinslot %g' "$${range%-*}" "$${range#*-}"; done |
-        client 50 ${to.user} "$secret" ${steps.masters.to} | awk '/^[0-9]+$/ { slots++; keys += $1 } END { print "[" slots + 0 "," keys + 0 "]" }'
+      for_slots ${from.member.shard_slots} 'cluster countkeysinslot %g' | client 50 ${to.user} "$secret" ${steps.masters.to} | add_up
     parse: json
-    expect: . == [$steps.shards.owned, 0]
+    expect: .answers == $steps.shards.owned and .sum == 0
     otherwise: |
-      if .[1] == 0 then "belay could not count the keys in each slot" else
-      "Its master has \(.[1]) hidden keys in slots of \($inputs.from.name). Find them with CLUSTER GETKEYSINSLOT, and delete or move them first" end
+      if .sum == 0 then "belay could not count the keys in each slot" else
+      "Its master has \(.sum) hidden keys in slots of \($inputs.from.name). Find them with CLUSTER GETKEYSINSLOT, and delete or move them first" end
 
   saving:
     diagnose: Read how each node saves its data

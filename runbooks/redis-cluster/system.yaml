@@ -159,6 +159,10 @@ before_run: |                 # the password stays on the node
     done
     fail "$1 did not become the master. Its log says why"
   }
+  for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
+    for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done
+  }
+  add_up() { awk '/^[0-9]+$/ { answers++; sum += $1 } END { printf "{\"answers\": %d, \"sum\": %.0f}\n", answers, sum }'; }
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
     nodes=$(redis cluster nodes) || exit
     pairs=

@@ -184,10 +184,13 @@ struct MembershipProof {
     }
     let least = min(before.tolerance, state.membership.tolerance)
     guard end.tolerance < least, !refusals.contains(where: { $0.step == acts[step].id }) else { return }
-    if let effect = acts[step].effect, effect.kind.addsAMember, before.member(of: effect.node) != nil,
+    if let effect = acts.compactMap(\.effect).first(where: {
+      $0.kind.addsAMember && before.member(of: $0.node) != nil
+    }),
       !acts.contains(where: { $0.effect?.kind == .remove && $0.effect?.node == effect.node })
     {
       let reason = "\(effect.node) is a member already. Write `state: member` for it in the inventory"
+      guard !refusals.contains(where: { $0.reason == reason }) else { return }
       return refusals.append(Plan.Refusal(step: acts[step].id, reason: reason, verdict: nil))
     }
     refusals.append(

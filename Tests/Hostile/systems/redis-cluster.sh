@@ -30,14 +30,20 @@ break_questions() { on "$1" 'echo requirepass outdated >> /etc/redis/redis.conf'
 lose_quorum() { local node && for node in n4 n5 n1 n2; do on "$node" 'systemctl stop redis-server'; done; }
 recover_all() { words=(recover 'n2,n3,n5,n6' 'n1,n4' --set empty_slots=16384 --confirm 'go on without n1,n4 and lose what only they have'); }
 
-# n2 runs out of memory while it takes slot 0, which has the keys {06S}….
+# n2 runs out of memory while it takes slot 0, which has the few large keys {06S}…. Its limit is set after belay's check.
 stop_a_reshard_half_way() {
   local used
   redis n1 "eval 'for i = 1, 200 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 20000)) end' 1 '{06S}'"
   redis n1 "eval 'for i = 1, 20000 do redis.call(\"set\", KEYS[1] .. i, 1) end' 1 '{b}'"
   used=$(redis n2 info memory | sed -n 's/^used_memory://p')
   redis n2 config set maxmemory $((used + 1200000))
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'Raise maxmemory'
+  redis n2 config set maxmemory 0
+  on n2 "printf '%s\\n' '#!/bin/sh' 'case \$* in *reshard*) /usr/bin/redis-cli config set maxmemory $((used + 1200000)) ;; esac' \
+    'exec /usr/bin/redis-cli \"\$@\"' > /usr/local/bin/redis-cli && chmod +x /usr/local/bin/redis-cli"
   belay "$1" reshard n1 n2 --set slots=1 --yes
+  on n2 'rm /usr/local/bin/redis-cli'
   redis n2 config set maxmemory 0
   [ "$(redis n2 cluster countkeysinslot 0)" -gt 0 ]
 }
@@ -64,6 +70,9 @@ case_rollback_of_a_join_that_leads() {
   lab 3 1
   write_data
   belay 0 add-node n4 --set beside=n2 --yes
+  belay 4 plan add-node n4 --set beside=n2
+  says 'n4 is a member already'
+  never_says 'final: true'
   redis n4 cluster failover
   local node
   for node in n1 n2 n3 n4; do eventually 30 knows_a_replica "$node" n2; done
