@@ -159,6 +159,20 @@ steps:
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, remove: [ETCD_FORCE_NEW_CLUSTER] }
 
+  # Its database may be ahead of the shortened log. etcd then ignores one request for each missing entry.
+  # `alarm list` goes through the log and changes nothing, so it fills that gap.
+  applies:
+    verify: It applies new requests
+    at: ${keep}
+    run: |
+      propose() { etcdctl --endpoints=${keep.client_url} --command-timeout=2s alarm list >/dev/null 2>&1; }
+      propose && exit
+      for _ in $(seq 30); do propose & done
+      wait
+      fail "it does not answer etcdctl alarm list, so it would take no writes"
+    within: 10m
+    every: 1s
+
   # belay: allow remove-without-effect because a learner has no vote, and each other member is lost
   learners:                                 # a forced start keeps the learners of its last snapshot
     act: Remove the lost learners
@@ -187,10 +201,10 @@ steps:
     unreachable: later
     max_failures: 100%
     run: |                                  # `file:` would have to read it for the plan
-      printf '\n# recovery %s\nETCD_INITIAL_CLUSTER_STATE=existing\n' ${run.id} >> ${here.env_file}
+      never_begin ${run.id}
     idempotent: true
     rollback: |
-      ! grep -qsx '# recovery '${run.id} ${here.env_file} || sed -i '/^# recovery '${run.id}'$/,+1d' ${here.env_file}
+      [ ! -e ${here.env_file} ] || sed -i --follow-symlinks '/^# since '${run.id}'$/,+1d; s/^# until '${run.id}': //' ${here.env_file}
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`

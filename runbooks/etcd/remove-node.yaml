@@ -64,7 +64,7 @@ steps:
       ! systemctl is-active --quiet etcd || fail "etcd still runs there"
       [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
       # Another unit may start etcd again. Without its data, a member that began alone would begin a new cluster.
-      [ ! -e ${node.env_file} ] || settings | grep -qiE '^[^#]*initial.cluster[=: ]+[^ ]*,' || printf '\nETCD_INITIAL_CLUSTER_STATE=existing\n' >> ${node.env_file} || exit
+      [ ! -e ${node.env_file} ] || settings | grep -qiE '^[^#]*initial.cluster[=: ]+[^ ]*,' || never_begin ${run.id} || exit
       mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
     rollback: none
     because: its old data would keep it from joining again; it stays in member.removed-RUN

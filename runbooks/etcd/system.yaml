@@ -96,6 +96,13 @@ before_run: |
     line=$(settings "$@" | grep -E '^\s*ETCD_(NAME|DATA_DIR|WAL_DIR)=.*#')
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
+  never_begin() {             # RUN. The old line becomes a comment, because add-node refuses a file with two
+    ! grep -qsx "# since $1" ${here.env_file} || return 0
+    # belay: allow write-in-check because only acts call this function
+    [ ! -e ${here.env_file} ] || sed -i --follow-symlinks "/^\\s*ETCD_INITIAL_CLUSTER_STATE=/ s/^/# until $1: /" ${here.env_file} || return
+    # belay: allow write-in-check because only acts call this function
+    printf '\n# since %s\nETCD_INITIAL_CLUSTER_STATE=existing\n' "$1" >> ${here.env_file}
+  }
   check_env_file() {          # what belay writes there must have an effect
     all=$(settings) || exit
     case $all in *=${here.env_file}" "*) ;; *) fail "the unit etcd does not read" ${here.env_file}": correct env_file in the inventory" ;; esac

@@ -20,6 +20,8 @@ steps:
     run: |
       check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
       [ -z "$file" ] || openssl x509 -noout -checkend 0 -in "$file" >/dev/null || fail "its certificate $file has expired, or is missing. Clients that verify it could not connect"
+      [ -z "$file" ] || timeout 10 openssl s_client -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
+        openssl x509 -noout -checkend 0 >/dev/null 2>&1 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
 
   hook:
     diagnose: The next leader has the scripts for its promotion and its archive
@@ -105,7 +107,10 @@ steps:
     at: ["${node}", "${to}"]
     run: |
       sql -c "select file from unnest(array[current_setting('hba_file'), current_setting('ident_file')] || array(
-          select unnest(array[sourcefile, 'postgresql.auto.conf']) from pg_file_settings
+          select setting from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file') and setting <> '' and current_setting('ssl')::bool
+          union all select case when named[1] ~ '^/' then '' else substring(rules from '.*/') end || named[1] from current_setting('hba_file') rules,
+            regexp_matches(regexp_replace(pg_read_file(rules), '#.*', '', 'gn'), '(?:[[:space:],]@|^include[a-z_]* +)([^[:space:],]+)', 'gn') named
+          union all select unnest(array[sourcefile, 'postgresql.auto.conf']) from pg_file_settings
           where pg_is_in_recovery() and sourcefile <> current_setting('config_file'))) file   -- a promotion may reload them
         where (pg_stat_file(file, true)).modification > pg_conf_load_time()"
     expect: . == ""
@@ -132,7 +137,8 @@ steps:
         from pg_settings own where (pg_is_in_recovery() or not pending_restart and setting <> '(disabled)')   -- only the old leader restarts
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
-        union all select name || '=' || (setting <> '') from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')
+        union all select name || '=' || (setting <> '') || case when name = 'ssl_ca_file' and setting <> '' and current_setting('ssl')::bool
+          then md5(pg_read_binary_file(setting)) else '' end from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)
         from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)"
     parse: keys

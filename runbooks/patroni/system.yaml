@@ -152,6 +152,8 @@ before_run: |
   }
   unusable() {                # prints each database that this member cannot open, and each file that it lacks
     each_database "select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
+        union select (regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1] from (select unnest(setconfig) from pg_db_role_setting
+          union select name || '=' || setting from pg_file_settings where applied) lines (line) where line like 'session_preload_libraries=%'
         union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
       where place.name = 'PKGLIBDIR' and not exists (
         select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
@@ -239,8 +241,8 @@ observe:
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
           union all $access
           union all $waiting
-          union all select 'delays=' || (current_setting('recovery_min_apply_delay') <> '0'
-            and (current_setting('synchronous_commit') = 'remote_apply' or exists (select from pg_db_role_setting where setconfig::text ~* 'remote_apply')))
+          union all select unnest(array['delays=' || (current_setting('recovery_min_apply_delay') <> '0'), 'applied=' || coalesce(pg_last_wal_replay_lsn() - '0/0', 0)])
+            where current_setting('synchronous_commit') = 'remote_apply' or exists (select from pg_db_role_setting where setconfig::text ~* 'remote_apply')
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
@@ -313,7 +315,7 @@ observe:
           can_be_synchronous: (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          access: $postgres.access, delays: ($postgres.delays == "true"),
+          access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"

@@ -14,7 +14,7 @@ steps:
         amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined,
         lists:member(amqqueue:qnode(Q), [node() | nodes()]), amqqueue:get_state(Q) /= stopped,
         false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
-        [{messages, 0}] /= (catch rabbit_amqqueue:info(Q, [messages]))]}'
+        [{messages, 0}] /= (catch Counts(Q, [messages]))]}'
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ deletes \(.names[:5] | join(", ")) with all messages when the last consumer disconnects. Wait until it is empty"'
@@ -45,15 +45,16 @@ steps:
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
         Kind /= quorum orelse Holding /= [],
         Most <- [Setting("max-length", Q)], Drops <- [Setting("overflow", Q) /= <<"reject-publish">>],
-        Always <- [is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
+        Tries <- [Setting("delivery-limit", Q)], MayBeLast <- [Kind == quorum andalso is_integer(Tries) andalso Tries >= 0],
+        Always <- [MayBeLast orelse is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),
         (Kind /= quorum andalso amqqueue:qnode(Q) == node()) orelse lists:member(0, Holding)
           orelse false /= (catch case [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] of [] -> Holding /= []; At -> lists:member(node(), At) end),
-        case catch rabbit_amqqueue:info(Q, [messages, messages_unacknowledged]) of
+        case catch Counts(Q, [messages, messages_unacknowledged]) of
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json
     expect: .names == []
-    otherwise: '"With its max-length, max-length-bytes or message-ttl, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a queue without one"'
+    otherwise: '"With its max-length, max-length-bytes, message-ttl or delivery-limit, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a durable queue without one, and without limits"'
 
   overfull:                                 # a classic queue that starts applies its limit before its `overflow`
     diagnose: No classic queue on ${node} has more messages than its limit
@@ -62,7 +63,7 @@ steps:
     run: |
       ask '#{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), lists:member(Kind, [classic, mirrored]), Nodes /= Down, amqqueue:qnode(Q) == node(),
         {Key, Item} <- [{"max-length", messages}, {"max-length-bytes", message_bytes}], Most <- [Setting(Key, Q)], is_integer(Most), not DeadLetters(Q),
-        case catch rabbit_amqqueue:info(Q, [Item]) of [{Item, Count}] -> Count > Most; _ -> true end]}'
+        case catch Counts(Q, [Item]) of [{Item, Count}] -> Count > Most; _ -> true end]}'
     parse: json
     expect: .names == []
     otherwise: '"RabbitMQ would cut \(.names[:5] | join(", ")) to its max-length or max-length-bytes, also with reject-publish. Let consumers shorten it first"'

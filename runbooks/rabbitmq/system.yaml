@@ -14,6 +14,7 @@ node:                         # defaults for every node; the inventory can overr
 
 before_run: |
   # Erlang. Queues() gives {Queue, Kind, Nodes, Down} for each durable or mirrored queue, also if its node is down.
+  # Counts() asks the leader, because each other node says that a quorum queue is empty.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
   reading='
     Members = fun() -> try rabbit_nodes:list_members() catch error:undef -> mnesia:system_info(db_nodes) end end,
@@ -23,14 +24,18 @@ before_run: |
       iolist_to_binary([case amqqueue:get_type(Q) of rabbit_stream_queue -> "stream "; _ -> "queue " end, Own, [[" in ", Host] || Host /= <<"/">>]])
     end,
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
+    Choice = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun(_, Argument) -> Argument end, Q) end,
+    Counts = fun(Q, Items) -> rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, Items], 5000) end,
     DeadLetters = fun(Q) ->
-      Own = amqqueue:get_name(Q), Single = fun(Key) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(_, Argument) -> Argument end, Q) end,
-      Key = Single(<<"dead-letter-routing-key">>), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
+      Own = amqqueue:get_name(Q), Key = Choice("dead-letter-routing-key", Q), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
       Keys = case Key of undefined -> [{direct, element(4, Own)} | [{Kind(element(2, B)), element(3, B)} || B <- rabbit_binding:list_for_destination(Own)]]; _ -> [{direct, Key}] end,
-      Keeps = fun(To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} -> Setting("dead-letter-exchange", Next) == undefined; _ -> false end end,
+      Keeps = fun(To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} ->
+        amqqueue:is_durable(Next) andalso not amqqueue:is_auto_delete(Next) andalso amqqueue:get_exclusive_owner(Next) == none
+          andalso [] == [Limit || Limit <- ["dead-letter-exchange", "max-length", "max-length-bytes", "message-ttl", "expires"], Setting(Limit, Next) /= undefined];
+        _ -> false end end,
       Routes = fun(Type, Bound) -> fun({From, K}) -> lists:member(K, Bound)
         andalso (From == direct orelse From == topic andalso (Type == topic orelse binary:match(K, [<<"*">>, <<"#">>]) == nomatch)) end end,
-      case Single(<<"dead-letter-exchange">>) of
+      case Choice("dead-letter-exchange", Q) of
         undefined -> false;
         <<>> -> is_binary(Key) andalso Keeps(rabbit_misc:r(Own, queue, Key));
         Exchange -> Source = rabbit_misc:r(Own, exchange, Exchange),
@@ -308,6 +313,7 @@ guard_runbooks:
   unit: { on: [stop, remove], use: common/check-unit }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
+  dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }
   mirror_batch: { on: [stop, remove, join], use: rabbitmq/check-mirrors }
 
 guards:

@@ -48,9 +48,12 @@ steps:
     run: |
       find_server && lines=$(properties) || exit
       [ "$process" != 0 ] || exit 0
-      words=$(tr '\0' '\n' < "/proc/$process/cmdline") || exit
+      words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
       ! printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false' ||
         fail "an observer with syncEnabled=false has its newest data only in memory, and would start with old data. Keep a voter. To give the newest data up, stop ZooKeeper there first"
+      began=$(TZ=UTC systemctl show -P ExecMainStartTimestamp ${here.service}) && changed=$(find -H ${here.config_file} -newerct "$began") || exit
+      [ -z "$changed" ] ||
+        fail "$changed has changed since this observer started. If it had syncEnabled=false then, its newest data may be only in memory: keep a voter. Otherwise stop ZooKeeper there first"
 
   log:                                      # otherwise it would start from its last snapshot
     diagnose: Its next start finds its transaction log

@@ -114,7 +114,7 @@ extension RunMachine {
       sentTo[$0]
     }
     let listsAll = open.allSatisfy { $0 == .controller || now.membership?.member(of: $0) != nil }
-    // Somebody has built a cluster without these nodes. Their undos could start the old one beside it.
+    // A cluster now serves without these nodes. Their undos could start the old one beside it.
     if plan.isRecovery, now.works, now.membership?.listsDead == true, !listsAll { return true }
     // A rollback has started the old members again. It may go on where it changes none of them.
     if listsAll, line.allSatisfy({ undos[$0] == .undone }) { serving = serving.filter(open.contains) }

@@ -909,3 +909,19 @@ case_no_answer_about_the_v2_api() {
   belay 4 run etcd/snapshot --yes
   says 'could not ask whether the v2 API is on'
 }
+
+case_recover_with_a_database_ahead_of_its_log() {
+  start 0
+  local member=/var/lib/etcd/default/member
+  on n1 "systemctl stop etcd && cp -a $member/wal /root/wal && systemctl start etcd"
+  eventually 30 takes_writes
+  write_data
+  etcd n1 get data/20
+  on n1 "systemctl stop etcd && rm -r $member/wal && mv /root/wal $member/"
+  for node in n2 n3; do on $node "systemctl stop etcd && mv $member /var/lib/etcd/away"; done
+  recover_all
+  belay 0 "${words[@]}" --yes
+  takes_writes
+  belay 0 add-node n2 --yes
+  is_whole 2
+}

@@ -1189,3 +1189,51 @@ case_files_that_only_look_right() {
   belay 4 restart-node "$next" --yes
   says 'holds no certificate'
 }
+
+case_replay_that_waits_with_remote_apply() {
+  start 0
+  local first other synchronous
+  first=$(leader)
+  configure '{"synchronous_mode": true}'
+  sql "$first" 'create role app; alter role app set synchronous_commit = remote_apply'
+  eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
+  synchronous=$(listed '.role == "sync_standby"') other=$(listed '.role == "replica"')
+  belay 0 plan remove-node "$synchronous"
+  sql "$first" 'create table held ()'
+  sql "$other" 'alter system set max_standby_streaming_delay = -1'
+  sql "$other" 'select pg_reload_conf()'
+  on "$other" "systemd-run runuser -u postgres -- psql -c 'begin; table held; select pg_sleep(300)'"
+  sleep 3
+  sql "$first" 'truncate held'
+  sleep 4
+  belay 4 remove-node "$synchronous" --yes
+  says "commits would wait for $other"
+}
+
+case_next_leader_with_files_that_its_settings_name() {
+  start 0
+  local old new
+  old=$(leader) new=$(follower)
+  refuses() { belay 4 plan move-leader --to "$new" && says "$1"; }
+  reload() { sleep 1 && sql "$1" 'select pg_reload_conf()'; }
+  for node in $(members); do
+    on "$node" "mkdir /etc/tls && cd /etc/tls && echo app > users && openssl req -new -nodes -subj /CN=db -keyout key -out request && chown postgres key &&
+      openssl x509 -req -in request -signkey key -days 0 -out cert && openssl x509 -req -in request -signkey key -out valid && cp valid ca &&
+      echo 'host all @/etc/tls/users samenet reject' >> $(sql "$node" 'show hba_file')"
+    for line in ssl=on "ssl_cert_file='/etc/tls/cert'" "ssl_key_file='/etc/tls/key'" "ssl_ca_file='/etc/tls/ca'"; do sql "$node" "alter system set $line"; done
+    reload "$node"
+  done
+  sleep 2
+  on "$new" 'cp /etc/tls/valid /etc/tls/cert'
+  refuses 'shows clients an expired certificate'
+  reload "$new"
+  refuses 'other settings: ssl_ca_file'
+  on "$new" "echo '$(on "$old" 'cat /etc/tls/ca')' > /etc/tls/ca"
+  reload "$new"
+  belay 0 plan move-leader --to "$new"
+  on "$new" 'touch /etc/tls/users'
+  refuses '/etc/tls/users has changed'
+  sql "$old" 'create role app; alter role app set session_preload_libraries = absent'
+  on "$old" "touch $(sql "$old" "select setting from pg_config where name = 'PKGLIBDIR'")/absent.so"
+  refuses 'lacks the library absent'
+}

@@ -685,3 +685,19 @@ c.queue_bind('mirrored.jobs', 'amq.direct', 'key'); publish('mirrored.jobs', 5)"
   client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
   belay 0 plan restart-node n2
 }
+
+case_dead_letters_without_a_safe_place() {
+  start 0
+  client n3 "c.queue_declare('due', durable=True, arguments={'x-queue-type': 'quorum', 'x-max-length': 2})"
+  client n1 "for name, more in (('delay', {'x-message-ttl': 900000, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'due'}), ('retry', {'x-delivery-limit': 9})):
+    c.queue_declare(name, durable=True, arguments={'x-queue-type': 'quorum', **more}); publish(name, 5)"
+  on n2 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_get('delay'); c.basic_get('retry'); c.connection.sleep(600)\""
+  sleep 6
+  belay 4 restart-node n3 --yes
+  says 'expire in queue delay'
+  belay 4 restart-node n2 --yes
+  says 'queue delay'
+  says 'queue retry'
+  on n1 "$ctl set_policy safe ^delay '{\"dead-letter-strategy\":\"at-least-once\",\"overflow\":\"reject-publish\"}'"
+  belay 0 plan restart-node n3
+}

@@ -167,6 +167,7 @@ case_recover_with_observers() {
   belay 4 "${words[@]}" --yes
   says 'n5 has newer data than n1'
   recover_words n5 n1,n2,n3,n4
+  on n5 "systemctl stop $service"
   belay 7 "${words[@]}" --yes
   is_whole 1
 }
@@ -495,6 +496,9 @@ case_recover_from_an_observer_without_a_log() {
   recover_words n4 n1,n2,n3
   belay 4 "${words[@]}" --yes
   says 'only in memory'
+  on n4 "sed -i /^syncEnabled/s/false/true/ $config"
+  belay 4 "${words[@]}" --yes
+  says 'may be only in memory'
   prints n4 running
 }
 
@@ -696,4 +700,15 @@ case_property_that_is_overridden() {
   drop_in n1 20 EnvironmentFile=/etc/own.env
   belay 4 restart-node n1 --yes
   says jute.maxbuffer
+}
+
+case_switches_that_look_harmless() {
+  start 1
+  on n4 "echo kerberos.removeHostFromPrincipal=true >> $config"
+  belay 4 add-node n4 --yes
+  says removeHostFromPrincipal
+  for node in n1 n2; do on $node "echo emulate353TTLNodes=true >> $config"; done
+  on n3 "echo emulate353TTLNodes=false >> $config"
+  belay 4 restart-node n3 --yes
+  says emulate353TTLNodes
 }

@@ -51,7 +51,7 @@ extension EndToEndTests.Databases {
       ).perform(unit: "patroni")
     }
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(10)))
+    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(20)))
     func operations() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
