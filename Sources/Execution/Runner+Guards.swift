@@ -40,17 +40,29 @@ extension Runner {
       let calls = plan.calls(
         of: observer.system.guardRunbooks, before: effect, now: context.scope.now, isUndo: isUndo)
       if let reason = refusal(of: effect, among: await verdicts(of: calls), key, isUndo) { return reason }
+      if !calls.isEmpty, effect.kind != .stop || !isUndo { clearedNodes.insert(effect.node) }
     }
     return nil
   }
 
+  /// The calls for a start that must also pass on the cluster as it is now. `belay rollback` may come days later.
+  /// And this process knows nothing about a member that has failed by itself, or that was stopped before a resume.
+  private func repetitions(of calls: [GuardCall]) async -> [GuardCall] {
+    let isLate = machine.reopening != nil
+    var starts = calls.filter {
+      $0.declared.effects.contains(.start)
+        && (isLate || $0.hasServed && !clearedNodes.contains($0.effect.node))
+    }
+    guard !starts.isEmpty, let now = await observer?.observe(), let membership = now.membership else {
+      return []
+    }
+    for index in starts.indices { starts[index].observation = now }
+    return starts.filter { isLate || membership.member(of: $0.effect.node)?.health != .healthy }
+  }
+
   private func verdicts(of calls: [GuardCall]) async -> [DeclaredVerdict] {
-    // `belay rollback` may come days later. So a start must also pass on the cluster as it is now.
-    var late = machine.reopening == nil ? [] : calls.filter { $0.declared.effects.contains(.start) }
-    let now = late.isEmpty ? nil : await observer?.observe()
-    for index in late.indices { late[index].observation = now }
     var verdicts: [DeclaredVerdict] = []
-    for call in calls + (now?.membership == nil ? [] : late) {
+    for call in await calls + repetitions(of: calls) {
       var problem = await survey.problem(in: call)
       while problem != nil, canAct, await hadNoNetwork() { problem = await survey.problem(in: call) }
       verdicts.append(plan.verdict(on: call, problem: problem))

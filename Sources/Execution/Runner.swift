@@ -75,6 +75,8 @@ package actor Runner {
   private(set) var unstartedActions = 0
   /// Set from a resume until belay has reviewed the run's evidence.
   private var lostAtResume: Set<NodeName>?
+  /// The nodes on which the guards have allowed an effect since this process began.
+  var clearedNodes: Set<NodeName> = []
 
   package init(world: World, machine: RunMachine, journal: JournalWriter) {
     self.world = world

@@ -72,7 +72,9 @@ package struct PlannedCommand: Codable, Hashable, Sendable {
 
   /// Fills in the late values, each quoted as one word. Journals and plans show the command without `before`.
   package func prepare(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> PreparedCommand {
-    let text = try render(template, fixed, values, dataPrograms) { "${\($0)} is not known yet" }
+    let text = try render(template, fixed, values, dataPrograms) {
+      "the command needs ${\($0)}, and neither the cluster nor an earlier step gives it now"
+    }
     let input = try stdin?.revealed(secrets) ?? []
     let preamble = try preamble(before, known: beforeValues ?? [:], values: values, programs: dataPrograms)
     return PreparedCommand(display: text, command: preamble + text, stdin: input).run(as: become)

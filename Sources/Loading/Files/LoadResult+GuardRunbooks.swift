@@ -33,7 +33,7 @@ extension Runbook {
     if let step = steps.first(where: { !$0.onlyDiagnoses }) { return "\(step.id) is not a diagnose step" }
     let unknown = inputs.first { input in
       switch (GuardRunbook.Input(rawValue: input.name), input.type) {
-      case (.node, .node), (.to, .nodes), (.effect, .string), (.unit, .string): false
+      case (.node, .node), (.to, .nodes), (.effect, .string), (.unit, .string), (.served, .bool): false
       default: true
       }
     }

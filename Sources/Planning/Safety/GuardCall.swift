@@ -7,12 +7,15 @@ package struct GuardCall: Sendable {
   package var effect: PlannedEffect
   /// `$before` of the runbook.
   package var observation: Observation?
+  /// Whether the node was a healthy member before the run.
+  package var hasServed: Bool
 
   package func inputs(units: [NodeName: String]) -> [String: InputValue] {
     let others = observation?.membership?.healthyVoters.compactMap(\.node).filter { $0 != effect.node }
     let all: [GuardRunbook.Input: InputValue] = [
       .node: .node(effect.node), .to: .nodes(effect.other.map { [$0] } ?? others ?? []),
       .effect: .value(.string(effect.kind.rawValue)), .unit: .value(.string(units[effect.node] ?? "")),
+      .served: .value(.bool(hasServed)),
     ]
     return Dictionary(uniqueKeysWithValues: all.map { ($0.key.rawValue, $0.value) })
       .filter { declared.runbook?.inputs.map(\.name).contains($0.key) == true }
@@ -29,10 +32,11 @@ extension Plan {
     let member = now?.membership?.member(of: effect.node)
     // The undos after this one repair what has kept the member from starting. Its next start is judged then.
     let endsAFailedStart = isUndo && effect.kind == .stop && member?.health != .healthy
+    let hasServed = before?.membership?.member(of: effect.node)?.health == .healthy
     return guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
       // A start must be possible without a quorum, so it is judged by the cluster before the run.
       if declared.effects.contains(.start), leadsToAStart(effect), !endsAFailedStart {
-        return GuardCall(declared: declared, effect: effect, observation: before)
+        return GuardCall(declared: declared, effect: effect, observation: before, hasServed: hasServed)
       }
       let changesAMember =
         effect.kind == .transferLeadership ? member?.leads == true : member != nil || effect.kind.addsAMember
@@ -40,7 +44,7 @@ extension Plan {
       let isAWipe = declared.effects.contains(.wipe) && effect.kind == .stop && swapsData(of: effect.node)
       return GuardCall(
         declared: declared, effect: isAWipe ? PlannedEffect(kind: .wipe, node: effect.node) : effect,
-        observation: now)
+        observation: now, hasServed: hasServed)
     }
   }
 
