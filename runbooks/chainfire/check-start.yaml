@@ -4,7 +4,7 @@ inputs:
   node: { type: node, help: the member that starts }
 
 steps:
-  unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level } }
+  unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
 
   place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
 

@@ -14,7 +14,10 @@ steps:
     diagnose: The node is reachable and has a configuration
     needs: []
     at: ${node}
-    run: test -s ${node.config}
+    run: |
+      [ -s ${node.config} ] || { echo "it has no" ${node.config} >&2; exit 1; }
+      sed -nE '/^ *\[node\]/,/^ *\[/p; /^ *node *=/p' ${node.config} | grep -qE '^([^#]*[ ,{])?id *= *'${node.node_id}'\b' ||
+        { echo "its configuration has another ID than" ${node.node_id}". Correct node_id in the inventory" >&2; exit 1; }
 
   place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
 

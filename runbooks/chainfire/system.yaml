@@ -89,7 +89,7 @@ observe:
         leader: (if $status.leader == "none" then null else $status.leader end),
         healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
         down: (if $damaged then $damage else null end),
-        members: $members
+        members: (if $damaged and $status.leader != $self then null else $members end)    # its list no longer changes
       } end
   identify: $member.peer_url == $node.peer_url
   lists_dead: true

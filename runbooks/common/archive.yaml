@@ -20,4 +20,4 @@ steps:
         sync ${to}/data-${run.id}.part && tar -C ${data} --dereference --compare -f ${to}/data-${run.id}.part >&2 &&
         mv -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar
     idempotent: true
-    rollback: { run: "rm -f -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar" }
+    rollback: { run: "rm -f -- ${to}/data-${run.id}.part" }    # if the server does not start again, the backup matters most

@@ -5,6 +5,7 @@ inputs:
   unit: { type: string, help: its systemd unit }
   programs: { type: string, pattern: '[\w,-]+', help: "the names of the server: mariadbd,mysqld" }
   harmless: { type: string, help: "the options that belay need not know: --user --pid-file" }
+  config: { type: string, default: "", help: the file that --config must name }
 
 steps:
   options:                                  # only their names, because a value may be a password
@@ -20,6 +21,9 @@ steps:
           text=$(printf '%s\n' "$text" && systemctl show-environment && systemctl show -P Environment -- ${unit} &&
             for file in $(printf '%s\n' "$files" | cut -d ' ' -f 1); do [ ! -e "$file" ] || grep -v '^\s*[#;]' "$file" || [ $? = 1 ] || exit; done) || exit ;;
       esac
+      used=$(printf '%s\n' "$text" | sed -nE 's,.*--config[= ]+([^ ;"]+).*,\1,p' | tail -n 1)
+      [ -z ${config} ] || [ -z "$text" ] || [ "$used" = ${config} ] || [ "$used" -ef ${config} ] ||
+        { echo "its unit names $${used:-no file} with --config, but the inventory names" ${config} >&2; exit 1; }
       printf '%s\n' "$text" | grep -oE "(^|[[:space:]=\"'])-(-[[:alnum:]_-]+|[[:alpha:]])" | grep -o -e '-.*' | tr _ - | sort -u
     expect: split("\n") - ($inputs.harmless | split(" ")) == []
     otherwise: |

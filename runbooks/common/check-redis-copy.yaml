@@ -2,6 +2,7 @@ runbook: common/check-redis-copy
 summary: Check that a Redis replica without a link has no data that its master lacks. The master may have restarted without it.
 inputs:
   node: { type: node, help: the server that starts }
+  served: { type: bool, help: whether it was healthy before the run }
 
 steps:
   own:
@@ -26,8 +27,8 @@ steps:
 
   master:
     diagnose: There is one such master
-    when: $steps.source.masters != null
-    expect: $cluster.agreed and ($steps.source.masters | length == 1)
+    when: $steps.source.masters | . != null and (. != [] or ($inputs.served | not))    # the cluster may need it to elect one
+    expect: ($inputs.served or $cluster.agreed) and ($steps.source.masters | length == 1)
     otherwise: '"belay cannot tell which master it would copy. See belay status"'
     out: { place: '$steps.source.masters[0].place // ""' }
 
@@ -38,7 +39,7 @@ steps:
     # belay: allow text-may-run because the value is an address from the observation
     run: |
       master=${steps.master.place} && its=$(at "$master" info 2>&1) || fail "belay could not compare its data with that of the master. $its"
-      if redis ping >/dev/null 2>&1; then
+      if is_running; then
         own=$(redis info) || exit
         case $(field master_replid "$own") in
           "$(field master_replid "$its")") exit 0 ;;
@@ -50,6 +51,13 @@ steps:
       directory=$(setting ${node.config_file} dir) && file=$(setting ${node.config_file} dbfilename) && cd "$${directory:-.}" || exit
       remedy="A start would replace that data. Move its snapshot and append-only files out of $PWD first, and keep them"
       saved_at=0 related=
+      ended=$(TZ=UTC systemctl show -P ActiveExitTimestamp ${node.service}) && ended=$${ended#n/a} && ended=$(date -d "$${ended:-@0}" +%s) || exit
+      [ "$ended" != 0 ] ||                  # systemd forgets a unit that is stopped and disabled
+        ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=stop JOB_RESULT=done | cut -d . -f 1)
+      began=$(($(date +%s) - $(field uptime_in_seconds "$its")))
+      # It has followed this master until its stop, unless a snapshot from that moment says otherwise.
+      [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || related=yes
+      [ -z "$related" ] || [ -n "$(find -L "$${file:-dump.rdb}" -newermt "@$((ended - 3))" 2>/dev/null)" ] || exit 0
       if [ -e "$${file:=dump.rdb}" ]; then
         saved=$(if [ ${node.product} = valkey ]; then valkey-check-rdb "$file"; else redis-check-rdb "$file"; fi) || fail "belay could not read $file. $remedy"
         value() { printf '%s\n' "$saved" | sed -n "s/.*AUX FIELD $1 = '\(.*\)'/\1/p"; }
@@ -66,9 +74,8 @@ steps:
       # An append-only file has no position. The master must share its history, and must have run while this server did.
       times=$(find -L . -maxdepth 2 ! -path '*/set-aside-*' -newermt "@$saved_at" \( -name '*.aof' -size +0c -o -name '*.base.rdb' -size +200c \) -printf '%Ts\n') || exit
       [ -n "$times" ] || exit 0
-      ended=$(TZ=UTC systemctl show -P ActiveExitTimestamp ${node.service}) && ended=$${ended#n/a} && ended=$(date -d "$${ended:-@0}" +%s) || exit
       last=$(printf '%s\n' "$times" $((ended - 3)) | sort -n | tail -n 1)
-      [ $(($(date +%s) - $(field uptime_in_seconds "$its"))) -lt "$last" ] || fail "$master has restarted, and may lack what the append-only file here has. $remedy"
+      [ "$began" -lt "$last" ] || fail "$master has restarted, and may lack what the append-only file here has. $remedy"
       [ -n "$related" ] || fail "nothing shows that $master has what the append-only file here has. $remedy"
       [ -n "$(field 'db[0-9]*' "$its")" ] || fail "it has an append-only file, and $master has no keys. $remedy"
     timeout: 10m

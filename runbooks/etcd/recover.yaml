@@ -165,11 +165,11 @@ steps:
     verify: It applies new requests
     at: ${keep}
     run: |
-      propose() { etcdctl --endpoints=${keep.client_url} --command-timeout=2s alarm list >/dev/null 2>&1; }
-      propose && exit
-      for _ in $(seq 30); do propose & done
+      propose() { etcdctl --endpoints=${keep.client_url} --command-timeout=2s alarm list 2>&1; }
+      said=$(propose) && exit
+      for _ in $(seq 30); do propose >/dev/null & done
       wait
-      fail "it does not answer etcdctl alarm list, so it would take no writes"
+      fail "it does not answer etcdctl alarm list, so it would take no writes: $(printf '%s\n' "$said" | tail -n 1)"
     within: 10m
     every: 1s
 

@@ -62,9 +62,10 @@ steps:
     unreachable: later
     run: |
       ! systemctl is-active --quiet etcd || fail "etcd still runs there"
-      [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
-      # Another unit may start etcd again. Without its data, a member that began alone would begin a new cluster.
-      [ ! -e ${node.env_file} ] || settings | grep -qiE '^[^#]*initial.cluster[=: ]+[^ ]*,' || never_begin ${run.id} || exit
+      # Another unit may start etcd again. Without their data, the first members would begin a new cluster.
+      if [ -e ${node.env_file} ] && ! grep -qE '^ETCD_INITIAL_CLUSTER_STATE=.?existing' ${node.env_file}; then never_begin ${run.id} || exit
+      elif [ ! -e ${node.data_dir}/member ]; then echo "not needed: there is no data in" ${node.data_dir}; fi
+      [ -e ${node.data_dir}/member ] || exit 0
       mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
     rollback: none
     because: its old data would keep it from joining again; it stays in member.removed-RUN

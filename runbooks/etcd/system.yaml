@@ -57,7 +57,11 @@ before_run: |
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
-    bytes=$(printf '%s\n' "$1" | sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
+    # Beside a config-file, etcd ignores all else. A variable with options counts only if the unit uses it.
+    bytes=$(printf '%s\n' "$1" | awk -F = '/^ExecStart=.*\/etcd ; argv/ { command = $0 } tolower($0) ~ /^[^#]*config.file[= ].?\// { has_file = 1 }
+      command == "" || $1 !~ /^[A-Z_]+$/ || $1 == "ETCD_QUOTA_BACKEND_BYTES" || index(command, $1) { used[++count] = $0 }
+      END { for (i = 1; i <= count; i++) if (!has_file || used[i] ~ /bytes:/) print used[i] }' |
+      sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
     [ "$${bytes:-0}" != 0 ] || bytes=2147483648
     echo "$bytes"
   }

@@ -4,7 +4,7 @@ inputs:
   node: { type: node, help: the store that starts }
 
 steps:
-  unit: { use: common/check-options, with: { node: "${node}", unit: flaredb, programs: flaredb-server, harmless: --config --log-level } }
+  unit: { use: common/check-options, with: { node: "${node}", unit: flaredb, programs: flaredb-server, harmless: --config --log-level, config: "${node.settings}" } }
 
   data:
     diagnose: ${node} will find its data

@@ -6,13 +6,22 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to register }
 
 steps:
-  # PD may not yet list a store that has just started. Then the undo of `join` does nothing, and this step's undo stops the store.
   # belay: allow stop-without-effect because the node is not a member
   quiet:
     act: Make sure that FlareDB is stopped on the node
     when: $before.members | all(.name != $inputs.node.name)
     at: ${node}
     service: { name: flaredb, state: stopped }
+
+  unlisted:                                 # the undo of `join` does nothing if PD does not list the store yet, or no longer
+    act: Do nothing now; in a rollback, stop FlareDB on it
+    when: $before.members | all(.name != $inputs.node.name)
+    at: ${node}
+    run: 'true'
+    idempotent: true
+    rollback:
+      # belay: allow stop-without-effect because the node is not a member at that point
+      run: systemctl stop flaredb
 
   join:
     act: Start FlareDB on it, which registers it with PD

@@ -70,6 +70,7 @@ observe:
       run: |
         echo address = ${here.address}:${here.store_port}
         echo id = ${here.store_id}
+        sed -nE 's/^ *store_id *= *([0-9]+).*/own_id = \1/p' ${here.settings} 2>/dev/null
         echo now = $(date +%s)
         sockets=$(ss -Hltn "sport = :${here.store_port}") || exit
         if [ -n "$sockets" ]; then echo serves = true; else echo serves = false; fi
@@ -107,7 +108,7 @@ observe:
         self: ($self.id // "none at \($process.address)"),
         healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
         own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-              pending: $pending, listens: $serves},
+              pending: $pending, listens: $serves, other_id: (if $self.address == null and $process.own_id != $process.id then $process.own_id else null end)},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses
@@ -125,6 +126,12 @@ guard_runbooks:
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
 guards:
+  same_store:
+    on: [stop, remove, wipe]
+    require: $cluster.members | all(.other_id == null)
+    because: PD lists no addresses, and a store has another store_id than the inventory says. Correct it there
+    evidence: '[$cluster.members[] | select(.other_id != null) | "\(.name) is store \(.other_id)"] | join(", ")'
+    overridable: false
   same_replicas:
     on: [stop, remove, wipe]
     require: $cluster.members | all(.replicas == null or "\(.replicas)" == "\($target.replicas)")

@@ -22,7 +22,7 @@ steps:
     timeout: 10m
 
   events:                                   # a full copy of the data can stop them, or run them twice
-    verify: Each scheduled event runs as often as before
+    verify: Each scheduled event is enabled as often as before
     expect: |
       ([$cluster.members[].all_events // 0] | max) as $all
       | $all == 0 or ($cluster.members | all(.events != null or .arbitrator)
@@ -31,3 +31,7 @@ steps:
       "Scheduled events: \([$cluster.members[] | select(.arbitrator != true) | "\(.events // "unknown") on \(.name)"] | join(", ")); before, there were \([$before.members[].events // 0] | add) in all. "
       + "Give each member its own server_id, and enable each event on one of them"
     within: 10s
+    out:
+      todo: |
+        if $cluster.members | any(.name == $inputs.node.name and .events > 0 and .runs_events == false)
+        then "The scheduled events of \($inputs.node.name) do not run, because its event_scheduler is off" else "" end

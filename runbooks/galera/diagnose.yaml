@@ -60,7 +60,10 @@ findings:
   events_shared_id:
     when: |
       [$cluster.members[] | select((.events // 0) > 0) | . as $own | select($cluster.members | any(.name != $own.name and .server_id == $own.server_id))]
-    means: ${it.name} runs scheduled events, and shares its server_id. After a full copy, they would run twice. Give each member its own
+    means: ${it.name} has scheduled events, and shares its server_id. After a full copy, they would run twice. Give each member its own
+  scheduler_off:
+    when: '[$cluster.members[] | select(.events > 0 and .runs_events == false)]'
+    means: the scheduled events of ${it.name} do not run, because its event_scheduler is off
   events_stopped:
     when: |
       $cluster.members | length > 0 and all(.events != null or .arbitrator)

@@ -108,7 +108,9 @@ before_run: |
         if (text ~ /^[0-9]+[kmg]$/) return sprintf("%.0f", text * 1024 ^ index("kmg", substr(text, length(text))))
         return text ~ /^(on|true)$/ ? 1 : text ~ /^(off|false)$/ ? 0 : text ~ /^[0-9]+[.][0-9]+$/ ? text + 0 : text
       }
-      sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; saved[name] = substr($0, length(name) + 2); next }
+      sub(/^__(loose_)?/, "") { name = $0; if (!sub(/=.*/, "", name)) $0 = name "=on"; value = substr($0, length(name) + 2)
+        if (name ~ /^transaction_(read_only|isolation)$/) saved["tx" substr(name, 12)] = value
+        saved[name] = value; next }
       NF == 3 && plain($2) != plain($1 in saved ? saved[$1] : $3) { print $1 }'
   }
   try_settings() (            # an option has many spellings, so the server itself reads them. It opens no data for that
@@ -136,7 +138,7 @@ before_run: |
   }
   filters() {                 # Galera obeys the filters of the binary log and of replicas
     options=$(my_print_defaults --mysqld) || return
-    printf '%s\n' "$options" | grep -E '^--(loose[_-])?(binlog|replicate)[_-](wild[_-])?(do|ignore)[_-](db|table)=.' | sed 's/^--//'
+    printf '%s\n' "$options" | grep -E '^--(loose[_-])?(binlog|replicate)[_-](wild[_-])?(do|ignore|rewrite)[_-](db|table)=.' | sed 's/^--//'
   }
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
     filters && cd ${here.data_dir} && find . -maxdepth 1 -type l -xtype d || return
@@ -154,7 +156,7 @@ before_run: |
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -192,7 +194,7 @@ observe:
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
-          and (state like '%certification%' or user = 'system user' and info rlike '^ *(alter|create|optimize) ')" || exit
+          and (state like '%certification%' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
         feeds=$(sql -NBe 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
         echo "FEEDS=$${feeds:+yes}"
         list=$(filters) || exit
@@ -277,6 +279,7 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   next_start: { on: start, use: galera/check-start, except: galera/recover }
   unit: { on: [stop, remove], use: common/check-unit }
   clients: { on: start, use: galera/check-clients }
+  new_settings: { on: start, use: galera/check-changes }
 
 guards:                       # `stop` includes `restart`
   weights:                    # in a plan, the sum is out of date after the first change of members

@@ -113,6 +113,7 @@ steps:
       and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
       and ($cluster.healthy or ($cluster.members | all(.healthy or .name == $inputs.without)))
       and now - $steps.join.done >= ($inputs.settle | seconds)
+    otherwise: '"\($inputs.node.name) is not a voter of a healthy cluster yet, or the settling time has not passed"'
     within: 15m
     every: 1s
     steady: 2

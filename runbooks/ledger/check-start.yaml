@@ -21,3 +21,5 @@ steps:
       [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
       [ -s ${node.data_dir}/node_id ] || fail "There is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory"
+      peers=$(printf '%s\n' "$all" | sed -nE 's,.*--peers[= ](/[^ ;]+).*,\1,p' | tail -n 1)
+      [ -z "$peers" ] || [ -s "$peers" ] || fail "It may not start without $peers, which its unit names with --peers"

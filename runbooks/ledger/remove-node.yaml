@@ -124,6 +124,7 @@ steps:
       $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) * 2 > ($cluster.voters | length)
       and now - $steps.leave.done >= ($inputs.settle | seconds)
+    otherwise: '"\($inputs.node.name) is still a member, the others have no quorum, or the settling time has not passed"'
     within: ${patience}
     every: 1s
     steady: 2

@@ -1,22 +1,23 @@
 runbook: rabbitmq/check-dead-letters
-summary: Check that no message expires into a queue that moves or stops. By default, RabbitMQ sends a dead letter only once.
+summary: Check that no dead letter goes from or to a queue that moves or stops. By default, RabbitMQ sends a dead letter only once.
 inputs:
   node: { type: node, help: the member that stops or leaves }
 
 steps:
+  # RabbitMQ does not show which message has its own `expiration`, or which one a consumer will reject. So each one counts.
   expiring:                                 # where the bindings do not name the target, it may be any queue
-    diagnose: No queue with message-ttl sends dead letters from or to ${node}
+    diagnose: No queue with messages sends dead letters from or to ${node}
     when: $before.members | any(.name == $inputs.node.name and .answered)
     at: ${node}
     run: |
       ask 'IsHere = fun({resource, _, queue, _} = To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} -> amqqueue:qnode(Next) == node(); _ -> false end; (_) -> true end,
         Targets = fun(Own, <<>>, Key) when is_binary(Key) -> [rabbit_misc:r(Own, queue, Key)]; (_, <<>>, _) -> [any];
           (Own, Exchange, _) -> [element(4, B) || B <- rabbit_binding:list_for_source(rabbit_misc:r(Own, exchange, Exchange))] end,
-        #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down, is_integer(Setting("message-ttl", Q)),
+        #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down,
         Exchange <- [Choice("dead-letter-exchange", Q)], is_binary(Exchange), Own <- [amqqueue:get_name(Q)],
         {Kind, Choice("dead-letter-strategy", Q), Choice("overflow", Q)} /= {quorum, <<"at-least-once">>, <<"reject-publish">>},
         lists:any(IsHere, [Own | Targets(Own, Exchange, Choice("dead-letter-routing-key", Q))]),
         [{messages, 0}] /= (catch Counts(Q, [messages]))]}'
     parse: json
     expect: .names == []
-    otherwise: '"Messages that expire in \(.names[:5] | join(", ")) during this change may not reach their dead-letter queue. Wait until it is empty, or use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish"'
+    otherwise: '"Messages that are rejected or expire in \(.names[:5] | join(", ")) during this change may not reach their dead-letter queue. Wait until it is empty, or use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish"'

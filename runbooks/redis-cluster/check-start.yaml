@@ -3,6 +3,7 @@ summary: Check that a server would join its cluster again. belay runs it before 
 inputs:
   node: { type: node, help: the member that starts }
   effect: { type: string, help: what happens to it }
+  served: { type: bool, help: whether it was healthy before the run }
 
 steps:
   member:
@@ -15,7 +16,7 @@ steps:
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
       # A master that starts from old files makes its replicas copy them.
       id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")
-      [ -n "$id" ] && ! redis ping >/dev/null 2>&1 || exit 0
+      [ -n "$id" ] && ! is_running || exit 0
       replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}") waiting=
       for replica in $replicas; do
         case $(at "$replica" role 2>&1) in master*) exit 0 ;; *'Could not connect'* | *'no answer') ;; *) waiting=$replica ;; esac
@@ -33,8 +34,8 @@ steps:
 
   copy:
     use: common/check-redis-copy
-    when: $before.agreed and ($before.members | any(.name == $inputs.node.name and .role != null) | not)
-    with: { node: "${node}" }
+    when: $before.agreed and ($inputs.effect == "start" or ($before.members | any(.name == $inputs.node.name and .role != null) | not))
+    with: { node: "${node}", served: "${served}" }
 
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 

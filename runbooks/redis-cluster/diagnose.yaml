@@ -31,7 +31,8 @@ findings:
     mend: belay exec ${it.name} -- journalctl -n 30 -u '*-server'
   slots_unassigned:
     severity: critical
-    when: $cluster.members | any(.assigned != null and .assigned < 16384)
+    when: |                                 # two masters can each believe that the other one has a slot
+      $cluster.members | any(.assigned != null and .assigned < 16384) or (length > 0 and all(.claims != null and .moving == false) and (map(.claims) | add) < 16384)
     means: some slots belong to no master
     mend: redis-cli --cluster check ADDRESS:PORT
   no_spare_copy:

@@ -24,6 +24,7 @@ steps:
     diagnose: You named each member, as left or as lost
     expect: '[$steps.listed.nodes[].unnamed[]] == []'
     otherwise: '"The cluster also has \([$steps.listed.nodes[].unnamed[]] | unique | join(", ")). Name each member as left or as lost"'
+    out: { todo: '"If you find the disk of a lost node, copy its data before Redis starts there. Redis would replace it with the data of the new master"' }
 
   split:
     diagnose: The remaining nodes reach each other, and none of the lost ones
@@ -262,4 +263,4 @@ steps:
     run: set_aside set-aside-${run.id}
     idempotent: true
     rollback: none
-    because: their old data would keep them from joining again; it stays in set-aside-RUN
+    because: their old data would keep them from joining again. What a start of Redis has left of it stays in set-aside-RUN

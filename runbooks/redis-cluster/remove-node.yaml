@@ -24,12 +24,10 @@ steps:
         [$before.members[] | select(.failed and .name != $inputs.node.name) | .name]
         | if . == [] then "" else "When \(join(", ")) is back, the cluster may list \($inputs.node.name) again. Then remove it again" end
 
-  uncompared:                               # its master may have restarted without data since
-    diagnose: Check whether it has the same data as its master
-    out:
-      todo: |
-        if $before.members | any(.name == $inputs.node.name and .healthy) then ""
-        else "\($inputs.node.name) does not serve, so it may have keys that its master lacks. Its files stay there: check the master before you delete them" end
+  uncompared:
+    use: common/check-redis-saves
+    when: $before.members | any(.name == $inputs.node.name and .healthy) | not
+    with: { node: "${node}" }
 
   lead:
     use: redis-cluster/move-leader

@@ -20,6 +20,11 @@ steps:
     otherwise: |
       if $before.members | any(.moving) then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
 
+  claimed:
+    diagnose: Each slot has one master
+    expect: '[$before.members[].claims] | add == 16384'
+    otherwise: '"The masters claim \([$before.members[].claims] | add) of 16384 slots. See redis-cli --cluster check"'
+
   shards:
     diagnose: The nodes belong to different shards
     expect: $inputs.from.member.shard != $inputs.to.member.shard
@@ -59,7 +64,7 @@ steps:
     out:
       share: |
         [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] as $all
-        | if .keys.sum == 0 then 0 elif .bytes.answers == 0 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
+        | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sample * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
         | [., $inputs.slots / $steps.shards.owned] | max
 
   # One slot may have nearly all data. A server that drops keys needs room for that.

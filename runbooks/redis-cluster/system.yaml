@@ -51,6 +51,9 @@ before_run: |                 # the password stays on the node
   )
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
+  is_running() {              # a server that loads or has lost its master may refuse PING
+    said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
+  }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
   unsaved() (                 # INFO: the users and settings that a restart would drop
     file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
@@ -162,7 +165,10 @@ before_run: |                 # the password stays on the node
   for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
     for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done
   }
-  add_up() { awk '/^[0-9]+$/ { answers++; sum += $1 } END { printf "{\"answers\": %d, \"sum\": %.0f}\n", answers, sum }'; }
+  add_up() {                  # `sample` counts at most 1000 of each answer
+    awk '/^[0-9]+$/ { answers++; sum += $1; sample += $1 < 1000 ? $1 : 1000 }
+      END { printf "{\"answers\": %d, \"sum\": %.0f, \"sample\": %d}\n", answers, sum, sample }'
+  }
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
     nodes=$(redis cluster nodes) || exit
     pairs=
@@ -214,7 +220,7 @@ observe:
     | [$nodes[] | select(.flags | test("myself"))][0] as $self | [$nodes[] | select(owned != "")] as $masters
     | ($info.maxmemory // "0" | tonumber) as $limit
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
-    | ($info.maxmemory_policy // "" | startswith("allkeys") or (startswith("volatile")
+    | ($info.maxmemory_policy // "" | (startswith("allkeys") and ($info | keys | any(test("^db[0-9]")))) or (startswith("volatile")
         and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
     | ($info["min-replicas-to-write"] // "0" | tonumber) as $needed
     | (if $info.loading == "1" then "it loads its data"
@@ -230,6 +236,7 @@ observe:
     | if $masters == [] then {down: "it has not met the cluster"} else {
         cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
         own: {
+          claims: ([$self | owned | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0),
           role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
           shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned | gsub(" "; ",")][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"

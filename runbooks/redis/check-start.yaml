@@ -3,6 +3,7 @@ summary: Check that a server would follow the master again. belay runs it before
 inputs:
   node: { type: node, help: the member that starts }
   effect: { type: string, help: what happens to it }
+  served: { type: bool, help: whether it was healthy before the run }
 
 steps:
   replica:                                  # the guard `stays_a_replica` judges a server that runs: it may be the master now
@@ -10,7 +11,7 @@ steps:
     at: ${node}
     run: |
       master=$(follows) || exit
-      [ -n "$master" ] || redis ping >/dev/null 2>&1 || fail "it would start as a second master. Write replicaof into" ${node.config_file}
+      [ -n "$master" ] || is_running || fail "it would start as a second master. Write replicaof into" ${node.config_file}
       set -- $master
       [ $# != 0 ] || exit 0
       case $(client 3 "" "" "$1:$2" ping 2>&1) in 'Could not connect'* | '') exit 0 ;; esac   # Sentinel gives it another master then
@@ -37,8 +38,8 @@ steps:
 
   copy:
     use: common/check-redis-copy
-    when: $before.agreed and ($before.members | any(.name == $inputs.node.name and .role != null) | not)
-    with: { node: "${node}" }
+    when: $before.agreed and ($inputs.effect == "start" or ($before.members | any(.name == $inputs.node.name and .role != null) | not))
+    with: { node: "${node}", served: "${served}" }
 
   address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.config_file}" } }
 

@@ -40,12 +40,10 @@ steps:
         [$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
         | unique | if . == [] then "" else "\($inputs.node.name) also has a server of \(join(", ")). belay leaves it running: move it before you switch the node off" end
 
-  uncompared:                               # its master may have restarted without data since
-    diagnose: Check whether it has the same data as its master
-    out:
-      todo: |
-        if $before.members | any(.name == $inputs.node.name and .healthy) then ""
-        else "\($inputs.node.name) does not serve, so it may have keys that its master lacks. Its files stay there: check the master before you delete them" end
+  uncompared:
+    use: common/check-redis-saves
+    when: $before.members | any(.name == $inputs.node.name and .healthy) | not
+    with: { node: "${node}" }
 
   boot:
     diagnose: Check whether Redis starts at boot there

@@ -59,6 +59,9 @@ before_run: |                 # passwords stay on the node
   )
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   redis() { at ${here.address}:${here.port} "$@"; }
+  is_running() {              # a server that loads or has lost its master may refuse PING
+    said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
+  }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
   unsaved() (                 # INFO: the users and settings that a restart would drop
     file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
@@ -358,7 +361,7 @@ observe:
       parse: keys
     settings:
       run: |
-        for name in save replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
+        for name in save replica-read-only replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -405,7 +408,7 @@ observe:
     | ($settings["min-replicas-to-write"] // "0" | tonumber) as $needed
     | ($info.maxmemory // "0" | tonumber) as $limit
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
-    | ($info.maxmemory_policy // "" | startswith("allkeys") or (startswith("volatile")
+    | ($info.maxmemory_policy // "" | (startswith("allkeys") and ($info | keys | any(test("^db[0-9]")))) or (startswith("volatile")
         and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
     | ($info.aof_last_write_status == "err"
         or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")) as $unsaved
@@ -432,6 +435,7 @@ observe:
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
+          always_writable: ($settings["replica-read-only"] == "no"),
           hidden: ($info.replica_announced == "0" and $info.slave_priority != "0"),
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
@@ -489,6 +493,10 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .priority > 0)))
     because: no healthy replica has a replica-priority above 0, so Sentinel cannot elect one
     overridable: false
+  read_only:
+    on: transfer-leadership
+    require: $target.member | .leads != true or .always_writable != true
+    because: with replica-read-only no, ${target} would still accept writes as a replica, and they would be lost. Set it to yes there
   keep_an_heir:               # keep_a_replica does not know the priorities
     on: [remove, wipe]
     require: |

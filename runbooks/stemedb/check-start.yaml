@@ -14,4 +14,4 @@ steps:
         { echo "it would serve alone. Write enabled = true under [cluster] in" ${node.config_file} >&2; exit 1; }
       [ -n "$(find -H ${node.data_dir}/db -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
         { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
-      [ ! -L ${node.data_dir}/wal ] || [ -e ${node.data_dir}/wal ] || { echo ${node.data_dir}/wal "links to nothing. Mount its disk" >&2; exit 1; }
+      [ -e ${node.data_dir}/wal ] || { echo ${node.data_dir}/wal "is missing, or links to nothing. Mount its disk" >&2; exit 1; }

@@ -308,4 +308,22 @@ case_settings_in_the_unit() {
   drop_in "$node" own ExecStart= 'ExecStart=chainfire-server --config /etc/centra-cloud/chainfire.toml --data-dir /srv/other'
   belay 4 restart-node "$node" --yes
   says 'gives it --data-dir'
+  drop_in "$node" own ExecStart= 'ExecStart=chainfire-server --config /etc/other.toml'
+  belay 4 restart-node "$node" --yes
+  says 'names /etc/other.toml with --config'
+}
+
+case_replacement_of_a_damaged_member() {
+  start 1
+  local node
+  node=$(follower)
+  write_data
+  cp "$BELAY_INVENTORY" "$scratch/kept"
+  sed -i -E "/^ +$node: /s/(node_id\"?: *)[0-9]+/\10/" "$BELAY_INVENTORY"
+  belay 4 rejoin "$node" --yes
+  says 'Correct node_id'
+  cp "$scratch/kept" "$BELAY_INVENTORY"
+  on "$node" 'standin fault corrupt minor'
+  belay 0 replace-node "$node" --with n4 --yes
+  is_whole 3
 }

@@ -925,3 +925,34 @@ case_recover_with_a_database_ahead_of_its_log() {
   belay 0 add-node n2 --yes
   is_whole 2
 }
+
+case_data_grows_while_a_run_is_paused() {
+  start 0
+  local node key
+  node=$(follower)
+  on "$node" 'printf "%s\n" ETCD_QUOTA_BACKEND_BYTES=4000000 ETCD_SNAPSHOT_COUNT=10k >> /etc/default/etcd'
+  belay 7 rolling-restart --yes --set patience=15s
+  on "$(leader)" 'head -c 700000 /dev/urandom | base64 > /tmp/big'
+  for key in $(seq 8); do etcd "$(leader)" "put big$key < /tmp/big"; done
+  on "$node" 'systemctl stop etcd; sed -i /SNAPSHOT_COUNT/d /etc/default/etcd'
+  belay 6,7 resume last
+  says 'Raise ETCD_QUOTA_BACKEND_BYTES'
+  on "$node" '! systemctl is-active etcd'
+}
+
+case_removed_founders_start_again() {
+  start 0
+  belay 0 remove-node n3 --yes
+  inventory_says n3 spare
+  belay 0 remove-node n2 --yes
+  on n1 'systemctl stop etcd'
+  on n2 'systemctl start --no-block etcd'
+  on n3 '! systemctl start etcd'
+}
+
+case_quota_in_a_variable_that_nobody_reads() {
+  start 0
+  on n3 'printf "%s\n" ETCD_QUOTA_BACKEND_BYTES=1000 DAEMON_OPTS=--quota-backend-bytes=8589934592 >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'a quota of 1000'
+}

@@ -230,4 +230,24 @@ case_settings_in_the_unit() {
   drop_in "$node" own ExecStart= 'ExecStart=flaredb-server --config /etc/centra-cloud/flaredb.toml --data-dir /srv/other'
   belay 4 restart-node "$node" --yes
   says 'gives it --data-dir'
+  drop_in "$node" own ExecStart= 'ExecStart=flaredb-server --config /etc/other.toml'
+  belay 4 restart-node "$node" --yes
+  says 'names /etc/other.toml with --config'
+}
+
+case_swapped_store_ids() {
+  lab 4 0
+  on n1 'standin fault without store-address'
+  sed -i -E '/^ +n3: /s/(store_id"?: *)3/\14/; /^ +n4: /s/(store_id"?: *)4/\13/' "$BELAY_INVENTORY"
+  belay 4 remove-node n4 --yes
+  says 'n4 is store 4'
+}
+
+case_rollback_of_a_store_that_pd_has_dropped() {
+  start 1
+  killed_after 'ok .*register.registered' add-node n4 --yes
+  on n1 "curl -fsS -X DELETE http://$(address n1):2379/pd/api/v1/store/4"
+  eventually 120 on n1 "! curl -fsS http://$(address n1):2379/pd/api/v1/stores | grep -F $(address n4)"
+  belay 0,5 rollback last --yes
+  on n4 '! systemctl is-active flaredb'
 }

@@ -988,3 +988,29 @@ case_checks_for_members_that_are_down() {
   belay 0 "${words[@]}" --yes
   prints 0 sql n3 'select count(*) from Orders'
 }
+
+case_files_that_no_server_has_tried() {
+  start 0
+  local line
+  for line in 'replicate_rewrite_db=a->b' log_bin=/var/log/none/bin innodb_read_only=1 ssl_cert=/none wsrep_cluster_name=other wsrep_provider=/none.so sql_mode=ANSI; do
+    on n3 "printf '[mysqld]\n%s\n' '$line' > /etc/mysql/mariadb.conf.d/zz.cnf"
+    belay 4 restart-node n3 --yes
+    says "${line%%=*}"
+  done
+  on n3 'echo transaction-read-only=ON >> /etc/mysql/mariadb.conf.d/zz.cnf'
+  belay 0 restart-node n3 --yes --override new_settings --because 'a test'
+  on n3 'echo max_connections=222 >> /etc/mysql/mariadb.conf.d/zz.cnf'
+  belay 0 restart-node n3 --yes
+  prints 222 sql n3 'select @@max_connections'
+  as_root n3 'set global tx_read_only = OFF'
+  belay 4 restart-node n3 --yes
+  says 'would undo a SET GLOBAL'
+}
+
+case_scheduler_that_is_off() {
+  start 0
+  as_root n1 'set global event_scheduler = on; create event lab.tick on schedule every 1 hour do do 1'
+  on n1 'systemctl stop mariadb'
+  belay 0 restart-node n1 --yes
+  says 'its event_scheduler is off'
+}

@@ -225,3 +225,12 @@ case_no_room_for_the_copy() {
   belay 4 "${words[@]}" --yes
   says 'no room for a copy'
 }
+
+case_backup_without_the_list_of_peers() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'rm /var/lib/ledger/peers.json'
+  belay 4 backup "$node" --yes
+  says 'names with --peers'
+}

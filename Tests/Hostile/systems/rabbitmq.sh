@@ -701,3 +701,12 @@ case_dead_letters_without_a_safe_place() {
   on n1 "$ctl set_policy safe ^delay '{\"dead-letter-strategy\":\"at-least-once\",\"overflow\":\"reject-publish\"}'"
   belay 0 plan restart-node n3
 }
+
+case_dead_letters_with_their_own_expiration() {
+  start 0
+  client n1 "c.queue_declare('mirrored.delay', durable=True, arguments={'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'orders'})"
+  belay 0 plan restart-node n1
+  client n1 "c.basic_publish('', 'mirrored.delay', 'late', pika.BasicProperties(expiration='900000', delivery_mode=2))"
+  belay 4 restart-node n1 --yes
+  says 'expire in queue mirrored.delay'
+}

@@ -629,3 +629,31 @@ case_memory_that_the_files_and_averages_hide() {
   says 'Raise maxmemory'
   prints OK redis n2 set c 1
 }
+
+case_master_crashes_while_a_run_is_interrupted() {
+  start 0
+  local node
+  write_data
+  # A replica with only an append-only file may start again beside the same master.
+  killed_after 'ok .*n5.stop' restart-node n5 --yes
+  belay 0 resume last
+  for node in n1 n4; do redis "$node" "config set appendonly no save '3600 1'" && redis "$node" config rewrite; done
+  redis n1 save
+  redis n1 "set '{b}new' 1"
+  killed_after 'ok .*n4.stop' restart-node n4 --yes
+  on n1 'systemctl kill -s KILL redis-server; sleep 1; systemctl start redis-server'
+  eventually 30 prints 1000 redis n1 scard b
+  belay 6,7 resume last
+  says 'A start would replace that data'
+  on n4 'redis-check-rdb /var/lib/redis/dump.rdb | grep " 2 keys read"'
+}
+
+case_slot_that_no_master_claims() {
+  lab 3 0
+  redis n1 cluster setslot 3300 node "$(redis n2 cluster myid)"
+  belay 4 reshard n1 n3 --set slots=10 --yes
+  says '16383 of 16384'
+  redis n3 config set maxmemory-policy allkeys-lru maxmemory 100kb
+  belay 4 status
+  says 'reached maxmemory'
+}

@@ -1003,3 +1003,32 @@ case_master_under_both_spellings() {
   belay 0 restart-node n3 --yes
   prints 3 member_count
 }
+
+case_only_copy_that_refuses_ping() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    sentinel "$node" set orders down-after-milliseconds 300000
+    redis "$node" "config set replica-serve-stale-data no appendonly no save ''"
+    redis "$node" config rewrite
+  done
+  write_data
+  hold_back n3
+  on n3 'rm -rf /var/lib/redis/dump.rdb /var/lib/redis/appendonlydir'
+  on n1 'rm -f /var/lib/redis/dump.rdb; systemctl restart redis-server'
+  eventually 30 prints 2 member_count
+  belay 4 restart-node n3 --yes
+  says 'a restart would replace it'
+  belay 4 remove-node n3 --yes
+  says 'saves nothing when it stops'
+  redis n3 "config set save '3600 1'"
+  belay 0 remove-node n3 --yes
+  on n3 'redis-check-rdb /var/lib/redis/dump.rdb | grep " 1 keys read"'
+}
+
+case_master_that_stays_writable() {
+  start 0
+  redis n1 config set replica-read-only no
+  belay 4 move-leader --yes
+  says 'would still accept writes as a replica'
+}

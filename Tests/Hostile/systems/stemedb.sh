@@ -237,3 +237,14 @@ case_rebalance_of_an_unknown_shard() {
   belay 4 rebalance n2 --set shards=shard-1 --yes
   says 'There is no shard shard-1'
 }
+
+case_missing_log_and_taken_port() {
+  start 1
+  on n4 'systemd-run python3 -m http.server 18180'
+  eventually 20 on n4 'nc -z 127.0.0.1 18180'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'listens on its port 18180'
+  on n2 'mv /data/wal /data/away'
+  belay 4 backup n2 --yes
+  says 'is missing, or links to nothing'
+}
