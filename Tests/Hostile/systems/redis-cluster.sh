@@ -637,7 +637,7 @@ case_master_crashes_while_a_run_is_interrupted() {
   # A replica with only an append-only file may start again beside the same master.
   killed_after 'ok .*n5.stop' restart-node n5 --yes
   belay 0 resume last
-  for node in n1 n4; do redis "$node" "config set appendonly no save '3600 1'" && redis "$node" config rewrite; done
+  for node in n1 n4; do redis "$node" "config set appendonly no save '3600 1'"; redis "$node" config rewrite; done
   redis n1 save
   redis n1 "set '{b}new' 1"
   killed_after 'ok .*n4.stop' restart-node n4 --yes
