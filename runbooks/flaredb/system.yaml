@@ -39,7 +39,7 @@ before_run: |
   check_pd_settings() {
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
-      [ "$(stat -Lc %Y -- "$file")" -le "$(date -d "$since" +%s)" ] ||
+      [ "$(stat -Lc %Z -- "$file")" -le "$(date -d "$since" +%s)" ] ||
         { echo "$file has changed since PD started, so PD may not start again. Check the change, and restart PD first" >&2; exit 1; }
     done
   }
@@ -70,7 +70,7 @@ observe:
       run: |
         echo address = ${here.address}:${here.store_port}
         echo id = ${here.store_id}
-        sed -nE 's/^ *store_id *= *([0-9]+).*/own_id = \1/p' ${here.settings} 2>/dev/null
+        sed -nE 's/^ *store_id *= *([0-9]+).*/store_id = \1/p' ${here.settings} 2>/dev/null
         echo now = $(date +%s)
         sockets=$(ss -Hltn "sport = :${here.store_port}") || exit
         if [ -n "$sockets" ]; then echo serves = true; else echo serves = false; fi
@@ -108,7 +108,7 @@ observe:
         self: ($self.id // "none at \($process.address)"),
         healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
         own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-              pending: $pending, listens: $serves, other_id: (if $self.address == null and $process.own_id != $process.id then $process.own_id else null end)},
+              pending: $pending, listens: $serves, other_id: (if $self.address == null and $process.store_id != $process.id then $process.store_id else null end)},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses

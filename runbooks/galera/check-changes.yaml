@@ -4,8 +4,8 @@ inputs:
   node: { type: node, help: the member that restarts }
 
 steps:
-  same:                                     # only names, because a value may be a password. The guard `saved_settings` judges SET GLOBAL
-    diagnose: ${node} would start with the settings that it has now
+  compare:                                  # only names, because a value may be a password. The guard `saved_settings` judges SET GLOBAL
+    diagnose: Compare the files of ${node} with the settings that it has now
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     run: |
@@ -25,14 +25,44 @@ steps:
         /^-----/ { table = 1; next }
         !table && sub(/^--(loose.)?/, "") {
           if (key($0) ~ /^(skip_|disable_)?log_bin$/) { logs = key($0) == "log_bin"; place = substr($0, 9); sub(/[.][^\/]*$/, "", place) }
-          named[key($0)]; sub(/^(skip|enable|disable)./, ""); named[key($0)]; next
+          named[key($0)] = substr($0, index($0, "=") + 1); sub(/^(skip|enable|disable)./, ""); named[key($0)]; next
         }
         $1 == "now" { name = key($2); if ($3 != "SQL") now[name] = plain($4); if ($3 == "CONFIG" || name ~ /^(ssl|replicate)_/) named[name]; next }
-        table { name = key($0); sub(/^[^ ]* */, ""); if (name in named && name in now && name != "log_bin" && now[name] "" != plain($0) "") print name }
+        table {
+          name = key($0); sub(/^[^ ]* */, "")
+          if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
+          if (name !~ /^max_|_timeout$/) print name
+          else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
+        }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
-        grep -vxE -e '.*_(size|cache|instances|threads|timeout|time|days|seconds|pct|pct_lwm|files|limit)|.*_capacity.*|max_.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
-          -e 'datadir|port|bind_address|skip_networking|event_scheduler|server_id|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \
-          -e 'wsrep_(cluster_address|provider_options|sst_auth|sst_donor|start_position)' | paste -sd ' ' -
-    expect: . == ""
+        grep -vxE -e '.*_(size|cache|instances|threads|time|days|seconds|pct|pct_lwm|files|files_limit)|.*_capacity.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
+          -e 'datadir|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \
+          -e 'wsrep_(cluster_address|provider_options|sst_auth|sst_donor|start_position)' | tr -d !
+      { setting 'wsrep[_-]provider[_-]options'; echo running; printf '%s\n' "$now" | sed -n 's/^now\tWSREP_PROVIDER_OPTIONS\t[A-Z-]*\t//p'; } | tr ';A-Z' '\na-z' | tr -d ' ' |
+        sed -E 's/=(yes|true|on)$/=1/; s/=(no|false|off)$/=0/' | awk -F = '$0 == "running" { runs = 1 } !runs { saved[$1] = $2; next } { now[$1] = $2 }
+          END { for (name in saved) if (name !~ /^(gcache[.].*size|gcs[.]fc_.*|pc[.]weight|evs[.].*)$/ && saved[name] != now[name]) print name }'
+    out:
+      names: |                              # the guard `clients` judges the repair of an address
+        ($before.members[] | select(.name == $inputs.node.name)) as $own | split("\n")
+        - (if $own.trouble != null then ["port", "bind_address", "skip_networking"] else [] end)
+        - (if $own.events > 0 then [] elif $own.replicates then ["event_scheduler"] else ["event_scheduler", "server_id"] end)
+
+  same:
+    diagnose: It would start with the settings that it has now
+    expect: ($steps.compare.names // []) == []
     otherwise: |
-      "Its files give \(gsub(" "; ", ")) another value than the server has, and belay cannot tell whether that is safe. If you want this change, override this guard"
+      "Its files give \($steps.compare.names | join(", ")) another value than the server has, and belay cannot tell whether that is safe. If you want this change, override this guard"
+
+  plugins:                                  # `plugin_load_add` is not a variable
+    diagnose: It would load its plugins again
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    run: |
+      files=$(sql -NBe "select distinct concat(@@plugin_dir, '/', plugin_library) from information_schema.plugins where plugin_status = 'ACTIVE' and plugin_library <> ''") ||
+        { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      options=$(my_print_defaults --mysqld && plugins) && user=$(systemctl show -P User ${node.service}) || exit
+      for file in $files; do
+        name=$(basename "$file" .so)
+        printf '%s\n' "$options" | grep -qE "^--(loose.)?plugin.load.*[=;]$name([.]so)?(;|\$)" || fail "its files no longer load the plugin $name. Add plugin_load_add=$name"
+        runuser -u "$${user:-root}" -- test -r "$file" || fail "it could not load the plugin $name again. Install its package"
+      done

@@ -22,6 +22,14 @@ steps:
     expect: '[., $inputs.node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] != [true, false]'
     otherwise: '"With bind-address=\(.), clients could not connect to it"'
 
+  local_address:                            # MariaDB also starts with an address that the machine does not have
+    diagnose: It will listen on an address of its own machine
+    at: ${node}
+    run: |
+      hosts=$(setting 'bind[_-]address') || exit
+      case $hosts in '' | 0.0.0.0 | 127.* | *[!0-9.]* | ${node.address}) exit 0 ;; esac
+      ip -o address | grep -qF " $hosts/" || fail "its bind-address $hosts is not an address of this machine, so clients could not connect to it"
+
   port:
     diagnose: It will listen on its port
     when: $before.members | all(.name != $inputs.node.name or (.trouble // "" | test("skip_networking|port") | not))

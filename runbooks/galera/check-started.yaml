@@ -1,21 +1,21 @@
 runbook: galera/check-started
-summary: Check that a node has its tables and scheduled events after a start. Galera calls it synced without them.
+summary: Check that a node has its tables, plugins and scheduled events after a start. Galera calls it synced without them.
 inputs:
   node: { type: node, help: the node that has started }
 
 steps:
   damaged:
-    diagnose: Read which tables another member cannot open either
+    diagnose: Read which tables and plugins another member cannot open either
     at: any(healthy - ${node})
     empty: ok
-    run: closed_tables
+    run: unusable
     timeout: 10m
     out: { tables: split("\n") }
 
   tables:
-    verify: It can open every other table
+    verify: It can open all others
     at: ${node}
-    run: closed_tables
+    run: unusable
     expect: split("\n") - [$steps.damaged.nodes[]?.tables[]] == []
     otherwise: '"It cannot open \(split("\n")[:5] | join(", ")). Give it the plugins and the keys of the members"'
     within: 10s

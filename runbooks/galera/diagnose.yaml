@@ -60,7 +60,7 @@ findings:
   events_shared_id:
     when: |
       [$cluster.members[] | select((.events // 0) > 0) | . as $own | select($cluster.members | any(.name != $own.name and .server_id == $own.server_id))]
-    means: ${it.name} has scheduled events, and shares its server_id. After a full copy, they would run twice. Give each member its own
+    means: ${it.name} has scheduled events, and shares its server_id. After a full copy, they would run twice. Change that of the other members, because a new one here disables the events
   scheduler_off:
     when: '[$cluster.members[] | select(.events > 0 and .runs_events == false)]'
     means: the scheduled events of ${it.name} do not run, because its event_scheduler is off

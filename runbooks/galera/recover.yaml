@@ -171,7 +171,8 @@ steps:
     diagnose: Find the members that have served as long as the newest node
     out:
       addresses: |
-        [$steps.last_members.nodes[] | select(.node == $steps.first.name).addresses[]] - ["", $inputs.nodes[].address, $inputs.lost[]?.address]
+        [$steps.last_members.nodes[] | select(.node == $steps.first.name) | range(.processes | length) as $index
+          | select(.processes[$index] | IN($steps.check_data.nodes[].self) | not).addresses[$index]] - ["", $inputs.nodes[].address, $inputs.lost[]?.address]
 
   all_named:
     diagnose: You named each of them

@@ -102,7 +102,7 @@ before_run: |
   }
   unsaved() {                 # the variables that SET GLOBAL has changed, and that the next start sets to another value
     options=$(my_print_defaults --mysqld) && rows=$(sql -NBe "set session wsrep_on = off; select variable_name, global_value, default_value
-      from information_schema.system_variables where global_value_origin = 'SQL' and variable_name <> 'wsrep_provider_options'") || return
+      from information_schema.system_variables where global_value_origin = 'SQL'") || return
     printf '%s\n' "$options" "$rows" | tr 'A-Z-' 'a-z_' | awk -F '\t' '
       function plain(text) {
         if (text ~ /^[0-9]+[kmg]$/) return sprintf("%.0f", text * 1024 ^ index("kmg", substr(text, length(text))))
@@ -150,9 +150,11 @@ before_run: |
     name=$${name:-master.info}
     for file in "$name" "$${name%.*}"-*."$${name##*.}"; do [ ! -e "$file" ] || sed -n 4p -- "$file" || exit; done
   )
-  closed_tables() {
+  unusable() {                # the tables that it cannot open, and the plugins that it lacks
     sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
-      where table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"
+      where table_type not like '%VIEW' and table_rows is null order by 1 limit 1000;
+      select concat('the plugin ', name) from (select binary lower(name) name from mysql.plugin union select binary lower(plugin) from mysql.user) used
+      where name <> '' and name not in (select binary lower(plugin_name) from information_schema.plugins where plugin_status = 'ACTIVE')"
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';

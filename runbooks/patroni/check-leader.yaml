@@ -112,7 +112,7 @@ steps:
             regexp_matches(regexp_replace(pg_read_file(rules), '#.*', '', 'gn'), '(?:[[:space:],]@|^include[a-z_]* +)([^[:space:],]+)', 'gn') named
           union all select unnest(array[sourcefile, 'postgresql.auto.conf']) from pg_file_settings
           where pg_is_in_recovery() and sourcefile <> current_setting('config_file'))) file   -- a promotion may reload them
-        where (pg_stat_file(file, true)).modification > pg_conf_load_time()"
+        where (pg_stat_file(file, true)).change > pg_conf_load_time()"
     expect: . == ""
     otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in, or which settings hold. Reload PostgreSQL there"'
 
@@ -170,10 +170,14 @@ steps:
 
   same_backups:
     diagnose: The next leader accepts them too
-    expect: $steps.backups.nodes | map(select(.node == $inputs.node.name))[0].rules as $old | all($old - .rules == [])
-    otherwise: |
+    expect: |                               # the first rule that matches decides
+      def method: split(" ")[-1];
       $steps.backups.nodes | map(select(.node == $inputs.node.name))[0].rules as $old
-      | "pg_hba.conf of the next leader lacks a rule for replication, so backups may stop: \(map($old - .rules) | add | first)"
+      | all(.rules | . == $old or $old - . == [] and (.[:[index($old[]) + 1, 0] | max] | . == $old or (map(method) | unique | length == 1)))
+    otherwise: |
+      $steps.backups.nodes | map(select(.node == $inputs.node.name))[0].rules as $old | (map($old - .rules) | add | first) as $missing
+      | if $missing then "pg_hba.conf of the next leader lacks a rule for replication, so backups may stop: \($missing)"
+        else "pg_hba.conf of the next leader has other rules for replication before those of the old one, so backups may stop. Make them equal" end
 
   limits:                                   # a replica with less than its leader stops
     diagnose: The other replicas have its limits

@@ -17,7 +17,8 @@ steps:
       }
       readable() { [ -z "$1" ] || runuser -u postgres -- test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
       for file in $(configured 'restapi.(cert|key|ca)file' "$all" | grep ^/); do readable "$file"; done
-      libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 -v libraries="$libraries" || exit
+      libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
+      for name in $(printf %s "$libraries" | tr '",' '  '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
@@ -34,11 +35,6 @@ steps:
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f
         where error is not null and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
       union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null and type is null
-      union all select 'there is no library ' || library
-        from regexp_split_to_table(:'libraries', '[", ]+') library, pg_config place
-        where place.name = 'PKGLIBDIR' and library <> '' and not exists (
-          select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
-          where not (pg_stat_file(replace(case when library ~ '/' then '' else directory || '/' end || library, '$libdir', place.setting) || ending, true)).isdir)
     expect: . == ""
     otherwise: '"PostgreSQL would not start again: \(split("\n") | join("; ")). Correct that first"'
 

@@ -150,18 +150,33 @@ before_run: |
       from pg_collation where collencoding in (-1, pg_char_to_encoding(getdatabaseencoding())) and (collname = 'default' or collnamespace <> 'pg_catalog'::regnamespace
         or oid in (select attcollation from pg_attribute union select refobjid from pg_depend where refclassid = 'pg_collation'::regclass and deptype <> 'p')) \gexec"
   }
-  unusable() {                # prints each database that this member cannot open, and each file that it lacks
-    each_database "select 'lacks the library ' || probin from (select distinct probin from pg_proc where probin <> ''
+  library_path="replace(current_setting('dynamic_library_path'), '\$libdir', (select setting from pg_config where name = 'PKGLIBDIR'))"
+  can_load() (                # NAME DIRECTORIES. LOAD would run the code of the library in a server that has clients
+    home=$(sql -c "select setting from pg_config where name = 'PKGLIBDIR'") && cd / || exit
+    search=$(like_the_unit 2>/dev/null; printf '%s\n' "$lines" | sed -n 's/^ *LD_LIBRARY_PATH=//p' | tail -n 1 | tr -d \")
+    case $1 in '$libdir/'*) set -- "$${1#*/}" "$home" ;; /*) set -- "$1" / ;; esac
+    IFS=:
+    for directory in $2; do
+      for file in "$directory/$1" "$directory/$1.so"; do
+        [ -f "$file" ] || continue
+        needs=$(runuser -u postgres -- env LC_ALL=C LD_LIBRARY_PATH="$search" ldd "$file" 2>&1) && case $needs in *'not found'*) false ;; esac
+        exit
+      done
+    done
+    false
+  )
+  unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load
+    found=$(each_database "select 'library|' || probin || '|' || $library_path from (select distinct probin from pg_proc where probin <> '' and (oid >= 16384 or probin ~ 'plpgsql|snowball')
         union select (regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1] from (select unnest(setconfig) from pg_db_role_setting
           union select name || '=' || setting from pg_file_settings where applied) lines (line) where line like 'session_preload_libraries=%'
-        union select plugin from pg_replication_slots where plugin is not null) used, pg_config place
-      where place.name = 'PKGLIBDIR' and not exists (
-        select from regexp_split_to_table(current_setting('dynamic_library_path'), ':') directory, unnest(array['', '.so']) ending
-        where not (pg_stat_file(replace(case when probin ~ '/' then '' else directory || '/' end || probin, '\$libdir', place.setting) || ending, true)).isdir)
+        union select plugin from pg_replication_slots where plugin is not null) used
       union all select 'lacks the text search file ' || used[2] from pg_ts_dict, pg_config place,
         regexp_matches(dictinitoption, '(syn|stop|dict|aff|rules)(?:onyms|words|file)? = ''([^'']+)', 'g') used
       where place.name = 'SHAREDIR' and used[2] || '.' || used[1] not in (
-        select replace(replace(pg_ls_dir(place.setting || '/tsearch_data'), '.affix', '.aff'), '.ths', '.dict'))"
+        select replace(replace(pg_ls_dir(place.setting || '/tsearch_data'), '.affix', '.aff'), '.ths', '.dict'))") || exit
+    printf '%s\n' "$found" | sort -u | while IFS='|' read -r problem name directories; do
+      if [ "$problem" != library ]; then echo "$problem"; else can_load "$name" "$directories" </dev/null || echo "lacks the library $name, or cannot load it"; fi
+    done
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file
     command=$(systemctl show -P ExecStart ${here.service}) && files=$(systemctl show -P EnvironmentFiles ${here.service}) || exit
@@ -246,6 +261,7 @@ observe:
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
+          union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
             left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
@@ -279,6 +295,7 @@ observe:
     | (if $leads or $holder.name != $name and $self.cluster_unlocked != true then $holder else null end) as $leader
     | ($self.xlog | if .received_location == null then 0 else .received_location - .replayed_location end) as $unapplied
     | ($listed.lag // 0 | if type == "number" then . + $unapplied else null end) as $lag
+    | ([$postgres.listen // "*", $listed.host // "localhost" | test("^((127[.][0-9.]+|::1|localhost)[, ]*)+$")] == [true, false]) as $only_local
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
@@ -308,6 +325,7 @@ observe:
           barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
+            elif $only_local then "listens only on \($postgres.listen)"
             elif $postgres.read_only == "on" then "has default_transaction_read_only" else null end),
           synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
@@ -318,6 +336,7 @@ observe:
           access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
+            elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server" else null end),

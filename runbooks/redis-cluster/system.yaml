@@ -76,6 +76,9 @@ before_run: |                 # the password stays on the node
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
+    for file in $(redis module list 2>/dev/null | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
+      [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
+    done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
     nodes=$(redis cluster nodes) || exit
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname

@@ -84,6 +84,9 @@ before_run: |                 # passwords stay on the node
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
+    for file in $(redis module list 2>/dev/null | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
+      [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
+    done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory

@@ -1014,3 +1014,40 @@ case_scheduler_that_is_off() {
   belay 0 restart-node n1 --yes
   says 'its event_scheduler is off'
 }
+
+case_plugin_for_logins() {
+  start 1
+  local own=/etc/mysql/mariadb.conf.d/zz.cnf
+  on n3 "printf '[mysqld]\nplugin_load_add=auth_ed25519\n' > $own && systemctl restart mariadb"
+  belay 0 plan restart-node n3
+  on n3 "rm $own"
+  belay 4 restart-node n3 --yes
+  says 'no longer load the plugin auth_ed25519'
+  on n3 'systemctl restart mariadb'
+  as_root n1 "install soname 'auth_ed25519'; create user ed identified via ed25519 using password('pw')"
+  belay 0 plan restart-node n3
+  on n4 'rm /usr/lib/mysql/plugin/auth_ed25519.so'
+  belay 5 replace-node n3 --with n4 --yes
+  says 'the plugin ed25519'
+  prints 1 on n1 "mariadb -h $(address n3) -ued -ppw -NBe 'select 1'"
+}
+
+case_changes_that_are_not_tuning() {
+  start 0
+  local line
+  write() { on "$1" "printf '[mysqld]\n%s\n' '$2' > /etc/mysql/mariadb.conf.d/zz.cnf"; }
+  as_root n1 'create event lab.tick on schedule every 1 hour do delete from lab.writes'
+  for line in event_scheduler=ON server_id=11 max_statement_time=1 max_allowed_packet=1M bind_address=192.0.2.12; do
+    write n1 $line
+    belay 4 restart-node n1 --yes
+    says "Its files give ${line%%=*}"
+  done
+  says 'not an address of this machine'
+  write n1 wsrep_provider_options=gmcast.segment=3
+  belay 4 restart-node n1 --yes
+  says 'Its files give gmcast.segment'
+  write n2 server_id=12
+  as_root n2 "set global wsrep_provider_options = 'gcs.fc_limit=500'"
+  belay 0 plan restart-node n2
+  says wsrep_provider_options
+}

@@ -1234,7 +1234,7 @@ case_next_leader_with_files_that_its_settings_name() {
   on "$new" 'touch /etc/tls/users'
   refuses '/etc/tls/users has changed'
   sql "$old" 'create role app; alter role app set session_preload_libraries = absent'
-  on "$old" "touch $(sql "$old" "select setting from pg_config where name = 'PKGLIBDIR'")/absent.so"
+  on "$old" "cd $(sql "$old" "select setting from pg_config where name = 'PKGLIBDIR'") && cp pg_trgm.so absent.so"
   refuses 'lacks the library absent'
 }
 
@@ -1248,4 +1248,35 @@ case_rules_that_a_restart_would_replace() {
   on "$node" "sed -i 's/pg_hba: .local all all peer/&, host all app samenet no-such-method/' /etc/patroni/config.yml"
   belay 4 restart-node "$node" --yes
   says 'pg_hba.conf with other rules'
+}
+
+case_files_that_only_look_right() {
+  start 0
+  local old new node rules
+  old=$(leader) new=$(follower) rules=$(sql n1 'show hba_file')
+  refuses() { belay 4 plan move-leader --to "$new" && says "$1"; }
+  reload() { sleep 1 && sql "$1" 'select pg_reload_conf()'; }
+  sql "$old" 'create extension pg_trgm'
+  for node in $(members); do on "$node" "echo 'host replication backup 192.0.2.1/32 md5' >> $rules" && reload "$node"; done
+  belay 0 plan move-leader --to "$new"
+  on "$new" "sed -i 's/^host replication backup/host replication all all reject\n&/' $rules && touch -d yesterday $rules"
+  refuses 'has changed since PostgreSQL read it'
+  reload "$new"
+  refuses 'other rules for replication before'
+  on "$new" 'chmod 600 /usr/lib/postgresql/*/lib/pg_trgm.so'
+  refuses 'pg_trgm, or cannot load it'
+}
+
+case_replica_that_listens_on_localhost() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  on "$node" "sed -i 's/listen: .*:5432/listen: 127.0.0.1:5432/' $config"
+  belay 4 restart-node "$node" --yes
+  says 'would listen on 127.0.0.1:5432'
+  on "$node" 'systemctl restart patroni'
+  eventually 60 prints 3 member_count
+  sleep 5
+  belay 4 remove-node "$other" --yes
+  says 'listens only on 127.0.0.1'
 }

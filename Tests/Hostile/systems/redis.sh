@@ -1032,3 +1032,24 @@ case_master_that_stays_writable() {
   belay 4 move-leader --yes
   says 'would still accept writes as a replica'
 }
+
+case_module_that_the_files_lack() {
+  start 0
+  local node
+  node=$(follower)
+  clang -shared -fPIC -x c -o empty.so - <<'END'
+int RedisModule_OnLoad(int (**context)(const char *, void *)) {
+  void (*announce)(void *, const char *, int, int);
+  context[0]("RedisModule_SetModuleAttribs", &announce);
+  announce(context, "empty", 1, 1);
+  return 0;
+}
+END
+  on "$node" "echo $(gzip < empty.so | base64 -w 0) | base64 -d | gunzip > /usr/lib/empty.so; chmod 755 /usr/lib/empty.so"
+  on "$node" 'echo loadmodule /usr/lib/empty.so >> /etc/redis/redis.conf; systemctl restart redis-server'
+  eventually 30 prints 3 member_count
+  belay 0 plan restart-node "$node"
+  on "$node" 'sed -i /^loadmodule/d /etc/redis/redis.conf'
+  belay 4 restart-node "$node" --yes
+  says loadmodule=/usr/lib/empty.so
+}

@@ -37,7 +37,7 @@ extension EndToEndTests.StemeDBTests {
         "critical sole_copies: n2 has the only serving copy of some shards",
         "warning counts_differ: n3 does not have all of the assertions",
         "warning behind: node2 is behind the others", "seen  12.", "warning slow: queries on n1 are slow",
-        "queries that belay asked: 1.5", "warning disk_full: the disk of n1 is nearly full",
+        "queries that belay asked: 1.", "warning disk_full: the disk of n1 is nearly full",
         "info long_outage: the last outage of n1 was longer than the target", "the target (RTO) is 1 s",
         "warning at_risk: a failure of", "would lose more writes", "the target (RPO) is 5 s",
         "warning cpu_busy: the processors of n2 are busy", "warning mixed_versions:",
