@@ -5,7 +5,7 @@ inputs:
   effect: { type: string, help: what happens to it }
 
 steps:
-  stop: { use: zookeeper/check-paths, when: '$inputs.effect | IN("stop", "restart")' }
+  stop: { use: zookeeper/check-paths, when: '$inputs.effect | IN("stop", "restart")', with: { stops: "${node}" } }
   join: { use: zookeeper/check-paths, when: $inputs.effect == "join", with: { new: "${node}" } }
   remove: { use: zookeeper/check-paths, when: $inputs.effect == "remove", with: { without: "${node}" } }
 

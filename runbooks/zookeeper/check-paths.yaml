@@ -3,6 +3,7 @@ summary: Check that the members of a ZooKeeper ensemble could hold an election.
 inputs:
   without: { type: nodes, default: none, help: members that leave }
   new: { type: nodes, default: none, help: nodes that run and are about to vote }
+  stops: { type: nodes, default: none, help: members that stop and return }
 
 steps:
   reach:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
@@ -34,3 +35,32 @@ steps:
         *'BEGIN CERTIFICATE'*) ;;
         *) fail "it has sslQuorum=true, but shows no certificate at its election port. belay needs openssl there, and ZooKeeper needs portUnification=true before TLS" ;;
       esac
+
+  trust:
+    diagnose: With sslQuorum, the members that stay trust each other
+    at: ["healthy - ${without} - ${stops}", "${new}"]
+    empty: ok
+    run: |
+      uses=$(setting sslQuorum) || exit
+      case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
+      lines=$(java_properties && properties) && conf=$(ask conf) || exit
+      store() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?ssl.quorum.trustStore.$1=//p" | tail -n 1; }
+      file=$(store location) secret=$(store password) secret_file=$(store passwordPath)
+      [ -z "$secret_file" ] || secret=$(head -n 1 -- "$secret_file") || exit
+      trusted=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}") || exit
+      [ -n "$trusted" ] || trusted=$(printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null) || fail "keytool cannot read its trust store $file"
+      echo "$conf" | sed -nE 's/^server[.]([0-9]+)=([^:]+):[0-9]+(:[0-9]+):participant.*/\1 \2\3/p' | while read -r id place; do
+        [ "$id" != ${here.server_id} ] || continue
+        said=$(printf '%s\n' "$trusted" | timeout 10 openssl s_client -connect "$place" -partial_chain -verifyCAfile /dev/fd/3 3<&0 </dev/null 2>&1)
+        case $said in *'BEGIN CERTIFICATE'*'Verification: OK'*) ;; *) echo "$id" ;; esac
+      done
+    timeout: 90s
+    out:
+      strangers: |
+        split("\n") as $ids | [$before.members[] | select(.healthy and (.id | IN($ids[]))).name] - [$inputs.without[]?.name, $inputs.stops[]?.name]
+
+  trusted:
+    diagnose: No trust store lacks a member
+    expect: all($steps.trust.nodes[]?; .strangers == [])
+    otherwise: |
+      [$steps.trust.nodes[] | "\(.node) does not trust the certificate of \(.strangers[])"][0] + ", so an election could fail. Correct its trust store, and restart it"

@@ -20,11 +20,11 @@ steps:
     diagnose: Measure the request latency
     needs: []
     at: members
-    run: ask mntr
+    run: ask mntr                           # without a leader, it has no numbers
     parse: { lines: '^zk_(?<key>\w+)\s+(?<value>\S+)' }
     out:
-      latency: from_entries | .avg_latency | tonumber
-      waiting: from_entries | .outstanding_requests | tonumber
+      latency: from_entries | .avg_latency | if . then tonumber else null end
+      waiting: from_entries | .outstanding_requests | if . then tonumber else null end
     timeout: 10s
 
 findings:

@@ -25,8 +25,10 @@ steps:
     verify: The others go on without it
     expect: |
       $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
-      and [$before.members[] | select(.healthy).name] - [$inputs.node.name] - [$cluster.members[] | select(.healthy).name] == []
-    otherwise: '"A member no longer serves, or the ensemble still lists \($inputs.node.name)"'
+      and ($cluster.members | all(.healthy or (.name | IN($before.members[] | select(.healthy).name) | not)))
+    otherwise: |
+      if $cluster.leader == null then "The ensemble has no leader"
+      else "The ensemble has these members: \([$cluster.members[] | "\(.name) (\(.health))"] | join(", "))" end
     within: 1m
     steady: 2
 

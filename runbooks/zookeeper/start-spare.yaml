@@ -51,7 +51,7 @@ steps:
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 
-  ttl: { use: zookeeper/check-ttl, with: { node: "${node}" } }
+  ttl: { use: zookeeper/check-ttl, when: $before.leader != null, with: { node: "${node}" } }
 
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
   seeds:
@@ -88,7 +88,22 @@ steps:
   copied:
     verify: It has copied the data
     at: ${node}
-    run: ask srvr && ask conf
+    run: ask srvr && ask conf && ask mntr >/dev/null
     expect: 'test("Mode: (observer|follower)")'
     otherwise: '"\($inputs.node.name) does not follow the leader yet"'
     within: ${patience}
+
+  accepted:                                 # at its start it connects to each voter, and keeps that connection until the members change
+    verify: With TLS or SASL, each healthy voter has accepted it
+    at: ${node}
+    run: |
+      lines=$(properties) && conf=$(ask conf) || exit
+      printf '%s\n' "$lines" | grep -qixE '(sslQuorum|quorum.auth.enableSasl)=true' || exit 0
+      echo "$conf" | sed -nE 's/^server[.]([0-9]+)=([^:]+):([0-9]+):([0-9]+):participant.*/\1 \2 \3 \4/p' | while read -r id host peer election; do
+        [ -n "$(ss -Htn state established dst "$host" "( dport = :$peer or dport = :$election or sport = :"${node.election_port}" )")" ] || echo "$id"
+      done
+    expect: split("\n") as $ids | $before.members | any(.healthy and (.id | IN($ids[]))) | not
+    otherwise: |
+      split("\n") as $ids | [$before.members[] | select(.healthy and (.id | IN($ids[]))).name]
+      | "\($inputs.node.name) and \(.[0]) have no connection, so one may reject the other in an election. Correct their trust stores or logins, and restart \(.[0])"
+    within: 20s

@@ -502,6 +502,12 @@ case_recover_from_an_observer_without_a_log() {
   prints n4 running
 }
 
+use_tls() {
+  on "$1" "printf '%s\n' sslQuorum=true ssl.quorum.hostnameVerification=false ssl.quorum.keyStore.location=/etc/server.pem ssl.quorum.trustStore.location=/etc/ca.pem >> $config
+    sed -i 's|-cp |-cp $(printf '/usr/share/java/netty-%s.jar:' handler buffer common codec transport)|' \$(systemctl show -P FragmentPath $service)
+    systemctl daemon-reload"
+}
+
 case_certificates_of_the_members_expire() {
   start 0
   local node end=$(($(date +%s) + 90))
@@ -513,9 +519,8 @@ case_certificates_of_the_members_expire() {
   for node in n1 n2 n3; do
     on $node 'cat > /etc/server.pem' < server.pem
     on $node 'cat > /etc/ca.pem' < ca.pem
-    on $node "printf '%s\n' sslQuorum=true ssl.quorum.hostnameVerification=false ssl.quorum.keyStore.location=/etc/server.pem ssl.quorum.trustStore.location=/etc/ca.pem >> $config
-      sed -i 's|-cp |-cp $(printf '/usr/share/java/netty-%s.jar:' handler buffer common codec transport)|' \$(systemctl show -P FragmentPath $service)
-      systemctl daemon-reload && systemctl restart $service"
+    use_tls $node
+    on $node "systemctl restart $service"
   done
   eventually 60 prints 3 member_count
   belay 0 plan restart-node "$(leader)"
@@ -711,4 +716,30 @@ case_switches_that_look_harmless() {
   on n3 "echo emulate353TTLNodes=false >> $config"
   belay 4 restart-node n3 --yes
   says emulate353TTLNodes
+}
+
+case_member_that_does_not_trust_the_new_node() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -keyout $node.key -out $node.pem; done
+  for node in n1 n2 n3 n4; do
+    cat $node.key $node.pem | on $node 'cat > /etc/server.pem'
+    cat n?.pem | on $node 'cat > /etc/ca.pem'
+    use_tls $node
+  done
+  for node in n1 n2 n3; do on $node "systemctl restart $service"; done
+  eventually 90 prints 3 member_count
+  node=$(follower)
+  cat n[123].pem | on "$node" "cat > /etc/ca.pem && systemctl restart $service"
+  eventually 90 prints 3 member_count
+  belay 5 add-node n4 --yes
+  says "n4 and $node have no connection"
+  cat n?.pem | on "$node" 'cat > /etc/ca.pem'
+  belay 0 restart-node "$node" --yes
+  belay 0 add-node n4 --yes
+  belay 0 plan restart-node n4
+  on "$node" "openssl x509 -in /etc/server.pem | keytool -importcert -noprompt -keystore /etc/ca.p12 -storepass secret && sed -i s/ca.pem/ca.p12/ $config
+    echo ssl.quorum.trustStore.password=secret >> $config"
+  belay 4 plan restart-node n4
+  says "$node does not trust"
 }
