@@ -20,7 +20,7 @@ steps:
 
   definitions: { use: rabbitmq/check-definitions, with: { node: "${node}" } }
 
-  disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
+  disk: { use: rabbitmq/check-disk, with: { node: "${node}" }, out: { mirrored: $steps.mirrors.bytes // 0 } }
 
   tls: { use: rabbitmq/check-tls, with: { node: "${node}" } }
 
@@ -86,19 +86,9 @@ steps:
       name: '[$before.members[] | select(.healthy)][0].id'
       like: '$inputs.like.rabbit_name // "all"'
 
-  mirrors:                                  # with automatic sync, the join itself fills them
-    diagnose: Measure the mirrored queues
-    needs: []
-    at: any(members)
-    run: |
-      ask '#{bytes => lists:sum([Size || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind == mirrored orelse Kind == classic, Nodes /= Down,
-        rabbit_policy:get(<<"ha-mode">>, Q) == <<"all">>, {_, Size} <- rabbit_amqqueue:info(Q, [message_bytes])])}'
-    parse: json
-    out: { bytes: .bytes }
-
   enable:
     act: Enable RabbitMQ on it
-    needs: [vacant, same, same_plugins, peer, mirrors, same_settings]
+    needs: [vacant, same, same_plugins, peer, same_settings]
     at: ${node}
     run: systemctl enable ${node.service}
     idempotent: true
@@ -137,7 +127,7 @@ steps:
           {_, [_], []} -> rabbit_vhost:list_names() == [<<"belay-joining">>] orelse
             throw("it ignores RABBITMQ_DEFAULT_VHOST, so clients could send messages that the join deletes. Let its unit pass that variable on"), ok;
           _ -> throw("it has queues, or is a member of another cluster")
-        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.mirrors.bytes}) || exit
+        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.disk.mirrored}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit
       ask 'os:unsetenv("RABBITMQ_DEFAULT_VHOST"), {ok, Host} = rpc:call(hd(nodes()), application, get_env, [rabbit, default_vhost]),
         #{done => application:set_env(rabbit, default_vhost, Host, [{persistent, true}])}' >/dev/null
@@ -158,7 +148,8 @@ steps:
       rabbit '
         Wanted = [Found || Found = {_, _, Nodes, _} <- Now(), not lists:member(node(), Nodes),
           _1 == <<"all">> orelse lists:member(binary_to_atom(_1, utf8), Nodes)],
-        Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]),
+        Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]
+          ++ [{Q, mirrored, Nodes -- Down, node()} || {Q, mirrored, Nodes, Down} <- Now(), lists:member(node(), Down), Nodes /= Down]),
         Resize(fun(Nodes) -> lists:member(node(), Nodes) end),
         [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
         [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down],

@@ -44,7 +44,7 @@ steps:
             [{_, 0}, _] -> []; [_, {_, Count}] -> [Count]; _NoAnswer -> [0] end],
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
         Kind /= quorum orelse Holding /= [],
-        Most <- [Setting("max-length", Q)], Drops <- [Choice("overflow", Q) /= <<"reject-publish">>],
+        Most <- [Setting("max-length", Q)], Drops <- [not Rejects(Q)],
         Tries <- [Setting("delivery-limit", Q)], MayBeLast <- [Kind == quorum andalso is_integer(Tries) andalso Tries >= 0],
         Always <- [MayBeLast orelse is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),

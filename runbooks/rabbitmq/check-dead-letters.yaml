@@ -12,10 +12,11 @@ steps:
     run: |
       ask 'IsHere = fun({resource, _, queue, _} = To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} -> amqqueue:qnode(Next) == node(); _ -> false end; (_) -> true end,
         Targets = fun(Own, <<>>, Key) when is_binary(Key) -> [rabbit_misc:r(Own, queue, Key)]; (_, <<>>, _) -> [any];
-          (Own, Exchange, _) -> [element(4, B) || B <- rabbit_binding:list_for_source(rabbit_misc:r(Own, exchange, Exchange))] end,
+          (Own, Exchange, _) -> Source = rabbit_misc:r(Own, exchange, Exchange), [element(4, B) || B <- rabbit_binding:list_for_source(Source)]
+            ++ [any || {ok, X} <- [rabbit_exchange:lookup(Source)], rabbit_policy:get_arg(<<"alternate-exchange">>, <<"alternate-exchange">>, X) /= undefined] end,
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down,
         Exchange <- [Choice("dead-letter-exchange", Q)], is_binary(Exchange), Own <- [amqqueue:get_name(Q)],
-        {Kind, Choice("dead-letter-strategy", Q), Choice("overflow", Q)} /= {quorum, <<"at-least-once">>, <<"reject-publish">>},
+        {Kind, Choice("dead-letter-strategy", Q), Rejects(Q)} /= {quorum, <<"at-least-once">>, true},
         lists:any(IsHere, [Own | Targets(Own, Exchange, Choice("dead-letter-routing-key", Q))]),
         [{messages, 0}] /= (catch Counts(Q, [messages]))]}'
     parse: json

@@ -1,5 +1,5 @@
 runbook: rabbitmq/check-mirrors
-summary: Check that belay could fill the mirrors afterwards. RabbitMQ holds a whole batch of messages in memory for that.
+summary: Check that belay could fill the mirrors afterwards. RabbitMQ holds a whole batch of messages in memory for that, on each node of the queue.
 inputs:
   node: { type: node, help: "the member that stops, leaves or joins" }
   effect: { type: string, help: what happens to it }
@@ -11,13 +11,13 @@ steps:
     at: any(healthy)
     run: |
       ask '#{queues => [#{name => Name(Q), everywhere => rabbit_policy:get(<<"ha-mode">>, Q) == <<"all">>}
-        || {Q, mirrored, Nodes, Down} <- Queues(Raft()), Nodes /= Down, N <- [amqqueue:qnode(Q)], false /= (catch begin
+        || {Q, mirrored, Nodes, Down} <- Queues(Raft()), Nodes /= Down, N <- Nodes -- Down, false /= (catch begin
         [{_, Count}, {_, Bytes}] = rabbit_amqqueue:info(Q, [messages, message_bytes]),
         Batch = Bytes * min(1, rabbit_mirror_queue_misc:sync_batch_size(Q) / max(1, Count)),
         Batch > 1000000 andalso Batch * 2 > rpc:call(N, vm_memory_monitor, get_memory_limit, []) - rpc:call(N, vm_memory_monitor, get_process_memory, []) end)]}'
     parse: json
     expect: .queues | all(.everywhere and $inputs.effect == "remove")
-    otherwise: '"Filling a mirror of \([.queues[].name][:5] | join(", ")) may raise a memory alarm, which blocks all publishers. Lower ha-sync-batch-size in its policy"'
+    otherwise: '"Filling a mirror of \([.queues[].name] | unique | .[:5] | join(", ")) may raise a memory alarm, which blocks all publishers. Lower ha-sync-batch-size in its policy"'
 
   disk:                                     # RabbitMQ chooses the node of the next mirror
     diagnose: Each member has room for the mirrors that it may get from ${node}

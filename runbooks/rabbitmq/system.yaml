@@ -15,6 +15,8 @@ node:                         # defaults for every node; the inventory can overr
 before_run: |
   # Erlang. Queues() gives {Queue, Kind, Nodes, Down} for each durable or mirrored queue, also if its node is down.
   # Counts() asks the leader, because each other node says that a quorum queue is empty.
+  # Rejects() needs the policy and the argument to agree, because the kind of the queue decides which one wins.
+  # Cancel() remembers a filling that has met an alarm, so that no retry and no undo raises that alarm again.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
   reading='
     Members = fun() -> try rabbit_nodes:list_members() catch error:undef -> mnesia:system_info(db_nodes) end end,
@@ -25,6 +27,7 @@ before_run: |
     end,
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
     Choice = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun(_, Argument) -> Argument end, Q) end,
+    Rejects = fun(Q) -> <<"reject-publish">> == rabbit_queue_type_util:args_policy_lookup(<<"overflow">>, fun(Same, Same) -> Same; (_, _) -> conflict end, Q) end,
     Counts = fun(Q, Items) -> rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, Items], 5000) end,
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Key = Choice("dead-letter-routing-key", Q), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
@@ -90,9 +93,12 @@ before_run: |
         [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind"] || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
       end || {Q, Kind, Nodes, Down} <- Now(), Kind == quorum orelse Kind == stream], ok end,
     Alarm = fun() -> [] /= [A || A = {{resource_limit, _, _}, _} <- rabbit_alarm:get_alarms()] end,
+    Attempt = fun(Q) -> {belay, Name(Q), rabbit_mirror_queue_misc:sync_batch_size(Q)} end,
+    Cancel = fun() -> [begin persistent_term:put(Attempt(Q), os:system_time(second)), catch rabbit_mirror_queue_misc:cancel_sync_queue(amqqueue:get_name(Q)) end
+        || {Q, mirrored, _, [_ | _]} <- Now()],
+      rpc:multicall([N || {N, _} <- Raft()], rabbit_runtime, gc_all_processes, [], 10000) end,
     Fill = fun(Q) -> {_, Ref} = spawn_monitor(rabbit_mirror_queue_misc, sync_queue, [amqqueue:get_name(Q)]),
-      (fun Watch() -> receive {_, Ref, process, _, _} -> ok after 200 -> case Alarm() of false -> Watch(); true ->
-        catch rabbit_mirror_queue_misc:cancel_sync_queue(amqqueue:get_name(Q)),
+      (fun Watch() -> receive {_, Ref, process, _, _} -> ok after 200 -> case Alarm() of false -> Watch(); true -> Cancel(),
         throw(["an alarm began, so belay has stopped filling the mirrors of ", Name(Q), ". Lower its ha-sync-batch-size, or make room"]) end end end)() end,
     Files = fun(N, Path) -> lists:sum([rpc:call(N, filelib, file_size, [File]) || File <- rpc:call(N, filelib, wildcard, [filename:join(Path)])]) end,
     Bytes = fun
@@ -114,7 +120,9 @@ before_run: |
     Refills = fun(Leaving) -> [{Q, Kind, Nodes, Free} || {Q, Kind, Nodes = [_, _ | _], []} <- Now(), lists:member(Leaving, Nodes),
       Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]] end,
     Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
-      [begin [throw("an alarm keeps the mirrors from filling. End it first") || Alarm()],
+      [begin [begin Cancel(), throw("an alarm keeps the mirrors from filling, so belay has stopped that. Lower ha-sync-batch-size, or make room") end || Alarm()],
+        persistent_term:get(Attempt(Q), 0) < os:system_time(second) - 120 orelse
+          throw(["filling the mirrors of ", Name(Q), " has just met an alarm. Lower its ha-sync-batch-size, or make room and wait two minutes"]),
         Fill(Q), ["the mirrors of ", Name(Q), " are not in sync"] end
         || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down] end) end,
     Resize = fun(Done) -> Until(90, fun() -> [["the stream coordinator has not changed its members"] || [Id | _] <- [Coordinators(Raft())],
@@ -269,7 +277,7 @@ observe:
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
+               votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),

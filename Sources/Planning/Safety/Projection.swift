@@ -89,8 +89,11 @@ extension Membership {
     guard hasVotes, let operation = operation(for: kind, on: node) else { return nil }
     if isWeighted == true { return judgeByWeight(operation, on: node) }
     let guarded = (members + absentVoters.filter { !operation.addsAMember || $0.node != node }).map {
-      GuardedMember(
-        name: $0.label, isVoter: $0.isVoter, health: $0.health, isLeader: $0.isLeader,
+      // Its removal may be the only cure for what makes it unhealthy.
+      let votesToLeave = operation == .remove && $0.node == node && $0.record["votes"] == .bool(true)
+      return GuardedMember(
+        name: $0.label, isVoter: $0.isVoter, health: votesToLeave ? .healthy : $0.health,
+        isLeader: $0.isLeader,
         isObserver: $0.isObserver)
     }
     let target = member(of: node)?.label ?? node.rawValue

@@ -710,3 +710,41 @@ case_dead_letters_with_their_own_expiration() {
   belay 4 restart-node n1 --yes
   says 'expire in queue mirrored.delay'
 }
+
+case_dead_letters_by_a_policy_or_another_exchange() {
+  start 0
+  client n1 "c.exchange_declare('dead', durable=True, arguments={'alternate-exchange': 'amq.fanout'}); c.queue_bind('orders', 'amq.fanout')"
+  client n2 "c.queue_declare('delay', durable=True, arguments={'x-queue-type': 'quorum', 'x-dead-letter-exchange': 'dead',
+    'x-dead-letter-strategy': 'at-least-once', 'x-overflow': 'reject-publish'}); publish('delay', 5)"
+  sleep 6
+  belay 0 plan restart-node n1
+  on n1 "$ctl set_policy cut ^delay '{\"overflow\":\"drop-head\"}'"
+  belay 4 restart-node n1 --yes
+  says 'expire in queue delay'
+}
+
+case_alarm_of_a_new_node_beside_a_dead_one() {
+  start 1
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-sync-batch-size\":2,\"ha-mode\":\"exactly\",\"ha-params\":3}'"
+  client n1 "[c.basic_publish('', 'mirrored', b'x' * 1000000) for _ in range(20)]"
+  on n3 "systemctl stop $service"
+  on n4 'cd /var/lib/rabbitmq && mkdir -p mnesia && mount -t tmpfs -o size=30m none mnesia'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'no room above its disk_free_limit for the mirrored queues'
+  on n4 'cd /var/lib/rabbitmq && umount mnesia && chown rabbitmq: mnesia'
+  sed -i 's/^  grow:/  alarm: { verify: x, at: n4, run: "rabbitmqctl set_disk_free_limit 900000GB; sleep 2; false", within: 1s }\n&/' runbooks/rabbitmq/add-node.yaml
+  belay 5 replace-node n3 --with n4 --yes
+  prints 2 member_count
+  takes_writes
+}
+
+case_mirror_that_fills_by_itself_during_an_alarm() {
+  start 0
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"all\",\"queue-mode\":\"lazy\",\"ha-sync-mode\":\"automatic\"}'"
+  for _ in {1..10}; do client n1 "[c.basic_publish('', 'mirrored', b'x' * 1000000, pika.BasicProperties(delivery_mode=2)) for _ in range(30)]"; done
+  on n1 "$ctl force_gc && $ctl set_vm_memory_high_watermark absolute 330MB"
+  eventually 60 takes_writes
+  belay 0,5,6 restart-node n3 --yes --override mirror_batch --because 'a test' --set patience=90s
+  never_says 'leave.drain: exit status 1: an alarm began'
+  eventually 60 takes_writes
+}
