@@ -60,7 +60,7 @@ steps:
       effect: { remove: "${node}" }
       run: |
         for try in 1 2 3 4 5; do
-          said=$(etcdctl --endpoints=${leader.client_url} member remove ${node.member.id} 2>&1) && exit
+          said=$(etcdctl --endpoints=${leader.client_url} member remove ${node.member.id} 2>&1) && { end_alarm_of ${leader.client_url} ${node.member.id}; exit; }
           case $said in *'unhealthy cluster'*) sleep 2 ;; *) break ;; esac
         done
         fail "$(echo "$said" | tail -n 1)"

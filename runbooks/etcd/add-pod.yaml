@@ -63,7 +63,7 @@ steps:
     every: 2s
     rollback:
       effect: { remove: "${node}" }
-      run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id}
+      run: etcdctl --endpoints=${leader.client_url} member remove ${node.member.id} && end_alarm_of ${leader.client_url} ${node.member.id}
 
   start:
     act: Give the manifest to the kubelet

@@ -9,7 +9,7 @@ steps:
       for file in $(find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null); do
         used=$(readlink "$file")
         [ "$file" -ef ${here.data_dir}/member/snap/db ] || continue
-        [ -d ${here.data_dir}/member/wal ] || fail "etcd keeps its log in a directory of its own (wal-dir), which belay does not support"
+        [ -n "$(find "$${file%/*}" -lname '*/member/wal*.wal' 2>/dev/null)" ] || fail "etcd keeps its log in a directory of its own (wal-dir), which belay does not support"
         exit 0
       done
       [ -n "$used" ] || fail "belay finds no etcd process there; it needs to be root"

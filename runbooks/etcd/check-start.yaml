@@ -11,7 +11,7 @@ steps:
       check_start
       all=$(settings) || exit
       has() { printf '%s\n' "$all" | grep -qiE "^[^#]*$1"; }
-      if has "data.dir[=:] *[\"']?[[:alnum:].]" || { has 'config.file[= ].?/' && ! has 'data-dir.?:'; }; then
+      if has "data.dir[=:] *[\"']?[[:alnum:].]" || has "data.dir[=:] *[\"']* *\$" || { has 'config.file[= ].?/' && ! has 'data-dir.?:'; }; then
         fail "belay cannot tell which data it would start from. Give data-dir as a full path; with a config-file, etcd reads only that file"
       fi
       data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1)

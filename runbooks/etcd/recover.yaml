@@ -17,6 +17,7 @@ steps:
     needs: []
     at: ${keep}
     run: |
+      check_log_dir
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
       link=$(find ${keep.data_dir}/member -type l -print -quit) || exit
       [ -z "$link" ] || fail "$link is a link, so belay could not keep a copy of the data. Move the data there first"

@@ -12,6 +12,7 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     run: |
+      check_log_dir
       [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
 
   heir:

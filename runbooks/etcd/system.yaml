@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail, hash_at]
+data_programs: [fail, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -119,6 +119,16 @@ before_run: |
       fail "belay does not support a config-file here: with one, etcd ignores what belay writes to" ${here.env_file}". Move the settings there"
     fi
   }
+  check_log_dir() {
+    all=$(settings) || exit
+    for log in $(path_of wal.dir "$all"); do
+      [ "$log" -ef ${here.data_dir}/member/wal ] || fail "belay does not support a wal-dir outside of the data directory"
+    done
+  }
+  end_alarm_of() {            # URL ID. The alarm of a removed member would block all writes for ever. etcdctl can only end all alarms
+    alarms=$(etcdctl --endpoints="$1" alarm list) || return 0    # the last observation reports an alarm that is left
+    [ "$(echo $alarms)" != "memberID:$(printf %u "0x$2") alarm:NOSPACE" ] || etcdctl --endpoints="$1" alarm disarm
+  }
   check_spare() {
     type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
     ! systemctl is-active --quiet etcd || fail "etcd is already running"
@@ -129,7 +139,7 @@ before_run: |
     done
     check_start
     check_env_file
-    [ -z "$(path_of wal.dir "$all")" ] || fail "belay does not support a wal-dir outside of the data directory"
+    check_log_dir
     [ ! -e ${here.data_dir}/member ] || fail "there is data of another membership in" ${here.data_dir}
   }
 
@@ -204,6 +214,7 @@ guard_runbooks:
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
+  replay: { on: add-learner, use: etcd/check-replay }
 
 guards:
   alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota

@@ -321,14 +321,13 @@ case_spare_with_a_smaller_quota() {
   on n4 'echo ETCD_QUOTA_BACKEND_BYTES=1 >> /etc/default/etcd'
   belay 4 add-node n4 --yes
   says 'Set ETCD_QUOTA_BACKEND_BYTES=2147483648'
-  # If a learner raises the alarm all the same, the rollback takes it out.
+  # If a learner raises the alarm all the same, the rollback takes it out, and ends its alarm.
   # shellcheck disable=SC2016 # belay expands it
   sed -i 's/^  promote:/  fill: { verify: x, at: leader, run: "etcdctl --endpoints=${leader.client_url} put a b; false", within: 5s }\n&/' runbooks/etcd/add-node.yaml
   sed -i 's/fail "with a smaller quota/: &/' runbooks/etcd/check-settings.yaml
-  belay 6 add-node n4 --yes
-  says NOSPACE
+  belay 5 add-node n4 --yes
   prints 3 eval 'any member list | wc -l'
-  any alarm disarm
+  on "$(leader)" 'journalctl -u etcd' | grep NOSPACE
   takes_writes
 }
 
@@ -955,4 +954,33 @@ case_quota_in_a_variable_that_nobody_reads() {
   on n3 'printf "%s\n" ETCD_QUOTA_BACKEND_BYTES=1000 DAEMON_OPTS=--quota-backend-bytes=8589934592 >> /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'a quota of 1000'
+}
+
+case_log_that_is_larger_than_the_quota() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do on $node 'echo ETCD_QUOTA_BACKEND_BYTES=150000000 >> /etc/default/etcd'; done
+  for node in n1 n2 n3; do on $node 'systemctl restart etcd'; done
+  eventually 30 prints 3 member_count
+  on n1 'head -c 1000000 /dev/urandom | base64 > /tmp/big'
+  for _ in $(seq 50); do etcd n1 'put big < /tmp/big'; done
+  belay 5 add-node n4 --yes
+  says 'would replay the whole log'
+  node=$(follower)
+  on "$node" 'systemctl stop etcd'
+  belay 4 replace-node "$node" --with n4 --yes
+  says 'would replay the whole log'
+  on n4 'sed -i s/=150000000/=256000000/ /etc/default/etcd'
+  belay 0 plan replace-node "$node" --with n4
+}
+
+case_directories_that_only_look_right() {
+  start 0
+  on n2 'echo ETCD_DATA_DIR= >> /etc/default/etcd'
+  belay 4 restart-node n2 --yes
+  says 'cannot tell which data'
+  on n3 'systemctl stop etcd && cp -a /var/lib/etcd/default/member/wal /var/lib/etcd/ && echo ETCD_WAL_DIR=/var/lib/etcd/wal >> /etc/default/etcd && systemctl start etcd'
+  eventually 30 prints 3 member_count
+  belay 4 remove-node n3 --yes
+  says wal-dir
 }
