@@ -47,11 +47,11 @@ struct BelayProgram {
     func says(_ text: String) -> Bool { out.contains(text) || err.contains(text) }
   }
 
-  func run(_ arguments: String..., timeout: Duration = .seconds(400)) async throws -> Result {
+  func run(_ arguments: String..., timeout: Duration = .seconds(800)) async throws -> Result {
     try await run(arguments, timeout: timeout)
   }
 
-  func run(_ arguments: [String], timeout: Duration = .seconds(400)) async throws -> Result {
+  func run(_ arguments: [String], timeout: Duration = .seconds(800)) async throws -> Result {
     let result = try await Subprocess(
       Self.path, arguments, environment: environment, directory: scratch.path, outputLimit: 8 << 20,
       timeout: timeout

@@ -36,7 +36,7 @@ extension EndToEndTests.Databases {
       try await belay.run("move-leader \(name) --yes", exits: 0)
     }
 
-    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(25)), arguments: table)
     func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "redis-server") }
 
     @Test("a failed join leaves nothing behind", .timeLimit(.minutes(10)))

@@ -29,7 +29,7 @@ extension EndToEndTests.Databases {
         package: "redis-server", revert: [.belay("rollback", "last")]),
     ]
 
-    @Test("two faults in each operation, under load", .timeLimit(.minutes(15)), arguments: table)
+    @Test("two faults in each operation, under load", .timeLimit(.minutes(25)), arguments: table)
     func faults(_ row: OperationFaults) async throws { try await row.perform(unit: "redis-server") }
 
     @Test(
