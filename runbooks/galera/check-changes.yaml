@@ -20,14 +20,18 @@ steps:
         }
         function plain(text) {
           text = tolower(text); sub(/^utf8mb3/, "utf8", text); sub(/\/$/, "", text); sub(/^([(]no default value[)]|system)$/, "", text)
-          return text == "true" ? "on" : text == "false" ? "off" : text ~ /^[0-9]+[.]0+$/ ? text + 0 : text
+          return text == "true" ? "on" : text == "false" ? "off" : text ~ /^[0-9]+[.][0-9]+$/ ? text + 0 : text
         }
         /^-----/ { table = 1; next }
         !table && sub(/^--(loose.)?/, "") {
           if (key($0) ~ /^(skip_|disable_)?log_bin$/) { logs = key($0) == "log_bin"; place = substr($0, 9); sub(/[.][^\/]*$/, "", place) }
           named[key($0)] = substr($0, index($0, "=") + 1); sub(/^(skip|enable|disable)./, ""); named[key($0)]; next
         }
-        $1 == "now" { name = key($2); if ($3 != "SQL") now[name] = plain($4); if ($3 == "CONFIG" || name ~ /^(ssl|replicate)_/) named[name]; next }
+        $1 == "now" {                       # the origin may be COMPILE-TIME for a value from a file. Only a real start computes some defaults
+          name = key($2); if ($3 != "SQL") now[name] = plain($4)
+          if ($3 == "CONFIG" || $3 != "AUTO" && name !~ /_(dir|path|directory|file|index|auto_min)$|^(version|skip_grant|innodb_log_file|relay_log)/) named[name]
+          next
+        }
         table {
           name = key($0); sub(/^[^ ]* */, "")
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
@@ -38,7 +42,10 @@ steps:
         grep -vxE -e '.*_(size|cache|instances|threads|time|days|seconds|pct|pct_lwm|files|files_limit)|.*_capacity.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
           -e 'datadir|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \
           -e 'wsrep_(cluster_address|provider_options|sst_auth|sst_donor|start_position)' | tr -d !
-      { setting 'wsrep[_-]provider[_-]options'; echo running; printf '%s\n' "$now" | sed -n 's/^now\tWSREP_PROVIDER_OPTIONS\t[A-Z-]*\t//p'; } | tr ';A-Z' '\na-z' | tr -d ' ' |
+      # Galera does not tell its defaults. These matter if a file drops an option.
+      defaults='gmcast.segment=0;gmcast.mcast_addr=;cert.optimistic_pa=yes;pc.recovery=yes;pc.wait_prim=yes;pc.npvo=no;gcs.sync_donor=no;repl.commit_order=3;repl.key_format=FLAT8'
+      printf '%s\n' "$options" | grep -q '^--ssl.key=' || defaults="$defaults;socket.ssl_key="
+      { echo "$defaults"; setting 'wsrep[_-]provider[_-]options'; echo running; printf '%s\n' "$now" | sed -n 's/^now\tWSREP_PROVIDER_OPTIONS\t[A-Z-]*\t//p'; } | tr ';A-Z' '\na-z' | tr -d ' ' |
         sed -E 's/=(yes|true|on)$/=1/; s/=(no|false|off)$/=0/' | awk -F = '$0 == "running" { runs = 1 } !runs { saved[$1] = $2; next } { now[$1] = $2 }
           END { for (name in saved) if (name !~ /^(gcache[.].*size|gcs[.]fc_.*|pc[.]weight|evs[.].*)$/ && saved[name] != now[name]) print name }'
     out:

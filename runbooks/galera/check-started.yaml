@@ -21,6 +21,19 @@ steps:
     within: 10s
     timeout: 10m
 
+  zones:                                    # its unit may set TZ
+    diagnose: Read the time zone of a new node and of the members
+    when: ($inputs.node.name | IN($before.members[].name, $before.missing[]) | not) and ($inputs.node.may_differ | contains("default_time_zone") | not)
+    at: ["${node}", "healthy - ${node}"]
+    run: sql -NBe "select unix_timestamp('2030-01-01'), unix_timestamp('2030-07-01')"
+    out: { zone: . }
+
+  same_zone:
+    verify: A new node has the time zone of a member
+    expect: '[$steps.zones.nodes[]?] | map(select(.node == $inputs.node.name).zone) - map(select(.node != $inputs.node.name).zone) == []'
+    otherwise: '"\($inputs.node.name) runs in another time zone than the members. See TZ in its unit, and default_time_zone"'
+    within: 1s
+
   events:                                   # a full copy of the data can stop them, or run them twice
     verify: Each scheduled event is enabled as often as before
     expect: |

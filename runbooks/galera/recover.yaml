@@ -307,3 +307,21 @@ steps:
     expect: $cluster.members | any(.healthy and .arbitrator != true and .closed == null)
     otherwise: '"The cluster serves, but each member is read-only. Switch read_only off on one, also in its configuration, and resume"'
     within: 5s
+
+  damaged:
+    diagnose: Read which tables and plugins they cannot open
+    at: ${nodes}
+    run: unusable
+    timeout: 10m
+    out: { names: split("\n") }
+
+  usable:
+    verify: Each can open what another one can
+    at: ${nodes}
+    run: unusable
+    expect: split("\n") as $own | $steps.damaged.nodes | all($own - .names == [])
+    otherwise: '"The cluster serves, but \($here.name) cannot open \(split("\n")[:5] | join(", ")). Give it the plugins and the keys of the others, and restart it"'
+    timeout: 10m
+    within: 5s
+    out:
+      todo: if . == "" then "" else "No member can open \(split("\n")[:5] | join(", "))" end

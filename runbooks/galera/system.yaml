@@ -349,7 +349,22 @@ guards:                       # `stop` includes `restart`
     on: remove
     require: $target.member.replicates != true
     because: ${target} replicates from or to a server outside the cluster. Move that replication to another member first. A replica counts until this member restarts, so override this guard afterwards
+    evidence: '"see SHOW ALL SLAVES STATUS and SHOW SLAVE HOSTS"'
   events:                     # Galera disables a scheduled event on every member but the one that created it
     on: remove
     require: ($target.member.events // 0) == 0 or $target.member.joining
     because: scheduled events run only on ${target}. Create them again on another member first
+    evidence: '"it has \($target.member.events // 0)"'
+  events_twice:               # any start may need a full copy, which enables an event on each server with the server_id of its creator
+    on: stop
+    require: $target.member as $own | $own.runs_events != true or ($cluster.members | all(.name == $own.name or (.events // 0) == 0 or .server_id != $own.server_id))
+    because: after a full copy, ${target} would also run the scheduled events of another member. Give it its own server_id, in its configuration and with SET GLOBAL
+    evidence: '"both have the server_id \($target.member.server_id)"'
+  slow_copy:
+    on: stop
+    severity: warning
+    require: |
+      $target.member as $own | [$cluster.members[] | select(.healthy and .arbitrator != true and .name != $target.name and .closed == null)]
+      | $own.copy_blocks != true or length != 1 or (.[0] as $writer | $own.donors | . != [] and all(IN("", $writer.id, $writer.node_name) | not))
+    because: if ${target} needs a full copy after its start, that can block the only other member that takes writes
+    evidence: '"its wsrep_sst_method is not mariabackup"'

@@ -44,6 +44,12 @@ steps:
         has_scripts "$hook" "$@"
       done
 
+  restore:
+    diagnose: The other replicas can run their restore_command
+    at: healthy - ${node} - ${to}
+    empty: ok
+    run: check_restore
+
   standby_names:                            # ALTER SYSTEM wins over Patroni
     diagnose: Patroni can choose the synchronous replicas of the next leader
     at: ${to}

@@ -18,7 +18,8 @@ steps:
       readable() { [ -z "$1" ] || runuser -u postgres -- test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
       for file in $(configured 'restapi.(cert|key|ca)file' "$all" | grep ^/); do readable "$file"; done
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
-      for name in $(printf %s "$libraries" | tr '",' '  '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
+      for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
+      check_restore
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
@@ -28,13 +29,16 @@ steps:
       ciphers=$(next ssl_ciphers) || exit
       openssl ciphers "$ciphers" >/dev/null 2>&1 || fail "PostgreSQL would not start again: ssl_ciphers names no cipher of TLS 1.2"
       case $(stat -Lc %U,%a -- "$key") in postgres,?00 | root,?[04]0) ;; *) fail "PostgreSQL would not start again. It needs $key, with the owner postgres and mode 0600" ;; esac
+      phrase=
+      [ -z "$locked" ] || ! grep -q ENCRYPTED "$key" || phrase=$(as_the_server "$locked" 2>/dev/null) || fail "PostgreSQL would not start again: its ssl_passphrase_command fails"
       public=$(runuser -u postgres -- openssl x509 -noout -pubkey -in "$cert") &&
-        { [ -n "$locked" ] || [ "$public" = "$(runuser -u postgres -- openssl pkey -pubout -passin pass: -in "$key")" ]; } ||
+        [ "$public" = "$(printf '%s\n' "$phrase" | runuser -u postgres -- openssl pkey -pubout -passin stdin -in "$key")" ] ||
         fail "PostgreSQL would not start again: it cannot read $cert and $key, or they do not belong together"
     stdin: |
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f
         where error is not null and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
       union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null and type is null
+    timeout: 90s
     expect: . == ""
     otherwise: '"PostgreSQL would not start again: \(split("\n") | join("; ")). Correct that first"'
 

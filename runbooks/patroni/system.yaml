@@ -150,6 +150,17 @@ before_run: |
       from pg_collation where collencoding in (-1, pg_char_to_encoding(getdatabaseencoding())) and (collname = 'default' or collnamespace <> 'pg_catalog'::regnamespace
         or oid in (select attcollation from pg_attribute union select refobjid from pg_depend where refclassid = 'pg_collation'::regclass and deptype <> 'p')) \gexec"
   }
+  as_the_server() (           # COMMAND, from a setting of PostgreSQL. It gets the variables of the unit
+    variables=$(like_the_unit; printf '%s\n' "$lines" | sed -nE "s/^ *(\\w+)=[\"']?([^']*[^\"'])[\"']?\$/export \\1='\\2'/p") && cd ${here.data_dir} || exit 125
+    printf '%s\n' "$variables" "$1" | timeout 20 runuser -u postgres -- sh
+  )
+  check_restore() {           # after a start or a switchover, PostgreSQL asks for a history that does not exist. It stops at a status above 125
+    all=$(configuration) && restore=$(configured 'postgresql[.](recovery_conf|parameters)[.]restore_command' "$all" | tail -n 1) || exit
+    [ -n "$restore" ] || restore=$(sql -c "select current_setting('restore_command', true)") || exit
+    [ -n "$restore" ] || return 0
+    as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(printf '%s\n' "$restore" | sed 's/%[fr]/7FFFFFFF.history/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g')" >/dev/null 2>&1
+    [ $? -lt 124 ] || fail "its restore_command hangs or cannot run, so PostgreSQL would fail after a start or a switchover. Try it as the user postgres"
+  }
   library_path="replace(current_setting('dynamic_library_path'), '\$libdir', (select setting from pg_config where name = 'PKGLIBDIR'))"
   can_load() (                # NAME DIRECTORIES. LOAD would run the code of the library in a server that has clients
     home=$(sql -c "select setting from pg_config where name = 'PKGLIBDIR'") && cd / || exit

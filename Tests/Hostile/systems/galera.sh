@@ -1051,3 +1051,30 @@ case_changes_that_are_not_tuning() {
   belay 0 plan restart-node n2
   says wsrep_provider_options
 }
+
+case_settings_that_the_files_have_dropped() {
+  start 1
+  local own=/etc/mysql/mariadb.conf.d/zz.cnf
+  drop_in n4 own Environment=TZ=JST-9
+  belay 5 add-node n4 --yes
+  says 'another time zone'
+  on n3 "printf '%s\n' [mysqld] default_time_zone=+09:00 log_bin event_scheduler=ON wsrep_provider_options=gmcast.segment=2 > $own && systemctl restart mariadb"
+  belay 0 plan restart-node n3
+  on n3 "sed -i '/zone/d; /segment/d' $own"
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  belay 4 restart-node n3 --yes
+  says 'default_time_zone, gmcast.segment another value'
+  says 'would also run the scheduled events'
+}
+
+case_recover_without_a_plugin() {
+  start 0
+  local node
+  as_root n1 "install soname 'auth_ed25519'"
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  on n2 'rm /usr/lib/mysql/plugin/auth_ed25519.so'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says 'n2 cannot open the plugin ed25519'
+  takes_writes
+}

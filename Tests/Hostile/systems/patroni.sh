@@ -1280,3 +1280,24 @@ case_replica_that_listens_on_localhost() {
   belay 4 remove-node "$other" --yes
   says 'listens only on 127.0.0.1'
 }
+
+case_commands_that_only_a_start_runs() {
+  start 0
+  local node line
+  node=$(follower)
+  refuses() { belay 4 restart-node "$node" --yes && says "$1"; }
+  configure '{"postgresql": {"recovery_conf": {"restore_command": "wal-g wal-fetch %f %p"}}}'
+  eventually 30 prints 'wal-g wal-fetch %f %p' sql "$node" 'show restore_command'
+  belay 4 move-leader --yes
+  says 'its restore_command hangs or cannot run'
+  on "$node" 'ln -s /bin/false /usr/local/bin/wal-g'
+  sql "$node" "alter system set shared_preload_libraries = 'pg_stat_statements,auto_explain'"
+  refuses 'no library pg_stat_statements,auto_explain'
+  on "$node" 'mkdir /etc/tls && cd /etc/tls && echo secret > phrase && openssl req -x509 -newkey rsa:2048 -passout file:phrase -subj /CN=db -keyout key -out cert && chown postgres key'
+  for line in shared_preload_libraries=pg_stat_statements,auto_explain ssl=on "ssl_cert_file='/etc/tls/cert'" "ssl_key_file='/etc/tls/key'" "ssl_passphrase_command='cat /etc/tls/phrase'"; do
+    sql "$node" "alter system set $line"
+  done
+  belay 0 restart-node "$node" --yes
+  on "$node" 'chmod 600 /etc/tls/phrase'
+  refuses 'its ssl_passphrase_command fails'
+}
