@@ -1250,14 +1250,14 @@ case_rules_that_a_restart_would_replace() {
   says 'pg_hba.conf with other rules'
 }
 
-case_files_that_only_look_right() {
+case_rules_and_libraries_of_the_next_leader() {
   start 0
   local old new node rules
   old=$(leader) new=$(follower) rules=$(sql n1 'show hba_file')
   refuses() { belay 4 plan move-leader --to "$new" && says "$1"; }
   reload() { sleep 1 && sql "$1" 'select pg_reload_conf()'; }
   sql "$old" 'create extension pg_trgm'
-  for node in $(members); do on "$node" "echo 'host replication backup 192.0.2.1/32 md5' >> $rules" && reload "$node"; done
+  for node in $(members); do on "$node" "echo 'host replication backup 192.0.2.1/32 md5' >> $rules"; reload "$node"; done
   belay 0 plan move-leader --to "$new"
   on "$new" "sed -i 's/^host replication backup/host replication all all reject\n&/' $rules && touch -d yesterday $rules"
   refuses 'has changed since PostgreSQL read it'

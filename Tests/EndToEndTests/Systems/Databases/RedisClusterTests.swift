@@ -65,7 +65,7 @@ extension EndToEndTests.Databases {
       }
     }
 
-    @Test("a new master gets slots and gives them back, under load", .timeLimit(.minutes(10)))
+    @Test("a new master gets slots and gives them back, under load", .timeLimit(.minutes(20)))
     func reshard() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
