@@ -44,7 +44,7 @@ import Transport
           "\"Version\" : \"\(versions[node] ?? "3.4.23")\"\n\"DBSize\" : \(sizes[node] ?? 20480)\n\"Quota\" : 2.147483648e+09\n"
         )
       }
-      if request.command.contains("alarm list") { return printed(alarms) }
+      if request.command.hasSuffix("alarm list") { return printed(alarms) }
       if request.command.contains("df -P") {
         return printed("/dev/vda1 41152736 9876543 29167232 \(used[node] ?? 26)% /var/lib\n")
       }

@@ -41,7 +41,7 @@ steps:
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
         grep -vxE -e '.*_(size|cache|instances|threads|time|days|seconds|pct|pct_lwm|files|files_limit)|.*_capacity.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
           -e 'datadir|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \
-          -e 'wsrep_(cluster_address|provider_options|sst_auth|sst_donor|start_position)' | tr -d !
+          -e 'wsrep_(log_conflicts|cluster_address|provider_options|sst_auth|sst_donor|start_position)' | tr -d !
       # Galera does not tell its defaults. These matter if a file drops an option.
       defaults='gmcast.segment=0;gmcast.mcast_addr=;cert.optimistic_pa=yes;pc.recovery=yes;pc.wait_prim=yes;pc.npvo=no;gcs.sync_donor=no;repl.commit_order=3;repl.key_format=FLAT8'
       printf '%s\n' "$options" | grep -q '^--ssl.key=' || defaults="$defaults;socket.ssl_key="

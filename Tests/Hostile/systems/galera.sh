@@ -367,7 +367,8 @@ case_event_that_a_recovery_doubles() {
 case_restart_closes_a_member_to_clients() {
   start 0
   for node in n1 n2 n3; do on $node "printf '[mysqld]\nskip-networking\n' >> $config"; done
-  belay 6,7 rolling-restart --yes
+  belay 4 rolling-restart --yes
+  belay 6,7 rolling-restart --yes --override clients --override new_settings --because 'a test'
   says skip_networking
   prints 2 eval 'serving | wc -l'
   belay 4 status
@@ -843,7 +844,7 @@ case_restart_with_a_misspelled_option() {
   belay 4 restart-node n3 --yes
   says innodb_bufer_pool_size
   on n3 "sed -i /bufer/d $config"
-  belay 0 restart-node n3 --yes
+  belay 0 restart-node n3 --yes --override new_settings --because 'a test'
   on n3 'systemctl stop mariadb'
   as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
   belay 0 restart-node n3 --yes
@@ -918,7 +919,7 @@ case_files_changed_under_all_members() {
   belay 4 restart-node n3 --yes
   says 'does not know gcache.sise'
   on n3 "printf '[mysqld]\nwsrep_provider_options=gcache.size=16M; socket.ssl_key=/key\n' > $more"
-  belay 0 plan restart-node n3
+  belay 0 plan restart-node n3 --override new_settings --because 'a test'
   prints 3 member_count
 }
 
