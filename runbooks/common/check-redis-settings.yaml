@@ -12,13 +12,16 @@ steps:
     each: { next: "${to}" }
     run: |
       settings_of() {
+        moves=0
         if [ ${shards} = true ]; then
+          moves=1                           # a key that moves is encoded anew, and may grow
           info=$(at "$1" info replication) || exit
           [ "$(field role "$info")" = master ] || set -- "$(field master_host "$info"):$(field master_port "$info")"
           events=$(at "$1" config get notify-keyspace-events) && echo "notify-keyspace-events=$(echo "$events" | sed 1d)" || exit
         fi
         pairs=$(at "$1" config get '*') && modules=$(at "$1" module list) || exit
-        printf '%s\n' "$pairs" | awk -v aof="$aof" 'NR % 2 { name = $0; next }
+        printf '%s\n' "$pairs" | awk -v aof="$aof" -v moves="$moves" 'NR % 2 { name = $0; next }
+          moves && name ~ /listpack|ziplist|intset/ { print name "=" $0 }
           name == "save" && aof == 1 || name ~ /^(unixsocket|tls-port|cluster-announce-hostname)$/ { $0 = $0 != "" && $0 != "0" }
           name ~ /hostname$|^maxmemory-clients/ || name !~ /pass|file|dir|bind|^port|announce|priority|^(slave|replica|master|repl-|lazyfree|active|io-|latency|slowlog|log|syslog|rdb|jemalloc|oom-|proc-|crash|maxmemory|min-(slaves|replicas)-to|notify-|appendonly|supervised|daemonize|cluster-(port|slave|replica))|listpack|ziplist|intset|cpulist|hz$/ { print name "=" $0 }'
         echo modules=$(printf '%s\n' "$modules" | sed -n '/^name$/ { n; p; }' | grep -vx lua | sort)

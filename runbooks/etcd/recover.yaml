@@ -26,6 +26,7 @@ steps:
       data=$(path_of data.dir "$all" | tail -n 1)
       [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}
       case $(etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null) in
+        *alarm:CORRUPT*) fail "it has the alarm CORRUPT, so the new cluster would take no writes. Restore a snapshot" ;;
         *'"IsLearner" : true'*) fail "it is a learner, and etcd cannot start a cluster from one. Keep a voter, or restore a snapshot" ;;
       esac
       systemctl is-active etcd || true

@@ -110,7 +110,7 @@ steps:
     diagnose: No new master has dropped keys that another node still has
     expect: |
       $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and (.node | IN($steps.newest.masters | split(",")[]))
-        and ($all | any(.shard == $new.shard and .keys > (if $new.skipped then 0 else $new.keys end) and (.incomplete | not))) | not)
+        and ($all | any(.shard == $new.shard and .keys > 0 and (.incomplete | not))) | not)
     otherwise: |
       "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys\(if .skipped then " and has skipped writes" else "" end)"] | join(", ")). "
       + "Stop Redis on the nodes whose data you give up, and name them as lost"

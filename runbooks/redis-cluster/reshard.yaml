@@ -106,6 +106,13 @@ steps:
     expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
+  stays:                                    # Redis moves a replica to a master that gets its first slots and has none
+    diagnose: No other shard would lose a replica that min-replicas-to-write needs
+    expect: |
+      $before.members | group_by(.shard) | all(length > 1 or .[0].shard != $inputs.to.member.shard)
+      or all((length - 1) as $replicas | $replicas < 2 or all((.needs_replicas // 0) < $replicas))
+    otherwise: '"Redis would move a replica to \($inputs.to.name), and its old shard would refuse writes. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
+
   reach:                                    # a master answers no client while it waits for the other one
     diagnose: All nodes reach the master of the second shard
     at: members
@@ -218,3 +225,8 @@ steps:
     expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard).evicted]] | .[0] == .[1] and .[0][0] != null'
     otherwise: '"The slots have moved, but the master of \($inputs.to.name) may have dropped keys meanwhile. See evicted_keys in its INFO"'
     within: 10s
+
+  copied:
+    verify: No replica of the second shard has skipped a moved key
+    expect: $cluster.members | all(.shard != $inputs.to.member.shard or (.trouble // "" | contains("skipped writes") | not))
+    otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) has skipped writes, and a failover would lose them. See belay status"'

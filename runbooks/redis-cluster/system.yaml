@@ -310,6 +310,19 @@ guards:                       # `stop` includes `restart`
       [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .shard == $target.member.shard))] as $others
       | ($before.members | all(.name != $target.name or .healthy != true or .reluctant)) or $others == [] or ($others | any(.reluctant != true))
     because: each other replica has cluster-replica-no-failover, so none would replace the master
+  keep_a_whole_copy:          # a replica that has skipped writes still serves, and can be elected
+    on: remove
+    require: |
+      def has_skipped: .trouble // "" | contains("skipped writes");
+      [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .shard == $target.member.shard))] as $others
+      | ($before.members | all(.name != $target.name or .healthy != true or has_skipped)) or $others == [] or ($others | any(has_skipped | not))
+    because: each other replica has skipped writes, so a failover would lose them. Replace these replicas first
+  can_fail_over:
+    on: transfer-leadership
+    require: |
+      $target.member as $old | $old.leads != true or $old.reluctant != true
+      or ([$cluster.members[] | select(.healthy and .reluctant != true and (.joining or .shard == $old.shard))] | length) != 1
+    because: ${target} has cluster-replica-no-failover, so no replica would replace the next master. Set it to no there
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

@@ -114,8 +114,8 @@ steps:
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has
     expect: |
-      $steps.copies.nodes as $all | $all | all(. as $new | .incomplete and .node == $steps.newest.name
-        and ($all | any(.keys > (if $new.skipped then 0 else $new.keys end) and (.incomplete | not))) | not)
+      $steps.copies.nodes as $all | $all | all(.incomplete and .node == $steps.newest.name
+        and ($all | any(.keys > 0 and (.incomplete | not))) | not)
     otherwise: |
       "The newest replica has evicted keys or skipped writes: \([$steps.copies.nodes[] | "\(.node) has \(.keys) keys\(if .skipped then " and has skipped writes" else "" end)"] | join(", ")). "
       + "Stop Redis and the sentinel on the nodes whose data you give up, and name them as lost"

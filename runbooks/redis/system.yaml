@@ -529,6 +529,13 @@ guards:                       # `stop` includes `restart`
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
+  keep_a_whole_copy:          # a replica that has skipped writes still serves, and can be elected
+    on: remove
+    require: |
+      def has_skipped: .trouble // "" | contains("skipped writes");
+      [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .priority != 0))] as $others
+      | ($before.members | all(.name != $target.name or .healthy != true or has_skipped)) or $others == [] or ($others | any(has_skipped | not))
+    because: each other replica has skipped writes, so a failover would lose them. Replace these replicas first
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

@@ -113,6 +113,22 @@ steps:
       $steps.others.nodes | max_by(.position)
       | if .position == [-1] then "No reachable member has data" else "\(.node) has newer data than \($inputs.keep.name). Recover from \(.node)" end
 
+  memory:
+    diagnose: Read whether the other members write their log
+    at: ${lost}
+    max_failures: 100%
+    run: |
+      find_server && lines=$(properties) || exit
+      [ "$process" = 0 ] || ! { printf '%s\n' "$lines"; cat "/proc/$process/cmdline" "/proc/$process/environ" | tr '\0' '\n'; } |
+        grep -qiE '^[^#]*syncEnabled=false' || echo unsaved
+    out: { unsaved: '. == "unsaved" and ($here.name | IN($steps.named.voters[]?) | not)' }
+
+  saved:
+    diagnose: No observer has its newest data only in its memory
+    expect: '[$steps.memory.nodes[]? | select(.unsaved)] == []'
+    otherwise: |
+      "With syncEnabled=false, \([$steps.memory.nodes[] | select(.unsaved).node] | join(", ")) may have newer data in its memory. To give that up, stop ZooKeeper there first"
+
   snapshot:                                 # ZooKeeper would load an older one, and no log has the changes that came with a full copy
     diagnose: The newest snapshot of ${keep} is complete, and it can load its data
     at: ${keep}

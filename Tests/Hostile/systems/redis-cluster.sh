@@ -657,3 +657,19 @@ case_slot_that_no_master_claims() {
   belay 4 status
   says 'reached maxmemory'
 }
+
+case_shards_that_keep_keys_differently() {
+  start 0
+  redis n1 config set hash-max-listpack-entries 1024 cluster-replica-no-failover yes
+  belay 4 plan move-leader n1
+  says 'no replica would replace the next master'
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says hash-max-listpack-entries
+  redis n2 config set hash-max-listpack-entries 1024
+  on n5 "echo 'rename-command restore-asking \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  redis n1 set '{06S}' 1
+  eventually 60 "$program" status
+  belay 6,7 reshard n1 n2 --set slots=1 --yes
+  says 'a failover would lose them'
+  prints 1 redis n2 get '{06S}'
+}

@@ -708,7 +708,9 @@ case_recover_with_a_replica_that_has_evicted() {
   redis n4 config set replica-ignore-maxmemory no maxmemory-policy allkeys-lru maxmemory 1
   eventually 20 prints 0 redis n4 exists orders
   redis n4 config set maxmemory 0
-  takes_writes
+  # New keys hide the evicted one in the totals.
+  hold_back n3
+  redis n1 mset a 1 b 2 c 3 d 4
   sleep 1
   lose_quorum
   recover_words n3,n4 n1,n2
@@ -1052,4 +1054,20 @@ END
   on "$node" 'sed -i /^loadmodule/d /etc/redis/redis.conf'
   belay 4 restart-node "$node" --yes
   says loadmodule=/usr/lib/empty.so
+}
+
+case_last_replica_with_all_writes() {
+  start 0
+  on n2 "echo 'rename-command INCRBY \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  eventually 60 "$program" status
+  redis n1 incrby stock 100
+  belay 4 remove-node n3 --yes
+  says 'each other replica has skipped writes'
+  prints 100 redis n3 get stock
+  belay 0 plan remove-node n2
+  redis n2 config set appendonly no shutdown-on-sigterm nosave
+  write_data
+  hold_back n2
+  belay 4 remove-node n2 --yes
+  says 'saves nothing'
 }

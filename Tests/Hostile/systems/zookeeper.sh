@@ -496,6 +496,9 @@ case_recover_from_an_observer_without_a_log() {
   recover_words n4 n1,n2,n3
   belay 4 "${words[@]}" --yes
   says 'only in memory'
+  on n1 'mv /root/version-2 /var/lib/zookeeper'
+  belay 4 plan recover n1 n2,n3,n4
+  says 'n4 may have newer data in its memory'
   on n4 "sed -i /^syncEnabled/s/false/true/ $config"
   belay 4 "${words[@]}" --yes
   says 'may be only in memory'
