@@ -42,10 +42,11 @@ steps:
       ask 'Holding = [Consumers || Channel <- rabbit_channel:list_local(),
           Consumers <- case catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count]) of
             [{_, 0}, _] -> []; [_, {_, Count}] -> [Count]; _NoAnswer -> [0] end],
+        DefaultLimit = case string:to_integer(rabbit_misc:version()) of {3, _} -> undefined; _ -> 20 end,
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
         Kind /= quorum orelse Holding /= [],
         Most <- [Setting("max-length", Q)], Drops <- [not Rejects(Q)],
-        Tries <- [Setting("delivery-limit", Q)], MayBeLast <- [Kind == quorum andalso is_integer(Tries) andalso Tries >= 0],
+        Tries <- [case Setting("delivery-limit", Q) of undefined -> DefaultLimit; Set -> Set end], MayBeLast <- [Kind == quorum andalso is_integer(Tries) andalso Tries >= 0],
         Always <- [MayBeLast orelse is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),
         (Kind /= quorum andalso amqqueue:qnode(Q) == node()) orelse lists:member(0, Holding)
@@ -54,7 +55,7 @@ steps:
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json
     expect: .names == []
-    otherwise: '"With its max-length, max-length-bytes, message-ttl or delivery-limit, \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a durable queue without one, and without limits"'
+    otherwise: '"With its max-length, max-length-bytes, message-ttl or delivery-limit (20 by default since 4.0), \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a durable queue without one, and without limits"'
 
   overfull:                                 # a classic queue that starts applies its limit before its `overflow`
     diagnose: No classic queue on ${node} has more messages than its limit

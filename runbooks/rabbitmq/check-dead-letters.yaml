@@ -15,8 +15,7 @@ steps:
           (Own, Exchange, _) -> Source = rabbit_misc:r(Own, exchange, Exchange), [element(4, B) || B <- rabbit_binding:list_for_source(Source)]
             ++ [any || {ok, X} <- [rabbit_exchange:lookup(Source)], rabbit_policy:get_arg(<<"alternate-exchange">>, <<"alternate-exchange">>, X) /= undefined] end,
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down,
-        Exchange <- [Choice("dead-letter-exchange", Q)], is_binary(Exchange), Own <- [amqqueue:get_name(Q)],
-        {Kind, Choice("dead-letter-strategy", Q), Rejects(Q)} /= {quorum, <<"at-least-once">>, true},
+        SendsOnce(Q, Kind), Exchange <- [Choice("dead-letter-exchange", Q)], Own <- [amqqueue:get_name(Q)],
         lists:any(IsHere, [Own | Targets(Own, Exchange, Choice("dead-letter-routing-key", Q))]),
         [{messages, 0}] /= (catch Counts(Q, [messages]))]}'
     parse: json

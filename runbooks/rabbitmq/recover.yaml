@@ -7,6 +7,7 @@ inputs:
   keep: { type: node, help: the remaining member }
   lost: { type: nodes, help: "all other members: rabbit2,rabbit3" }
   discard: { type: int, default: 0, min: 0, help: how many queues are deleted because they have no copy on the remaining member }
+  lose_dead_letters: { type: bool, default: false, help: "go on, although messages that expire or are rejected during the recovery may be lost" }
   patience: { type: duration, default: 30m, help: how long the backup and the restart may each take }
 
 steps:
@@ -61,6 +62,8 @@ steps:
           shared => [Name(Q) || {Q, quorum, Nodes = [_, _ | _], _} <- Found, lists:member(node(), Nodes)],
           refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other]
             ++ [<<"the stream coordinator, which stays when the last stream is deleted">> || lists:keymember(node(), 2, Coordinators(Raft()))],
+          senders => [Name(Q) || {Q, Kind, Nodes, Down} <- Found, lists:member(node(), Nodes), SendsOnce(Q, Kind),
+            Kind == quorum andalso Down /= [] orelse [{messages, 0}] /= (catch Counts(Q, [messages]))],
           gone => lists:sort([Name(Q) || {Q, Kind, Nodes, _} <- Found,
             not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}'
     parse: json
@@ -107,6 +110,14 @@ steps:
     expect: ($steps.survey.found.gone | length) == $inputs.discard
     otherwise: |
       $steps.survey.found.gone | "Queues without a copy on \($inputs.keep.name): \(if . == [] then "none" else join(", ") end). To delete them, add --set discard=\(length)"
+
+  dead_letters:                             # a queue without a majority cannot count its messages
+    diagnose: No queue with messages sends dead letters
+    when: $inputs.lose_dead_letters | not
+    expect: $steps.survey.found.senders == []
+    otherwise: |
+      "Messages that expire in \($steps.survey.found.senders[:5] | join(", ")) during the restart may not reach their dead-letter queue. "
+      + "Consume them first, or accept that with --set lose_dead_letters=true"
 
   consumers: { use: rabbitmq/check-consumers, with: { node: "${keep}", effect: recover } }
 

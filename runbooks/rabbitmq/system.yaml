@@ -28,6 +28,7 @@ before_run: |
     Setting = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun erlang:min/2, Q) end,
     Choice = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(list_to_binary(Key), fun(_, Argument) -> Argument end, Q) end,
     Rejects = fun(Q) -> <<"reject-publish">> == rabbit_queue_type_util:args_policy_lookup(<<"overflow">>, fun(Same, Same) -> Same; (_, _) -> conflict end, Q) end,
+    SendsOnce = fun(Q, Kind) -> is_binary(Choice("dead-letter-exchange", Q)) andalso {Kind, Choice("dead-letter-strategy", Q), Rejects(Q)} /= {quorum, <<"at-least-once">>, true} end,
     Counts = fun(Q, Items) -> rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, Items], 5000) end,
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Key = Choice("dead-letter-routing-key", Q), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,

@@ -748,3 +748,16 @@ case_mirror_that_fills_by_itself_during_an_alarm() {
   never_says 'leave.drain: exit status 1: an alarm began'
   eventually 60 takes_writes
 }
+
+case_recover_with_dead_letters() {
+  lab 3 0
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  client n1 "c.queue_declare('invoices', durable=True, arguments={'x-dead-letter-exchange': 'amq.fanout'}); publish('invoices', 100)"
+  lose_quorum
+  for node in n2 n3; do on $node 'rm -r /var/lib/rabbitmq/mnesia'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'expire in queue invoices'
+  belay 0 "${words[@]}" --yes --set lose_dead_letters=true
+  has_invoices
+}
