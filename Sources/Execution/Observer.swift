@@ -252,6 +252,6 @@ extension CommandResult {
 }
 
 func lastLines(of text: String, count: Int) -> String {
-  text.split(whereSeparator: \.isNewline).withoutRepetitions.suffix(count).map { $0.prefix(300) }.joined(
+  text.split(whereSeparator: \.isNewline).withoutRepetitions.suffix(count).map { $0.prefix(600) }.joined(
     separator: "\n")
 }

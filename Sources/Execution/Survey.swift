@@ -1,4 +1,5 @@
 import Acts
+import Expressions
 package import Model
 package import Planning
 package import Transport
@@ -69,8 +70,9 @@ package struct Survey: Sendable {
         ($0.key, await transport.look(at: $0.key, for: $0.value))
       }
       let scope = Scope(planner, facts)
-      let results = await inParallel(steps) {
-        ($0.id, await result(of: $0, in: scope, expecting: draft.changes))
+      let results = await inParallel(steps) { step in
+        if step.isRuledOut(in: scope) { return (step.id, SurveyResult.passed(out: [:])) }
+        return (step.id, await result(of: step, in: scope, expecting: draft.changes))
       }
       for (probe, result) in await seen { facts.probes[probe] = result }
       for (step, result) in results { facts.results[step] = result }
@@ -148,6 +150,14 @@ package struct Survey: Sendable {
         on: scope.node(at: step.tasks[index].place))
     }
     return .passed(out: outputs[step.id] ?? [:])
+  }
+}
+
+extension PlannedStep {
+  /// A condition stays open if an act stands before its step, even if the plan skips this act.
+  fileprivate func isRuledOut(in scope: Scope) -> Bool {
+    guard case .when(let text) = condition else { return false }
+    return (try? Query.compile(text).isTrue(.null, scope.inside(locals).bindings)) == false
   }
 }
 

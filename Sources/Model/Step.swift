@@ -58,6 +58,8 @@ package struct Step: Sendable {
 package enum WhenUnreachable: String, CaseIterable, Codable, Sendable {
   /// A deferred act: the run continues without it, and ends only after the act is done.
   case later
+  /// A check passes without this node. Each other node must answer.
+  case skip
 }
 
 package enum StepKind: Sendable {

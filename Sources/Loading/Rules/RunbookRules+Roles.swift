@@ -37,8 +37,11 @@ extension RunbookRules {
     let acting = [
       ("effect", step.effect != nil), ("rollback", hasRollback), ("landed", step.landed != nil),
       ("idempotent", step.idempotent), (builtIn ?? "", builtIn != nil), ("retries", step.retries != nil),
-      ("unreachable", step.unreachable != nil), ("final", step.isFinal != nil),
+      ("unreachable", step.unreachable == .later), ("final", step.isFinal != nil),
     ]
+    refuseKeys(
+      [("unreachable", step.unreachable == .skip && step.role != .diagnose)], in: step,
+      "only a diagnose step can skip a node; an act waits for it with \"unreachable: later\"")
     switch step.role {
     case .act:
       refuseKeys([("within", step.poll != nil)], in: step, "an act runs once; poll in a verify step after it")

@@ -77,6 +77,10 @@ package struct Observation: Codable, Hashable, Sendable {
 
   package func report(of node: NodeName) -> NodeReport? { reports.first { $0.node == node } }
 
+  package func wasReached(_ node: NodeName) -> Bool {
+    report(of: node) != nil && !unreachableNodes.contains(node)
+  }
+
   /// A member that is not healthy may still vote, or confirm the writes of its leader.
   package func mayRun(_ node: NodeName) -> Bool {
     report(of: node).map { $0.view != nil || $0.state == .unknown } ?? false

@@ -91,6 +91,7 @@ struct StepParts {
     if step.unreachable == .later {
       facts.append(fact("later", "if its node cannot be reached, by `belay resume`"))
     }
+    if step.unreachable == .skip { facts.append(fact("skips", "a node that is unreachable")) }
     if step.tolerates > 0 {
       facts.append(fact("tolerates", "\(step.tolerates) of \(step.tasks.count) that fail"))
     }
@@ -106,7 +107,10 @@ struct StepParts {
   /// The guard's verdict with its numbers.
   private func verdict(on step: PlannedStep) -> [PlanPage.Detail] {
     let refused = (refusals[step.id] ?? []).map { refusal in
-      fact("refused", refusal.reason + (refusal.verdict.map { " (\($0.evidence))" } ?? ""), tone: .error)
+      fact(
+        "refused",
+        refusal.reason.replacing("\n", with: "; ") + (refusal.verdict.map { " (\($0.evidence))" } ?? ""),
+        tone: .error)
     }
     if !refused.isEmpty { return refused }
     guard let effect = step.effect else { return [] }
