@@ -36,7 +36,7 @@ struct Workspace: Sendable {
     let cluster = try Workspace.cluster(for: request, named, arguments, inventory?.value)
     let loaded = try Workspace.runbook(request, cluster: cluster, session)
     let runbook = try loaded.get(session)
-    guard runbook.system == nil || cluster != nil || !runbook.runbook.needsCluster else {
+    guard cluster != nil || !runbook.runbook.needsCluster else {
       guard inventory == nil else {
         throw Stop(
           .invalid, "\(runbook.runbook.name) needs a cluster, and belay cannot tell which one",
@@ -86,7 +86,7 @@ struct Workspace: Sendable {
   init(again plan: Plan, _ arguments: Arguments, _ session: Session) async throws {
     let inventory = try await session.loadInventory(plan.origin.inventories)
     let cluster = try plan.cluster.map { try Self.cluster($0, stillIn: inventory?.value) }
-    let loaded = session.library.loadRunbook(plan.origin.runbook, clusters: cluster.map { [$0] })
+    let loaded = session.library.loadRunbook(plan.origin.runbook, toRunOn: cluster)
     let runbook = try loaded.get(session)
     let named = try NamedInputs(arguments)
     try named.refuseAllButSecrets(of: runbook.runbook)
@@ -149,9 +149,8 @@ struct Workspace: Sendable {
   private static func runbook(_ request: Request, cluster: Cluster?, _ session: Session) throws
     -> LoadResult<LoadedRunbook>
   {
-    let clusters = cluster.map { [$0] }
     switch request {
-    case .runbook(let name): return session.library.loadRunbook(name, clusters: clusters)
+    case .runbook(let name): return session.library.loadRunbook(name, toRunOn: cluster)
     case .verb(let verb):
       if let cluster, let loaded = session.library.loadRunbook(giving: verb, for: cluster) { return loaded }
       guard let cluster else {

@@ -55,7 +55,8 @@ extension LintCommand {
     case "eval": return .code(arguments)
     case "ssh": return .code(remoteCommand)
     case "watch": return .code(arguments.afterOptions(valued: ["-n", "--interval"]))
-    case "su", "runuser": return value("-c", "--command").map { .code([$0]) }
+    case "su", "runuser":
+      return value("-c", "--command").map { .code([$0]) } ?? afterFirst("--").map { .words($0) }
     case "nix", "nix-shell": return afterFirst("-c", "--command", "--run").map { .words($0) }
     case "kubectl", "docker", "podman": return containerCommand
     case _ where shells.contains(program):

@@ -7,7 +7,8 @@ extension LintRule {
     .memberAddKind, .evenVoters, .notAtLeader, .promoteUnchecked, .startBeforeAdd,
     .allAtOnce, .killHard, .nestedSSH, .hardCodedNode, .appendSection,
     .writeInCheck, .unboundedLoop, .fixedSleep, .neverReturns, .needsAPerson, .sudoPassword,
-    .grepActive, .commandNames, .lostFailure, .curlWithoutFail, .unquotedPattern, .grpcurlFields, .idAsHost,
+    .grepActive, .commandNames, .lostFailure, .lostAnswer, .curlWithoutFail, .unquotedPattern, .grpcurlFields,
+    .idAsHost,
     .nginxConfig, .tcpProbeOfUDP, .plainHTTP, .systemPlainHTTP, .portCollision, .systemPortCollision,
     .textMayRun, .secretInCommand, .copiesPrivateKeys, .readableKey, .insecureTransport,
   ]

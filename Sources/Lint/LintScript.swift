@@ -100,14 +100,15 @@ struct LintRunbook {
           }
         scripts.append(
           LintScript(
-            text, part, step: step, effect: step.effect, at: step.at?.value, system: runbook.system,
+            text, part, step: step, effect: step.effect, at: step.at?.value,
+            system: runbook.system ?? system?.name,
             nodeDefaults: defaults))
       }
       if case .command(let undo)? = step.rollback {
         scripts.append(
           LintScript(
             undo.run, .undo, step: step, effect: undo.effect, at: undo.at?.value ?? step.at?.value,
-            system: runbook.system, nodeDefaults: defaults))
+            system: runbook.system ?? system?.name, nodeDefaults: defaults))
       }
       return scripts
     }

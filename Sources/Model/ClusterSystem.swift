@@ -14,6 +14,8 @@ package struct ClusterSystem: Sendable {
   package var unsupported: [UnsupportedFeature] = []
   /// More programs that never run their arguments as code, in addition to belay's own list.
   package var dataPrograms: [String] = []
+  /// For each program, the arguments with which it changes a member. Empty if it always does.
+  package var needsEffect: [String: [String]] = [:]
   /// Shell code at the beginning of every command on a node, such as exported variables and functions.
   package var beforeRun: ScalarText?
   /// The versions of the system, if they differ. The first is the default.

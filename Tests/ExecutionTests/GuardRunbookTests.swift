@@ -107,7 +107,7 @@ import Testing
       ("systemctl start mini", true), ("sudo /bin/systemctl --no-block start other mini.service", true),
       ("systemctl enable --now 'mini'", true), ("said=$(service mini start)", true),
       ("systemctl enable mini", false), ("systemctl start mini-backup", false),
-      ("echo 'systemctl start mini'", false),
+      ("echo 'systemctl start mini'", false), ("sudo sh -c 'systemctl start mini'", true),
     ], [true, false])
   func aStartNeedsNoEffectAndNoQuorumToBeJudged(_ row: (command: String, starts: Bool), hasQuorum: Bool)
     async throws

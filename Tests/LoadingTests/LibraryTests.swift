@@ -40,6 +40,41 @@ import Testing
     #expect(result.value?.system?.name == SystemName("etcd"), "\(result.diagnostics)")
   }
 
+  /// The codes of the diagnostics for a run of the runbook `name` with one act, on a cluster of etcd.
+  private func problems(ofRunning command: String, named name: String, call: Bool = false) throws -> [String]
+  {
+    _ = try scratch.write(
+      system + "\nneeds_effect: { ctl: [Reinit], boot: [], systemctl: [alias] }", to: "b/etcd/system.yaml")
+    let head = "summary: s\nsteps:\n  a: "
+    let act = "{ act: t, at: n1, run: '\(command)', rollback: none, because: it is a test }"
+    var path = try scratch.write("runbook: \(name)\n\(head)\(act)", to: "b/\(name).yaml")
+    if call { path = try scratch.write("runbook: etcd/own\n\(head){ use: \(name) }", to: "b/etcd/own.yaml") }
+    let text = "clusters: { main: { system: etcd, nodes: { n1: { address: 192.0.2.1 } } } }"
+    let cluster = try #require(
+      loadInventory([SourceFile(path: "i.yaml", text: text)], home: nil).value?.clusters.first)
+    let loaded = library.loadRunbook(path, toRunOn: cluster)
+    #expect(loaded.value == nil || loaded.value?.system?.name == SystemName("etcd"))
+    return loaded.diagnostics.map(\.code)
+  }
+
+  @Test func aRunbookWithoutASystemMeetsTheRulesOfItsCluster() throws {
+    #expect(try problems(ofRunning: "systemctl stop etcd", named: "mine") == ["stop-without-effect"])
+    #expect(try problems(ofRunning: "systemctl stop cron", named: "mine") == [])
+    #expect(try problems(ofRunning: "systemctl stop etcd", named: "common/stop", call: true) == ["bad-use"])
+    #expect(try problems(ofRunning: "systemctl stop cron", named: "common/stop", call: true) == [])
+  }
+
+  @Test func aSystemNamesTheCommandsThatNeedAnEffect() throws {
+    #expect(
+      try problems(ofRunning: "runuser -u db -- /opt/ctl -q reinit", named: "etcd/a") == [
+        "stop-without-effect"
+      ])
+    #expect(try problems(ofRunning: "boot", named: "etcd/a") == ["stop-without-effect"])
+    #expect(
+      try problems(ofRunning: "systemctl start alias.service", named: "etcd/a") == ["stop-without-effect"])
+    #expect(try problems(ofRunning: "ctl list", named: "etcd/a") == [])
+  }
+
   @Test func findsARunbookWithAllItsParts() throws {
     try fill()
     let result = library.loadRunbook("etcd/add-node")

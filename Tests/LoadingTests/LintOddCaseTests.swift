@@ -153,7 +153,10 @@ import Testing
   @Test func anEffectQuietensTheRuleThatAsksForIt() {
     let stop = "effect: { stop: \"${node}\" }"
     #expect(findings("systemctl stop etcd", more: stop) == [])
-    #expect(findings("systemctl stop etcd", at: "members", more: stop) == ["all-at-once: etcd"])
+    #expect(
+      findings("systemctl stop etcd", at: "members", more: stop) == [
+        "stop-without-effect: etcd", "all-at-once: etcd",
+      ])
     let remove = "effect: { remove: \"${node}\" }"
     #expect(findings("etcdctl member remove 1", at: "leader", more: remove) == [])
     #expect(findings("x-client member-remove 1", more: remove) == ["change-not-at-leader: member-remove"])

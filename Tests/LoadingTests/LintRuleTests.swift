@@ -15,6 +15,33 @@ import Testing
     #expect(example.diagnostics(of: example.wrong).map(\.message).contains("\"etcdctl\" is not looked for"))
   }
 
+  private static func act(_ name: String, _ verb: String, at node: String = "n1", effect: String? = nil)
+    -> String
+  {
+    "\(name): { act: t, at: \(node), run: systemctl \(verb) etcd, \(effect.map { "effect: { \($0) }," } ?? "") rollback: none, because: it is a test }"
+  }
+
+  private static let stops: [([String], Bool)] = [
+    ([act("a", "stop", effect: "stop: n1"), act("b", "kill")], false),
+    ([act("a", "stop", effect: "stop: n1"), act("b", "start", effect: "start: n1"), act("c", "stop")], true),
+    ([act("a", "stop", at: "n2", effect: "stop: n1")], true),
+    (
+      [
+        act("a", "stop", effect: "stop: n1").replacing("act: t", with: "act: t, when: $before.agreed"),
+        act("b", "kill"),
+      ], true
+    ),
+    ([act("a", "restart", at: "leader", effect: "restart: n1")], true),
+    (["a: { diagnose: t, at: members, run: systemctl stop etcd }"], true),
+    (["a: { diagnose: t, at: members, run: systemctl is-active etcd }"], false),
+  ]
+
+  @Test(arguments: stops) func onlyTheRightEffectCoversAStop(steps: [String], isFound: Bool) {
+    let found = diagnostics(ofRunbook: lintedRunbook(steps: steps.joined(separator: "\n")))
+    #expect(
+      found.contains { $0.code == "stop-without-effect" && $0.severity == .error } == isFound, "\(found)")
+  }
+
   /// Tests each rule with the examples that docs/lint.md shows.
   @Test(arguments: LintRule.all.map(\.id))
   func aRuleFiresOnItsExampleAndIsSilentOnTheOther(_ id: String) throws {

@@ -5,6 +5,7 @@ inputs:
   like: { type: nodes, default: none, help: the server to compare with; otherwise one healthy member must match }
 
 steps:
+  # belay: allow lost-answer because the next step reports a node that is missing
   renamed:                                  # CONFIG GET does not show this setting. The new names are secrets
     diagnose: Read which commands are renamed
     at: ["${nodes}", "healthy - ${nodes}", "${like}"]

@@ -5,20 +5,23 @@ inputs:
 
 steps:
   memory:
-    diagnose: Read whether ${node} has keys only in its memory
+    diagnose: ${node} has no keys only in its memory
     at: ${node}
-    max_failures: 100%                      # a dead server must stay removable
+    unreachable: skip
     run: |
-      info=$(redis info 2>&1) || exit 0
+      info=$(redis info 2>&1) || case $info in
+        *'Connection refused'* | *'no answer') exit 0 ;;    # a server that is dead or hangs must stay removable
+        *) fail "belay could not check whether it has keys only in its memory: $info" ;;
+      esac
       [ -n "$(field 'db[0-9]*' "$info")" ] && [ "$(field master_link_status "$info")" != up ] && [ "$(field aof_enabled "$info")" = 0 ] || exit 0
       [ "$(field rdb_last_bgsave_status "$info")" = ok ] || exit 0    # it cannot save; see the guard `can_exit`
-      [ -n "$(redis config get save | sed 1d)" ] && ! redis config get shutdown-on-sigterm | grep -q nosave || echo unsaved
-    out: { unsaved: '. == "unsaved"' }
-
-  saves:
-    diagnose: It would write them to its disk
-    expect: '[$steps.memory.nodes[]? | select(.unsaved)] == []'
+      points=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
+      [ -n "$(echo "$points" | sed 1d)" ] && [ "$shutdown" = "$${shutdown#*nosave}" ] || echo unsaved
+    expect: . == ""
     otherwise: |
       "\($inputs.node.name) may have keys that its master lacks, and saves nothing when it stops. Run CONFIG SET save '3600 1' there first, and take nosave out of shutdown-on-sigterm"
+
+  files:
+    diagnose: Remind the operator of its files
     out:
       todo: '"\($inputs.node.name) does not serve, so it may have keys that its master lacks. Its files stay there: check the master before you delete them, or let Redis start there"'

@@ -8,7 +8,7 @@ steps:
   disks:                                    # an empty mount point looks like lost data
     diagnose: Check whether a data disk is not mounted
     at: ["${left}", "${lost}", spares]
-    max_failures: 100%
+    unreachable: skip
     run: |
       list() { found=$("$@" 2>&1) || [ -z "$found" ] || { echo "$found" >&2; exit 1; }; echo "$found"; }   # both fail if they find nothing
       others=$(! type other_data_dirs >/dev/null 2>&1 || other_data_dirs) || exit
@@ -24,14 +24,6 @@ steps:
       done
     out: { missing: . }
 
-  disks_known:
-    diagnose: belay has seen the disks of each node that it reaches
-    expect: |
-      [$inputs.left[].name, ($cluster.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[]?.name)))] - [$steps.disks.nodes[]?.node] == []
-    otherwise: |
-      [$inputs.left[].name, ($cluster.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[]?.name)))] - [$steps.disks.nodes[]?.node]
-      | "belay could not check whether the data disk of \(join(", ")) is mounted. It needs findmnt and systemctl there"
-
   mounted:
     diagnose: Every data disk is mounted
     expect: '[$steps.disks.nodes[]? | select(.missing != "")] == []'
@@ -43,7 +35,7 @@ steps:
     diagnose: Check whether a spare has the data of a member
     at: spares
     empty: ok
-    max_failures: 100%
+    unreachable: skip
     run: is_member
     out: { member: '{yes: true, no: false}[.]' }
 

@@ -36,3 +36,16 @@ steps:
       done
     expect: . == ""
     otherwise: '"systemd would stop \(split("\n") | join(", ")) together with \($inputs.unit), and belay may not start it again. Stop it yourself first, or use Wants= in its unit"'
+
+  others:                                   # a member serves until its stop is complete
+    diagnose: No other member is about to stop
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: healthy - ${node}
+    empty: ok
+    run: |
+      [ -d /run/systemd/system ] || exit 0
+      [ ! -e /run/systemd/shutdown/scheduled ] || { echo "Its machine is about to shut down"; exit; }
+      jobs=$(systemctl list-jobs --no-legend -- ${unit} ${unit}.service) || exit
+      case $jobs in *' stop '* | *' restart '*) echo "systemd is stopping" ${unit} "there" ;; esac
+    expect: . == ""
+    otherwise: '"\(.), so \($inputs.node.name) must not stop now. Wait until that member is back"'

@@ -4,6 +4,7 @@ inputs:
   node: { type: node, help: the server that starts }
 
 steps:
+  # belay: allow lost-answer because the next step needs an answer from one member
   wanted:
     diagnose: Read how many databases the other members have
     when: $before.leader != null

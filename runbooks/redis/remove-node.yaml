@@ -81,6 +81,7 @@ steps:
     effect: { remove: "${node}" }
     service: { name: "${node.service}", state: stopped, enabled: false }
 
+  # belay: allow stop-without-effect because `stop` or `quiet` has removed the node
   sentinel:
     act: Stop and disable its sentinel
     when: $before.members | any(.name == $inputs.node.name and .sentinel == "absent") | not

@@ -18,7 +18,11 @@ struct PlannedRun: PlannedAct {
       let hasVerb = words.contains {
         $0 == "start" || $0.hasSuffix("restart") || $0 == "enable" && words.contains("--now")
       }
-      return hasVerb && words.contains { isSameUnit($0, unit) } || command.inner.contains(where: starts)
+      // The code in `sh -c CODE`.
+      let code = command.words.map(\.text).drop { !shells.contains($0) && $0 != "su" }.drop { $0 != "-c" }
+        .dropFirst()
+      return hasVerb && words.contains { isSameUnit($0, unit) }
+        || (command.inner + (code.first.map { ShellScript.read($0).commands } ?? [])).contains(where: starts)
     }
     return display.contains(unit.prefix { $0 != "." })
       && ShellScript.read(display).commands.contains(where: starts)

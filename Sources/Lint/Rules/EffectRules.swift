@@ -59,7 +59,34 @@ extension LintRunbook {
         return nil
       }
       let references = TextTemplate.parse(act.name.text).template.references
-      return (step, act.name, isUnit(act.name.text, naming: references, of: runbook.system, defaults))
+      return (
+        step, act.name,
+        isUnit(act.name.text, naming: references, of: runbook.system ?? system?.name, defaults)
+      )
+    }
+  }
+
+  fileprivate func wordThatNeedsAnEffect(in command: LintCommand) -> ShellCommand.Word? {
+    // The directory of the program may be a reference.
+    guard let program = command.words.first?.text.split(separator: "/").last,
+      let words = system?.needsEffect[String(program)]
+    else { return nil }
+    // With the name of a unit, a question changes nothing.
+    if ["systemctl", "service"].contains(program), command.stoppedUnits.isEmpty,
+      !command.hasArgument("start", "--now")
+    {
+      return nil
+    }
+    return words.isEmpty ? command.words.first : command.arguments.first { isListed($0.text, in: words) }
+  }
+
+  /// The units of `service:` acts that the system lists under `systemctl`: other names of its own unit.
+  fileprivate var aliasesWithoutEffect: [ScalarText] {
+    steps.compactMap { step in
+      guard case .builtIn(let act as ServiceAct) = step.kind, step.effect == nil, !isSpare(step.at?.value),
+        isListed(act.name.text, in: system?.needsEffect["systemctl"] ?? [])
+      else { return nil }
+      return act.name
     }
   }
 
@@ -72,12 +99,13 @@ extension LintRunbook {
     }
   }
 
-  /// Whether an earlier act has already stopped or removed this node.
+  /// Whether earlier acts have stopped or removed this node, and have not started it again.
   fileprivate func isGone(_ node: Selector?, before step: Step) -> Bool {
-    steps.prefix { $0.location != step.location }.contains { earlier in
-      guard let effect = earlier.effect, effect.target.value == node else { return false }
-      return [.stop, .remove].contains(effect.kind)
+    let last = steps.prefix { $0.location != step.location }.last {
+      $0.effect?.target.value == node && ![.wipe, .transferLeadership, nil].contains($0.effect?.kind)
     }
+    // A step with another condition may be skipped.
+    return [.stop, .remove].contains(last?.effect?.kind) && [nil, step.when?.text].contains(last?.when?.text)
   }
 }
 
@@ -88,39 +116,81 @@ private func isUnit(
   guard let system = system?.rawValue else { return false }
   let named = nodeDefaults.compactMap { entry -> String? in
     guard isUnitName(entry.name), case .text(let text) = entry.value else { return nil }
-    return text.text
+    return nodeDefaults.reduce(text.text) { name, other in
+      guard case .text(let value) = other.value else { return name }
+      return name.replacing("${\(other.name)}", with: value.text)
+    }
   }
   if references.contains(where: { isUnitName($0.path.last ?? "") }) { return true }
   let unit = text.hasSuffix(".service") ? String(text.dropLast(8)) : text
   return ([system] + named).contains { unit == $0 || unit.hasPrefix("\($0)-") || unit.hasPrefix("\($0)@") }
 }
 
+private func isListed(_ word: String, in list: [String]) -> Bool {
+  list.contains { [$0, "\($0).service"].contains(word.lowercased()) }
+}
+
+private func unguardedStop(at place: SourceLocation, effect: Effect?) -> LintFinding {
+  guard declaresAStop(effect, at: nil) else {
+    return LintFinding("this stops a member, but no guard checks it", at: place)
+  }
+  return LintFinding(
+    "this may stop another member than its effect names", at: place,
+    help: "name the same node in `at:` and in the effect")
+}
+
+private func unguardedChange(at place: SourceLocation) -> LintFinding {
+  LintFinding(
+    "this changes a member, but no guard checks it", at: place,
+    help: "declare its `effect`, or call the system's runbook for this with `use:`")
+}
+
 private func isUnitName(_ name: String) -> Bool { name.hasSuffix("unit") || name.hasSuffix("service") }
 
 private func findStopWithoutEffect(_ runbook: LintRunbook) -> [LintFinding] {
-  // Nodes that an earlier act has already stopped or removed.
-  var gone: Set<Selector> = []
   let services = runbook.serviceStops.filter { stop in
-    stop.isOwn && [nil, .start].contains(stop.step.effect?.kind) && !runbook.isSpare(stop.step.at?.value)
+    stop.isOwn && !declaresAStop(stop.step.effect, at: stop.step.at?.value)
+      && !runbook.isSpare(stop.step.at?.value)
       && !runbook.isGone(stop.step.at?.value, before: stop.step)
-  }.map { LintFinding("this stops a member, but no guard checks it", at: $0.unit.location) }
-  return services
+  }.map { unguardedStop(at: $0.unit.location, effect: $0.step.effect) }
+  return services + runbook.aliasesWithoutEffect.map { unguardedChange(at: $0.location) }
     + runbook.scripts.flatMap { script -> [LintFinding] in
-      guard script.changes else { return [] }
-      let isDeclared =
-        script.effect.map { [.stop, .restart, .wipe, .remove].contains($0.kind) } ?? false
-      let isGone = script.at.map(gone.contains) ?? false
-      if script.part == .act, let effect = script.effect, [.stop, .remove].contains(effect.kind) {
-        gone.insert(effect.target.value)
+      guard let step = script.step, !runbook.isGone(script.at, before: step), !script.undoesAStop else {
+        return []
       }
-      guard !isDeclared, !isGone else { return [] }
-      return script.commands.flatMap { command -> [LintFinding] in
+      let found = script.commands.flatMap { command -> [LintFinding] in
+        // A command behind `ssh` stops another node than the one that it runs on.
+        if declaresAStop(script.effect, at: command.wrappers.contains("ssh") ? nil : script.at) { return [] }
         if let finding = reboot(command, script) { return [finding] }
+        if script.effect == nil, !runbook.isSpare(script.at),
+          let word = runbook.wordThatNeedsAnEffect(in: command)
+        {
+          return [unguardedChange(at: script.place(word.range))]
+        }
         return command.stoppedUnits.filter(script.isOwnUnit).map {
-          script.finding("this stops a member, but no guard checks it", at: $0)
+          unguardedStop(at: script.place($0.range), effect: script.effect)
         }
       }
+      guard !script.changes, !found.isEmpty else { return found }
+      return [
+        LintFinding(
+          "this check changes a member, and belay runs checks even for a plan", at: script.text.location,
+          help: "make it an act with an `effect`")
+      ]
     }
+}
+
+/// Whether the effect covers a stop on this node. From the controller, a command may stop any node.
+private func declaresAStop(_ effect: Effect?, at place: Selector?) -> Bool {
+  guard let effect, [.stop, .restart, .wipe, .remove].contains(effect.kind) else { return false }
+  return [nil, .controller, effect.target.value].contains(place)
+}
+
+extension LintScript {
+  /// Whether it is the undo of an act that has stopped this node.
+  fileprivate var undoesAStop: Bool {
+    part == .undo && [.stop, .remove].contains(step?.effect?.kind) && step?.effect?.target.value == at
+  }
 }
 
 private func reboot(_ command: LintCommand, _ script: LintScript) -> LintFinding? {
@@ -132,7 +202,7 @@ private func reboot(_ command: LintCommand, _ script: LintScript) -> LintFinding
 }
 
 private func findRemoveWithoutEffect(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
-  guard script.changes, let change = MembershipCommand(command), change.kind == .remove,
+  guard let change = MembershipCommand(command), change.kind == .remove, script.step != nil,
     script.effect?.kind != .remove
   else { return [] }
   return [script.finding("this removes a member, but no guard checks it", at: change.word)]

@@ -6,6 +6,10 @@ extension LintRule {
     "lost-failure", help: "run the command alone, and use `parse:` and `expect:`",
     check: .script(findLostFailure))
 
+  static let lostAnswer = LintRule(
+    "lost-answer", help: "use `unreachable: skip`: then each node that belay reaches must answer",
+    check: .runbook(findLostAnswer))
+
   static let curlWithoutFail = LintRule(
     "curl-without-fail", help: "add -f, or check the answer with `expect:`",
     check: .command(findTrustedRequest))
@@ -41,6 +45,12 @@ private func findLostFailure(_ script: LintScript) -> [LintFinding] {
       command.words.first { LintCommand.name($0) != "sudo" && $0.text.first != "-" })
     guard !isCertain, filters.contains(last) else { return nil }
     return script.finding("the failure of \(source.program) is lost behind \(last)", at: command.words.first)
+  }
+}
+
+private func findLostAnswer(_ runbook: LintRunbook) -> [LintFinding] {
+  runbook.steps.filter { $0.role == .diagnose && $0.maxFailures != nil && !$0.out.isEmpty }.map {
+    LintFinding("a node whose command fails looks like a node with nothing to report", at: $0.location)
   }
 }
 

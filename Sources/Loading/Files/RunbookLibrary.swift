@@ -37,6 +37,15 @@ package struct RunbookLibrary: Sendable {
     loadRunbook(clusters, CallTree(systems)) { () throws(FileProblem) in try locate(text) }
   }
 
+  /// Loads a runbook for a run. If it names no system, it gets that of the cluster, so that the guards still apply.
+  package func loadRunbook(_ text: String, toRunOn cluster: Cluster?) -> LoadResult<LoadedRunbook> {
+    let system = cluster.map(\.system.value).flatMap { systemNames.contains($0.rawValue) ? $0 : nil }
+    return loadRunbook(cluster.map { [$0] }, CallTree(SystemCache(), systemOfCluster: system)) {
+      () throws(FileProblem) in
+      try locate(text)
+    }
+  }
+
   /// Loads one of `entries()` without searching for it again.
   package func loadRunbook(
     _ entry: Entry, clusters: [Cluster]? = nil, systems: SystemCache = SystemCache()
@@ -85,9 +94,11 @@ package struct RunbookLibrary: Sendable {
   private func load(
     _ file: SourceFile, _ place: Place, _ clusters: [Cluster]?, _ calls: CallTree
   ) -> LoadResult<LoadedRunbook> {
-    let system = place.name?.system.map { name in
+    let own = place.name?.system.map { name in
       calls.systems.system(homes(of: place)) { loadSystem(name, in: $0) }
     }
+    calls.system = calls.system ?? own ?? calls.systemOfCluster.map(loadSystem)
+    let system = own ?? calls.system
     let runbook = Loading.loadRunbook(
       file, name: place.name,
       templates: { name throws(FileProblem) in try template(name, place) },
@@ -213,10 +224,15 @@ private final class CallTree {
   typealias Loaded = LoadResult<LoadedRunbook>
 
   let systems: SystemCache
+  let systemOfCluster: SystemName?
+  /// For runbooks that name none: that of the first runbook, or else that of the cluster.
+  var system: LoadResult<ClusterSystem>?
   private var open: [String] = []
   private var done: [String: Loaded] = [:]
 
-  init(_ systems: SystemCache) { self.systems = systems }
+  init(_ systems: SystemCache, systemOfCluster: SystemName? = nil) {
+    (self.systems, self.systemOfCluster) = (systems, systemOfCluster)
+  }
 
   func result(for path: String, _ load: () -> Loaded) throws(FileProblem) -> Loaded {
     if let result = done[path] { return result }

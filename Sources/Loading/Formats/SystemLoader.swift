@@ -29,6 +29,9 @@ struct SystemReader {
     let quorum = keys.optional("quorum", Shape<Voting.Quorum>.choice) ?? (hasVotes ? .majority : .external)
     let leadership = keys.optional("leader", Shape<Voting.Leadership>.choice)
     let dataPrograms = keys.optional("data_programs", .list(of: .dataProgram)) ?? []
+    let needsEffect = keys.entries(of: "needs_effect").compactMap { entry in
+      entry.read(.list(of: .string), problems).map { (entry.key.value, $0.map { $0.lowercased() }) }
+    }
     let beforeRun = keys.optional("before_run", .text)
     let standard = keys.optional("standard_guards", .list(of: Shape<StandardGuard>.choice.located())) ?? []
     let guards =
@@ -45,6 +48,7 @@ struct SystemReader {
       voting: Voting(quorum: quorum, leadership: leadership, trustsLeader: observe.agreement == .leader),
       guards: guards, dialects: dialects ?? [], location: keys.location)
     written.dataPrograms = dataPrograms
+    written.needsEffect = Dictionary(needsEffect) { $0 + $1 }
     written.guardRunbooks = guardRunbooks
     written.unsupported = unsupported
     written.beforeRun = beforeRun
