@@ -2,10 +2,53 @@ import Model
 import Planning
 
 extension Plan {
-  /// Whether every guard would allow the effect.
-  func allows(_ effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object]) -> Bool {
-    (membership.judge(effect)?.decision ?? .allow) == .allow
-      && declaredVerdicts(of: effect, on: membership, nodes).allSatisfy { $0.decision != .refuse }
+  /// Why a guard would refuse the effect; nil if all allow it.
+  func refusal(of effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object])
+    -> String?
+  {
+    if let verdict = membership.judge(effect), verdict.decision != .allow { return verdict.reason }
+    return declaredVerdicts(of: effect, on: membership, nodes).first { $0.decision == .refuse }?.text
+  }
+}
+
+extension RunMachine {
+  /// The removal that a later undo will do, if this undo stops a healthy new voter. Its guards must judge before the
+  /// stop: a voter that is stopped and still listed costs the cluster one failure that it tolerates now.
+  func removal(after effect: PlannedEffect, on membership: Membership) -> PlannedEffect? {
+    let removal = PlannedEffect(kind: .remove, node: effect.node)
+    guard effect.kind == .stop, membership.hasVotes,
+      membership.healthyVoters.contains(where: { $0.node == effect.node }),
+      plan.steps.contains(where: { $0.undo.effect == removal && $0.taskKeys.contains(where: mayBeUndone) })
+    else { return nil }
+    return removal
+  }
+
+  /// Why an undo must not stop or remove a healthy new member, although its own guards allow it.
+  func reasonToKeepRunning(
+    despite effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object]
+  ) -> String? {
+    let removal = removal(after: effect, on: membership)
+    if let refusal = removal.flatMap({ plan.refusal(of: $0, on: membership.applying(effect), nodes) }) {
+      return "belay leaves \(effect.node) running, because it could not remove it afterwards: \(refusal)"
+    }
+    guard reopening == nil, effect.kind == .remove || removal != nil,
+      let lost = lostMember(replacedBy: effect.node, in: membership)
+    else { return nil }
+    return "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running"
+  }
+
+  /// A member that has failed by itself during the run, if this node is healthy and has a copy of its data.
+  private func lostMember(replacedBy node: NodeName, in now: Membership) -> Member? {
+    guard let new = now.member(of: node), new.health == .healthy, new.isVoter,
+      new.record["trouble"]?.stringValue == nil
+    else { return nil }
+    let changed = plan.steps.filter { $0.taskKeys.contains { attempts[$0] != nil } }.compactMap(
+      \.effect?.node)
+    return plan.before?.membership?.members.first { old in
+      guard let name = old.node, old.health == .healthy, !changed.contains(name) else { return false }
+      return old.record["shard"] == new.record["shard"]
+        && (now.member(of: name)?.health ?? .unhealthy) == .unhealthy
+    }
   }
 }
 

@@ -97,6 +97,28 @@ extension RunMachine {
     return step.role == .act && step.undo.acts && mayBeUndone(task) && isDoneOrFailed(task)
   }
 
+  /// One sentence for each member that has started with a file of the run, and not again since its undo.
+  var startsWithUndoneFiles: [String] {
+    undone.compactMap { key -> String? in
+      guard case .restoreFile? = step(key.step)?.undo, let node = sentTo[key], let place = places[key.step],
+        plan.before?.report(of: node)?.state == .serves
+      else { return nil }
+      func starts(_ effect: PlannedEffect?) -> Bool {
+        effect?.node == node && effect?.kind.startsAServer == true
+      }
+      let hasReadIt = plan.steps.dropFirst(place + 1).contains {
+        starts($0.effect) && $0.taskKeys.contains { attempts[$0] != nil }
+      }
+      // Some systems restart a member to move leadership.
+      let move = PlannedEffect(kind: .transferLeadership, node: node)
+      let hasStartedAgain = plan.steps.prefix(place).contains {
+        (starts($0.undo.effect) || $0.undo.effect == move) && $0.taskKeys.contains { undos[$0] == .undone }
+      }
+      return hasReadIt && !hasStartedAgain
+        ? "\(node) has started with the file of \(key.step), and may still use its settings. Restart it" : nil
+    }
+  }
+
   /// Whether a membership change stays, because it is irreversible or because its undo failed.
   var hasChangedMembersForGood: Bool {
     let stillToUndo = Set(stillToUndo.map(\.task.step))

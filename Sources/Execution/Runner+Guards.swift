@@ -36,11 +36,17 @@ extension Runner {
     let start =
       isUndo || step.isFinal == true
       ? nil : plan.undeclaredStart(by: task, of: step, on: context.scope.node(at: task.place), observer.units)
-    for effect in [declared, start].compactMap(\.self) {
+    // A member that has never passed its checks may fail these too, and must still leave.
+    let removal = context.membership.flatMap { now in
+      declared.flatMap { isUndo && machine.hasEndedWell ? machine.removal(after: $0, on: now) : nil }
+    }
+    for effect in [declared, start, removal].compactMap(\.self) {
       let calls = plan.calls(
         of: observer.system.guardRunbooks, before: effect, now: context.scope.now, isUndo: isUndo)
       if let reason = refusal(of: effect, among: await verdicts(of: calls), key, isUndo) { return reason }
-      if !calls.isEmpty, effect.kind != .stop || !isUndo { clearedNodes.insert(effect.node) }
+      if !calls.isEmpty, effect != removal, effect.kind != .stop || !isUndo {
+        clearedNodes.insert(effect.node)
+      }
     }
     return nil
   }

@@ -146,11 +146,12 @@ extension Runner {
       case .due:
         guard let effect = step.undo.effect, let membership,
           let reason = guardReason(effect, on: membership, key: key, isUndo: true)
+            ?? machine.reasonToKeepRunning(despite: effect, on: membership, world.nodes)
         else { return nil }
         let restarted = Set(machine.sentTo.values).union(machine.undoSentTo.values)
           .reduce(membership) { $0.applying(.start, to: $1) }
         guard canAct, machine.actions.contains(.undo(key)), !deadline.isOver, restarted != membership,
-          plan.allows(effect, on: restarted, world.nodes)
+          plan.refusal(of: effect, on: restarted, world.nodes) == nil
         else { return .stillToUndo(reason: reason) }
         await deadline.pause(.milliseconds(500))
       }
@@ -269,6 +270,7 @@ extension Runner {
       }
       await deadline.pause(.milliseconds(500))
     }
-    record(.compared(restoration: restoration))
+    let stale = machine.startsWithUndoneFiles
+    record(.compared(restoration: restoration == .restored && !stale.isEmpty ? .differs(stale) : restoration))
   }
 }

@@ -24,6 +24,10 @@ import Testing
     ([], nil), ([drained, drained], nil),
     ([drained, drained, drained], "no member takes writes: n1 is drained, n2 is drained, n3 is drained"),
     (["", "'own':{'trouble':'it cannot log in'}"], "n2: it cannot log in"),
+    (["'own':{'routes':'a'}", "", "'own':{'routes':'a'}"], nil),
+    (
+      ["'own':{'routes':'a'}", "'own':{'routes':'b'}"], "n1 and n2 disagree on which member serves which data"
+    ),
     (["'groups':[{'name':'q','members':['n1','n2','n3'],'down':['n3']}]"], nil),
     (["'groups':[{'name':'q','members':['n1','gone','lost']}]"], "q: 1 of 3 copies work, and it needs 2"),
     (
@@ -49,6 +53,23 @@ import Testing
       #"a: { diagnose: x, at: n1, run: echo none, expect: '. != "none"', otherwise: '"no position"', out: { n: tonumber } }"#
     )
     #expect(try await bench.survey(bench.transport()).refusals.map(\.reason) == ["n1: no position"])
+  }
+
+  @Test(
+    "guarantee 6: a member that has started with a file is not restored with that file",
+    arguments: [false, true])
+  func restartWithAFile(restartsAgain: Bool) async throws {
+    let again = restartsAgain ? "effect: { restart: n2 }," : ""
+    let bench = try Bench(
+      """
+      first: { act: x, at: n2, run: 'true', rollback: { \(again) run: 'true' } }
+      tune: { act: x, at: n2, file: { path: "${here.home}/x.conf", content: bad } }
+      restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }
+      check: { verify: x, at: n2, run: 'false' }
+      """)
+    let transport = bench.transport()
+    #expect(
+      try await bench.start(transport, plan: bench.survey(transport)).rawValue == (restartsAgain ? 5 : 6))
   }
 
   @Test("guarantee 4: a run does not succeed if clients could work before it, and cannot now")

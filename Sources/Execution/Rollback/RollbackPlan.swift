@@ -199,6 +199,8 @@ package struct RollbackPlan: Sendable {
     if let refusal = undo.declared.first(where: { $0.decision == .refuse }) {
       undo.block("\(effect.kind.rawValue) \(effect.node): \(refusal.text)")
     }
+    undo.block(
+      preparation.machine.reasonToKeepRunning(despite: effect, on: membership, preparation.scope.nodes))
     guard undo.obstacle == nil else { return }
     let next = membership.applying(effect)
     undo.membership = next

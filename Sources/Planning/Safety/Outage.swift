@@ -7,6 +7,8 @@ extension Member {
   fileprivate var isUsable: Bool { health == .healthy || record["usable"] == .bool(true) }
   /// A summary of its data at its log index.
   fileprivate var content: String? { record["content"]?.stringValue }
+  /// Where it sends clients for each part of the data.
+  fileprivate var routes: String? { record["routes"]?.stringValue }
 }
 
 extension Membership {
@@ -62,6 +64,14 @@ extension Membership {
     let noWriter: Outage = ("writes", "no member takes writes: \(closed.joined(separator: ", "))")
     let forked: Outage = ("data", "the members have different data: \(diverged.joined(separator: ", "))")
     return (isClosed ? [noWriter] : []) + (diverged.isEmpty ? [] : [forked]) + troubles + splits
-      + stopped.prefix(5)
+      + conflictingRoutes(of: serving) + stopped.prefix(5)
+  }
+
+  private func conflictingRoutes(of serving: [Member]) -> [Outage] {
+    let routers = serving.filter { $0.routes != nil }
+    guard let first = routers.first, let other = routers.first(where: { $0.routes != first.routes }) else {
+      return []
+    }
+    return [("routes", "\(first.label) and \(other.label) disagree on which member serves which data")]
   }
 }
