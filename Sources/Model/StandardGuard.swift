@@ -3,6 +3,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
   case sameNode = "same_node"
   case notTheLeader = "not_the_leader"
   case keepAReplica = "keep_a_replica"
+  case keepAnHeir = "keep_an_heir"
   case keepAWriter = "keep_a_writer"
   case hasSuccessor = "has_successor"
   case oneAtATime = "one_at_a_time"
@@ -36,6 +37,17 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         on: [.stop, .remove, .wipe],
         #"$effect == "restart" or $target.member.healthy != true or (\#(others) | any(.healthy and (.leader | not)))"#,
         because: "no healthy replica would be left to take over", evidence: unwell)
+    case .keepAnHeir:
+      let replicas =
+        others
+        + " | map(select(.healthy and (.leads | not) and (.joining or .shard == $target.member.shard)))"
+      // The run may have stopped the target by now.
+      let isHeir =
+        "any($target.member, $before.members[]; .name == $target.name and .healthy and .barred == null and (.joining | not))"
+      return rule(
+        on: [.remove, .wipe], #"(\#(isHeir) | not) or (\#(replicas) | . == [] or any(.barred == null))"#,
+        because: "no other replica can take over",
+        evidence: replicas + #" | map("\(.name) \(.barred // "can")") | join(", ")"#)
     case .keepAWriter:
       let isOpen = ".closed == null and (.trouble == null or $target.member.trouble != null)"
       return rule(

@@ -40,6 +40,22 @@ extension Observation {
     #expect(seen.membership != nil && seen.membership?.leader == nil)
   }
 
+  @Test func nodesThatRunEachOthersMembersMakeNoMembership() {
+    let seen = agree([view("a"), view("b", as: "c"), view("c", as: "b")])
+    #expect(seen.membership == nil)
+    #expect(
+      seen.disagreements == ["b runs the member that the inventory describes as c. Correct the inventory"])
+  }
+
+  @Test func aMemberMayLeaveOnlyByAnActOfTheRun() throws {
+    var before = try #require(agree([view("a"), view("b"), view("c")]).membership)
+    before.listsDead = true
+    var seen = agree([view("a", members: ["a"])])
+    seen.noteAbsent(of: ["a", "b", "c"].map { NodeName($0) }, except: MembershipChanges(), listsDead: true)
+    let run = Expectation(before: before, effects: [PlannedEffect(kind: .remove, node: NodeName("b"))])
+    #expect(run.vanished(from: try #require(seen.membership)) == ["c is no longer a member"])
+  }
+
   @Test func membersThatAgreeMakeAMembership() {
     let seen = agree([view("a"), view("b"), view("c")])
     #expect(seen.membership?.voters.map(\.label) == ["a", "b", "c"])

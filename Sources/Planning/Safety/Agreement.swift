@@ -70,6 +70,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   if let (one, other) = viewsWithSameID(views) {
     return refused("\(one.reporter) and \(other.reporter) both answer as member \(one.selfID)")
   }
+  if let mixUp = mixUp(in: views) { return refused(mixUp) }
   let clusters = Set(views.map(\.cluster))
   if clusters.count > 1 {
     return refused("the members belong to different clusters: \(clusters.sorted().joined(separator: ", "))")
@@ -141,6 +142,17 @@ private func viewsWithSameID(_ views: [MemberView]) -> (MemberView, MemberView)?
   var first: [MemberID: MemberView] = [:]
   for view in views {
     if let known = first.updateValue(view, forKey: view.selfID) { return (known, view) }
+  }
+  return nil
+}
+
+/// A node that runs the member of another node. belay would remove one member, and stop the other one.
+/// If a view reports that itself, the guard `same_node` refuses.
+private func mixUp(in views: [MemberView]) -> String? {
+  for view in views where view.own?["mixed_up"] != true {
+    guard let node = view.members?.first(where: { $0.id == view.selfID })?.node, node != view.reporter
+    else { continue }
+    return "\(view.reporter) runs the member that the inventory describes as \(node). Correct the inventory"
   }
   return nil
 }

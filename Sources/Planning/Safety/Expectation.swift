@@ -23,12 +23,12 @@ package struct Expectation: Sendable {
     return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 
-  /// Members that have left during a run that only stops and starts members: one may have begun a new cluster.
+  /// Members that have left, although no act has removed them. One may have begun a new cluster, or removed another one.
   package func vanished(from now: Membership) -> [String] {
-    guard let before, before.listsDead == true, !effects.isEmpty,
-      !effects.contains(where: \.kind.changesMembers)
-    else { return [] }
-    return now.missing.filter { before.member(of: $0) != nil }.map { "\($0) is no longer a member" }
+    guard let before, before.listsDead == true, !effects.isEmpty else { return [] }
+    let removed = effects.filter { $0.kind == .remove }.map(\.node)
+    return now.missing.filter { before.member(of: $0) != nil && !removed.contains($0) }
+      .map { "\($0) is no longer a member" }
   }
 
   /// A new outage that waiting does not end: a new or restarted member may be its cause.
