@@ -4,11 +4,12 @@ inputs:
   node: { type: node, default: none, help: the member that leaves }
 
 steps:
+  # belay: allow lost-answer because the last step needs the hash of each healthy voter
   revisions:
     diagnose: Read the revision of each member
     when: $before.voters | any(.healthy and .name == ($inputs.node.name // .name))
     at: healthy
-    max_failures: 100%                      # the last step needs the hash of each healthy voter
+    max_failures: 100%
     run: etcdctl --endpoints=${here.client_url} endpoint status -w fields
     parse: keys
     out: { number: .Revision | tonumber }
@@ -17,6 +18,7 @@ steps:
     diagnose: Find a revision that all of them have
     out: { several: '[$before.voters[] | select(.healthy).name] | length > 1 and any(. == ($inputs.node.name // .))', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
 
+  # belay: allow lost-answer because the last step needs the hash of each healthy voter
   hashes:
     diagnose: Hash their data up to there
     when: $steps.common.several == true

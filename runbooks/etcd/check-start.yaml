@@ -31,6 +31,7 @@ steps:
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
     out: { quota: .quota | tonumber }
 
+  # belay: allow lost-answer because the next step needs an answer from one member
   sizes:
     diagnose: Read how much data the other members have
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name or (.healthy | not)) and all(.alarms // "" | contains("NOSPACE") | not))

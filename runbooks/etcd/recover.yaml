@@ -39,16 +39,9 @@ steps:
     diagnose: Check whether the other members have their data
     needs: []
     at: ${lost}
-    max_failures: 100%
+    unreachable: skip
     run: is_member
     out: { data: . }
-
-  known:
-    diagnose: belay has checked each of them that it can reach
-    expect: '[$inputs.lost[].name] - [$steps.others.nodes[]?.node] - [$cluster.nodes[] | select(.state == "unreachable").name] == []'
-    otherwise: |
-      [$inputs.lost[].name] - [$steps.others.nodes[]?.node] - [$cluster.nodes[] | select(.state == "unreachable").name]
-      | "belay could not check whether \(join(", ")) has its data. Make the settings of etcd there readable"
 
   majority:
     diagnose: The voters that still have data are not a majority
@@ -61,8 +54,8 @@ steps:
   logs:                                     # on each node: client_url may be a loopback address
     diagnose: Read the log position of each member
     at: ["${keep}", "${lost}"]
-    max_failures: 100%
-    run: |
+    unreachable: skip
+    run: |                                  # the next step refuses a member that has data and prints nothing
       etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'
     out: { index: . }
 
@@ -187,6 +180,19 @@ steps:
     idempotent: true
     retries: 5
     every: 2s
+    rollback: { covered-by: start }
+
+  alarms:                                   # they outlive their members. If its own quota is reached, the next write raises one again
+    act: End the alarm NOSPACE of the lost members
+    at: ${keep}
+    run: |
+      alarms=$(etcdctl --endpoints=${keep.client_url} alarm list) || exit
+      case $alarms in
+        *CORRUPT*) fail "it has the alarm CORRUPT, and takes no writes. Restore a snapshot" ;;
+        *NOSPACE*) etcdctl --endpoints=${keep.client_url} alarm disarm ;;
+        *) echo "not needed: there is none" ;;
+      esac
+    idempotent: true
     rollback: { covered-by: start }
 
   serves:

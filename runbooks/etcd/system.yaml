@@ -51,6 +51,10 @@ before_run: |
     all=$(settings "$@") || return
     # An upgrade or a reboot loads changes of the unit that systemd does not show yet.
     all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf) || return
+    command=$(systemctl show -P ExecStart etcd) || return
+    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./-]+' | cut -c 2- | sort -u); do    # a start script
+      [ ! -f "$file" ] || ! grep -qI . "$file" || all=$(printf '%s\n' "$all" && contents "$file") || return
+    done
     # YAML has many words for true, and a unit may use a variable.
     if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
@@ -199,7 +203,7 @@ observe:
         down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: $alarms, trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
+        own: {version: $facts.Version, alarms: $alarms, full: [$alarms | scan("memberID:([0-9]+) +alarm:NOSPACE")[0] | hex], trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }
@@ -209,17 +213,24 @@ observe:
   compare: '{status, version, alarms}'
   identify: $member.peer_url | split(",") | any(. == $node.peer_url)
 
+needs_effect:
+  systemctl: [etcd2]
+  etcdctl: [move-leader]
+
 guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
+  commits: { on: [stop, remove], use: etcd/check-commit }
   replay: { on: add-learner, use: etcd/check-replay }
 
 guards:
-  alarm:                      # a learner that has raised it can still leave, and a restart can apply a larger quota
+  alarm:                      # a new member that has raised it can still leave, and a restart can apply a larger quota
     on: [add-learner, add-voter, promote, remove]
-    require: $effect == "remove" and $target.member.learner == true or ($cluster.members | all((.alarms // "") == ""))
+    require: |
+      ($cluster.members | all((.alarms // "") == "")) or $effect == "remove" and ($target.member.learner == true
+        or ($before.members | all(.name != $target.name)) and ([$cluster.members[].full[]?] | unique) == [$target.member.id])
     because: an alarm blocks writes. Fix its cause, and run `etcdctl alarm disarm`
     evidence: '[$cluster.members[].alarms | values] | max // ""'
   same_data:
@@ -229,6 +240,6 @@ guards:
     evidence: $cluster.diverged | join(", ")
   all_connected:
     on: [add-learner, add-voter]
-    require: $cluster.voters | all(.health != "unhealthy")
-    because: etcd accepts no new member while a voter is down. Repair or remove each such voter first
-    evidence: '[$cluster.voters[] | select(.health == "unhealthy") | "\(.name) is down"] | join(", ")'
+    require: $cluster.voters | all(.healthy or .joining)
+    because: etcd accepts no new member while a voter is down, and belay needs an answer from each one. Repair or remove each such voter first
+    evidence: '[$cluster.voters[] | select(.healthy | not) | "\(.name) is \(if .health == "unhealthy" then "down" else .health end)"] | join(", ")'

@@ -777,12 +777,17 @@ case_other_data_at_the_same_revision() {
   any put balance VALUE1000
   any compact 2
   belay 0 add-node n4 --yes
+  local added
+  added=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
   belay 0 plan remove-node n3
   on n1 'systemctl stop etcd && sed -i s/VALUE1000/VALUE0000/g /var/lib/etcd/default/member/snap/db && systemctl start etcd'
   prints VALUE0000 etcd n1 get --print-value-only balance
   belay 4 remove-node n3 --yes
   says 'n3 has the hash'
   belay 4 run etcd/snapshot --yes
+  belay 6 rollback "$added" --yes
+  says 'n4 has the hash'
+  prints 4 member_count
 }
 
 case_log_does_not_match_the_data() {
@@ -983,4 +988,87 @@ case_directories_that_only_look_right() {
   eventually 30 prints 3 member_count
   belay 4 remove-node n3 --yes
   says wal-dir
+}
+
+case_idle_follower_whose_disk_hangs() {
+  start 0
+  local hung other
+  hung=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$hung")
+  # shellcheck disable=SC2016 # the node expands it
+  on "$hung" 'systemd-run -u hang strace -f -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p $(systemctl show -P MainPID etcd)'
+  sleep 1
+  belay 4 remove-node "$other" --yes
+  says 'does not commit'
+  takes_writes
+  prints 3 voters
+}
+
+# raise_alarm NODE: as if the quota of this member were reached.
+raise_alarm() {
+  local id pki=/etc/etcd/pki
+  id=$(etcd "$1" endpoint status -w fields | sed -n 's/^"MemberID" : //p')
+  on "$1" "curl -fsS --cacert $pki/ca.crt --cert $pki/client.crt --key $pki/client.key https://$(address "$1"):2379/v3/maintenance/alarm \
+    -d '{\"action\": \"ACTIVATE\", \"memberID\": \"$id\", \"alarm\": \"NOSPACE\"}'"
+}
+
+case_rollback_of_a_voter_during_an_alarm() {
+  start 1
+  belay 0 add-node n4 --yes
+  raise_alarm n1
+  belay 4,6 rollback last --yes
+  says 'belay leaves n4 running'
+  prints 4 member_count
+  any alarm disarm
+  raise_alarm n4
+  belay 0 rollback last --yes
+  prints 3 voters
+  takes_writes
+}
+
+case_inventory_with_swapped_peer_urls() {
+  start 0
+  swap() { sed -i "/^ *$1: /s|vars: {|&peer_url: 'https://$(address "$2"):2380'|" "$BELAY_INVENTORY"; }
+  swap n2 n3
+  swap n3 n2
+  belay 4 remove-node n3 --yes
+  says 'runs the member that the inventory describes as'
+  prints 3 voters
+  takes_writes
+}
+
+case_recover_with_the_alarm_of_a_lost_member() {
+  start 0
+  write_data
+  raise_alarm n3
+  lose_quorum
+  for node in n2 n3; do on "$node" 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  belay 0 "${words[@]}" --yes
+  is_whole 1
+}
+
+case_start_script_that_forces_a_new_cluster() {
+  start 0
+  printf '#!/bin/sh\nexec /usr/bin/etcd "$@"\n' | on n3 'cat > /usr/local/bin/start-etcd && chmod +x /usr/local/bin/start-etcd'
+  drop_in n3 script ExecStart= ExecStart=/usr/local/bin/start-etcd
+  belay 0 plan restart-node n3
+  on n3 'sed -i "s/etcd /&--force-new-cluster /" /usr/local/bin/start-etcd'
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  prints 3 voters
+}
+
+case_member_whose_restart_has_only_begun() {
+  start 0
+  local first other
+  first=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$first")
+  drop_in "$first" slow 'ExecStop=/bin/sleep 25'
+  on "$first" 'systemctl restart --no-block etcd'
+  belay 4 restart-node "$other" --yes
+  says "$first: systemd is stopping etcd there"
+  eventually 60 prints '' on "$first" 'systemctl list-jobs --no-legend'
+  on "$first" 'mkdir -p /run/systemd/shutdown && touch /run/systemd/shutdown/scheduled'
+  belay 4 restart-node "$other" --yes
+  says 'about to shut down'
 }

@@ -1,0 +1,18 @@
+runbook: etcd/check-commit
+summary: Check that the voters that stay write their logs. An idle member answers reads even while its disk hangs.
+inputs:
+  node: { type: node, help: the member that stops or leaves }
+
+steps:
+  commits:                                  # `alarm list` goes through the log. A member can apply one entry before it has written it
+    diagnose: It writes its log
+    when: $before.voters | any(.name == $inputs.node.name and .healthy)
+    at: healthy - ${node}
+    empty: ok
+    run: |
+      state=$(etcdctl --endpoints=${here.client_url} endpoint status) || exit
+      case $state in *', false, true, '*) exit 0 ;; esac
+      for _ in 1 2 3; do
+        said=$(etcdctl --endpoints=${here.client_url} --command-timeout=5s alarm list 2>&1) ||
+          case $said in *'permission denied'* | *'user name is empty'*) ;; *) fail "it does not commit, so the quorum may need" ${node.name}". Check its disk: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
+      done
