@@ -30,3 +30,21 @@ steps:
       sockets=$(ss -Hltn "sport = :${here.peer_port}") || exit
       echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$sockets" ] ||
         fail "another program listens at port" ${here.peer_port}", so it could not lead"
+
+  logs:
+    for: { member: "healthy - ${node}" }
+    when: $before.leader == $inputs.node.name and $inputs.effect != "join"
+    empty: ok
+    steps:
+      one: { use: zookeeper/check-log, with: { nodes: "${member}" } }
+
+  elsewhere:                                # belay knows a member only by its server ID
+    diagnose: If ${node} is down, no other machine serves with its server ID
+    when: $before.members | any(.healthy) and any(.name == $inputs.node.name and .health == "unhealthy")
+    at: any(healthy)
+    run: |
+      conf=$(ask conf) || exit
+      host=$(echo "$conf" | grep "^server[.]"${node.server_id}= | cut -d = -f 2 | cut -d : -f 1)
+      case $(printf srvr | nc -w 3 "$host" ${node.port} 2>/dev/null) in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*)
+        fail "server" ${node.server_id} "serves at $host, although" ${node.name} "is down. Correct its address in the inventory" ;;
+      esac

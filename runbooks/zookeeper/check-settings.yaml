@@ -4,6 +4,7 @@ inputs:
   node: { type: node, help: the server that starts }
 
 steps:
+  # belay: allow lost-answer because the steps `known` and `same` need an answer from it and from one other member
   read:                                     # without places, tuning and monitoring. A value may be a password
     diagnose: Read zoo.cfg and the Java properties of the servers
     at: ["${node}", "healthy - ${node}"]

@@ -25,6 +25,18 @@ steps:
       [ -z "$log" ] || [ "$log" -le $((snapshot + 1)) ] || [ $((log % 4294967296)) = 1 ] ||
         fail "a transaction log is missing, so it would start without some of its data. Remove this member, and add it again"
 
+  snapshot:
+    diagnose: It can read its newest snapshot
+    at: ${node}
+    run: snapshots=$(setting dataDir)/version-2 && check_snapshot "Remove this member, and add it again"
+    timeout: 10m
+    within: 3s                              # it may be writing one
+
+  readable:
+    use: zookeeper/check-log
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    with: { nodes: "${node}" }
+
   saved:                                    # the guard `saved` compares more exactly, but only for a server that serves
     diagnose: The configuration of ${node} lists the members
     at: ${node}

@@ -41,19 +41,21 @@ steps:
     every: 2s
     steady: 5
 
-  on_disk:
-    diagnose: ${keep} has its data on its disk
-    when: $inputs.keep.name | IN($steps.named.voters[]?) | not
-    at: ${keep}
+  on_disk:                                  # only an observer can serve without a log
+    diagnose: No observer has its newest data only in its memory
+    at: ["${keep}", "${lost}"]
+    unreachable: skip
     run: |
-      find_server && lines=$(properties) || exit
+      find_server || exit
       [ "$process" != 0 ] || exit 0
-      words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
-      ! printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false' ||
-        fail "an observer with syncEnabled=false has its newest data only in memory, and would start with old data. Keep a voter. To give the newest data up, stop ZooKeeper there first"
-      began=$(TZ=UTC systemctl show -P ExecMainStartTimestamp ${here.service}) && changed=$(find -H ${here.config_file} -newerct "$began") || exit
-      [ -z "$changed" ] ||
-        fail "$changed has changed since this observer started. If it had syncEnabled=false then, its newest data may be only in memory: keep a voter. Otherwise stop ZooKeeper there first"
+      lines=$(properties) && words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
+      if printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false'; then echo "It runs with syncEnabled=false"
+      elif is_edited || { [ ${here.name} = ${keep.name} ] && is_newer_than_server ${here.config_file}; }; then
+        echo ${here.config_file} "has changed since this observer started, perhaps with syncEnabled=false"; fi
+    expect: . == "" or ($here.name | IN($steps.named.voters[]?))
+    otherwise: |
+      "\(.). Such an observer has its newest data only in memory. "
+      + if $here.name == $inputs.keep.name then "Keep a voter. To give the newest data up" else "To give that up" end + ", stop ZooKeeper there first"
 
   log:                                      # otherwise it would start from its last snapshot
     diagnose: Its next start finds its transaction log
@@ -71,7 +73,7 @@ steps:
   others:
     diagnose: Read the position of each member's data
     at: ["${keep}", "${lost}"]
-    max_failures: 100%
+    unreachable: skip
     run: |
       directories
       [ "$(cat ${here.data_dir}/myid)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
@@ -92,13 +94,6 @@ steps:
       position: |
         if all(.value == "0") then [-1] else [(.[0].value | tonumber)] + ([.[1:][].value | [length, .]] | max // [0, ""]) end
 
-  known:
-    diagnose: belay has read the position of each member that it can reach
-    expect: '[$inputs.keep, $inputs.lost[] | .name] - [$steps.others.nodes[]?.node] - [$before.nodes[] | select(.state == "unreachable").name] == []'
-    otherwise: |
-      [$inputs.keep, $inputs.lost[] | .name] - [$steps.others.nodes[]?.node] - [$before.nodes[] | select(.state == "unreachable").name]
-      | "belay could not read the data of \(join(", ")). Check data_dir, config_file, myid and the transaction logs there"
-
   majority:
     diagnose: The voters that still have data are not a majority
     expect: |
@@ -113,31 +108,13 @@ steps:
       $steps.others.nodes | max_by(.position)
       | if .position == [-1] then "No reachable member has data" else "\(.node) has newer data than \($inputs.keep.name). Recover from \(.node)" end
 
-  memory:
-    diagnose: Read whether the other members write their log
-    at: ${lost}
-    max_failures: 100%
-    run: |
-      find_server && lines=$(properties) || exit
-      [ "$process" = 0 ] || ! { printf '%s\n' "$lines"; cat "/proc/$process/cmdline" "/proc/$process/environ" | tr '\0' '\n'; } |
-        grep -qiE '^[^#]*syncEnabled=false' || echo unsaved
-    out: { unsaved: '. == "unsaved" and ($here.name | IN($steps.named.voters[]?) | not)' }
-
-  saved:
-    diagnose: No observer has its newest data only in its memory
-    expect: '[$steps.memory.nodes[]? | select(.unsaved)] == []'
-    otherwise: |
-      "With syncEnabled=false, \([$steps.memory.nodes[] | select(.unsaved).node] | join(", ")) may have newer data in its memory. To give that up, stop ZooKeeper there first"
-
-  snapshot:                                 # ZooKeeper would load an older one, and no log has the changes that came with a full copy
+  snapshot:
     diagnose: The newest snapshot of ${keep} is complete, and it can load its data
     at: ${keep}
     run: |
-      directories && files=$(ls "$snapshots") || exit
-      newest=$(echo "$files" | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
+      directories && ls "$snapshots" >/dev/null || exit
+      check_snapshot "To go on with the older snapshot and the logs, move that file away"
       [ -n "$newest" ] || exit 0
-      dump SnapshotFormatter "$snapshots/$newest" | grep -qa '^Session Details' ||
-        fail "belay cannot read $snapshots/$newest, so changes may be missing. To go on with the older snapshot and the logs, move that file away"
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
       ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"
         for log in $(find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||

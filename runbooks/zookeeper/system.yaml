@@ -60,6 +60,14 @@ before_run: |
     case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
     if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
+  is_newer_than_server() {    # FILE
+    began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" -newerct "$began") || exit
+    [ -n "$changed" ]
+  }
+  is_edited() {               # since its start. Only a server with `reconfigEnabled` writes a numbered list of members, and then edits this file too
+    list=$(setting dynamicConfigFile) || exit
+    is_newer_than_server ${here.config_file} && ! { printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list"; }
+  }
   java_properties() (         # those of the next start
     text=$(systemctl show -P Environment ${here.service}) && command=$(systemctl show -p ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
     [ "$(systemctl show -P NeedDaemonReload ${here.service})" = no ] || fail "systemd has not loaded a change of its unit. Run systemctl daemon-reload there"
@@ -89,6 +97,16 @@ before_run: |
     . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
     java -Djute.maxbuffer=$${3:-1000000000} -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
   )
+  check_snapshot() {          # REMEDY. Sets `newest`. ZooKeeper would load an older one, and no log has the changes that came with a full copy
+    newest=$(ls "$snapshots" 2>/dev/null | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
+    [ -n "$newest" ] || return 0
+    type perl >/dev/null 2>&1 || fail "belay needs perl there, to check a snapshot"
+    # ZooKeeper's tools ignore the Adler-32 at the end of a snapshot. Its lower half is the sum of the bytes before it.
+    dump SnapshotFormatter "$snapshots/$newest" | grep -qa '^Session Details' && case $newest in *.*.*) ;; *)
+      perl -e 'for ($sum = 1, $left = (-s STDIN) - 13; $left > 0 && read(STDIN, $part, $left < 65536 ? $left : 65536); $left -= length $part) {
+        $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
+    esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
+  }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
     moved='not needed: there is no data'
@@ -166,6 +184,7 @@ observe:
         case $words in *-Dzookeeper.leaderServes=no*) echo leaderServes=no ;; esac
         echo "buffer=$(buffer_in "$words")"
         echo "saved=$(saved_members)"
+        ! is_edited || echo edited=yes
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
@@ -195,7 +214,7 @@ observe:
                unseen: (.links // "" | split("\n") | sort),
                ports: [$members[] | {id, numbers: [.line | scan(":([0-9]+:[0-9]+):(?:participant|observer)")[0]][0]}],
                buffer: ($file.buffer // "0" | tonumber),
-               cannot_save: ($file.can_save == "no"),
+               cannot_save: ($file.can_save == "no"), edited: ($file.edited == "yes"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
                unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[] | "\(.id)=\(.name)"] | unique) as $now
                  # Its own address may be written as 0.0.0.0.
@@ -222,6 +241,10 @@ unsupported:
     means: ZooKeeper runs without reconfigEnabled=true, so its members cannot change. Set it, and use `belay rolling-restart`
     on: [join, add-learner, remove]
 
+needs_effect:
+  zkServer.sh: [stop, restart]
+  zkCli.sh: [reconfig]
+
 guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
@@ -245,6 +268,11 @@ guards:
     because: ZooKeeper does not keep its data where `data_dir` in the inventory and `dataLogDir` in `config_file` say
     evidence: '[$cluster.members[] | select(.directories != .expected) | "\(.name) uses \(.directories | unique | join(" and "))"] | join(", ")'
     overridable: false
+  reconfigures:               # a server without `reconfigEnabled` would ignore the new members
+    on: [join, add-learner, remove]
+    require: $cluster.members | all(.edited != true or .name == $target.name)
+    because: the configuration of a member has changed since its start, so belay cannot tell whether it runs with reconfigEnabled=true. Use `belay restart-node` there first
+    evidence: '[$cluster.members[] | select(.edited == true and .name != $target.name).name] | join(", ")'
   can_save:
     on: [join, add-learner, remove]
     require: $cluster.members | all(.cannot_save != true or .name == $target.name)

@@ -412,7 +412,7 @@ case_all_files_lose_the_ttl_setting() {
   says 'it would drop the TTL nodes'
   on n1 'find /var/lib/zookeeper -name "log.*" -exec dd if=/dev/zero of={} bs=4 count=1 conv=notrunc ";"'
   belay 4 "${words[@]}" --yes
-  says 'could not read the data of n1'
+  says 'n1: exit status 1: cannot read'
 }
 
 case_follower_cannot_save_an_epoch() {
@@ -498,10 +498,10 @@ case_recover_from_an_observer_without_a_log() {
   says 'only in memory'
   on n1 'mv /root/version-2 /var/lib/zookeeper'
   belay 4 plan recover n1 n2,n3,n4
-  says 'n4 may have newer data in its memory'
+  says 'n4: It runs with syncEnabled=false'
   on n4 "sed -i /^syncEnabled/s/false/true/ $config"
   belay 4 "${words[@]}" --yes
-  says 'may be only in memory'
+  says 'has changed since this observer started'
   prints n4 running
 }
 
@@ -745,4 +745,55 @@ case_member_that_does_not_trust_the_new_node() {
     echo ssl.quorum.trustStore.password=secret >> $config"
   belay 4 plan restart-node n4
   says "$node does not trust"
+}
+
+case_follower_that_runs_without_reconfiguration() {
+  start 0
+  local node other
+  node=$(follower) other=$(in_mode follower | head -n 1)
+  restart_with "$node" "sed -i /^reconfigEnabled/s/true/false/ $config"
+  on "$node" "sed -i /^reconfigEnabled/s/false/true/ $config"
+  belay 4 remove-node "$(leader)" --yes
+  says 'cannot tell whether it runs with reconfigEnabled'
+  belay 0 restart-node "$node" --yes
+  belay 0 remove-node "$other" --yes
+  takes_writes
+}
+
+case_follower_with_a_damaged_log() {
+  start 1
+  local node
+  node=$(follower)
+  write_data
+  # shellcheck disable=SC2016 # the node expands it
+  on "$node" 'for log in /var/lib/zookeeper/version-2/log.*; do printf XXXX | dd of=$log bs=1 seek=3000 conv=notrunc; done'
+  belay 4 remove-node "$(leader)" --yes
+  says 'is damaged'
+  belay 4 restart-node "$node" --yes
+  says 'is damaged'
+  belay 0 replace-node "$node" --with n4 --yes
+  belay 0 restart-node "$(leader)" --yes
+  is_whole 3
+}
+
+case_member_with_a_damaged_snapshot() {
+  start 1
+  write_data
+  belay 0 add-node n4 --yes
+  belay 0 plan restart-node n4
+  # shellcheck disable=SC2016 # the node expands it
+  on n4 'cd /var/lib/zookeeper/version-2 && printf XXXX | dd of=$(ls -t snapshot.* | head -n 1) bs=1 seek=3000 conv=notrunc'
+  belay 4 restart-node n4 --yes
+  says 'changes may be missing'
+}
+
+case_inventory_with_the_old_machine_of_a_member() {
+  start 1
+  local node
+  node=$(follower)
+  on n4 "echo ${node#n} > /var/lib/zookeeper/myid"
+  sed -i "/^ *n4: /d; s/$(address "$node")/$(address n4)/" "$BELAY_INVENTORY"
+  belay 4 remove-node "$node" --yes
+  says "serves at $(address "$node")"
+  prints 3 member_count
 }
