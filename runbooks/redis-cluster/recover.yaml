@@ -101,7 +101,7 @@ steps:
       "belay cannot tell which replica has the newest data: \([$steps.copies.nodes[] | select(.restarted) | .node] | join(", ")) has restarted. "
       + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
-      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), (.too_small | not), .rank]).node) | sort | join(",")'
+      masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       # An empty replica may have come from another shard, and never have copied this one.
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]) | select(.master or .keys > 0).slots) | add // 0)'

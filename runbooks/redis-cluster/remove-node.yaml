@@ -6,16 +6,10 @@ inputs:
 
 steps:
   directory:                                # a node that is unreachable now is checked when it is back
-    diagnose: Read where it keeps its data
+    diagnose: The inventory has its data directory
     at: ${node}
-    max_failures: 100%
-    run: (check_data_dir) 2>&1 || true
-    out: { mistake: . }
-
-  same_directory:
-    diagnose: The inventory names that directory
-    expect: '[$steps.directory.nodes[]?.mistake // ""] | all(. == "")'
-    otherwise: '"\($inputs.node.name): \($steps.directory.nodes[0].mistake)"'
+    unreachable: skip
+    run: check_data_dir
 
   others:
     diagnose: Check whether other members are down

@@ -171,6 +171,8 @@ steps:
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
 
+  saves: { use: redis-cluster/check-saves, with: { node: "${to}" } }
+
   commands: { use: common/check-redis-commands, with: { nodes: "${to}", like: "${from}" } }
 
   # Both masters are blocked while a key moves, at about 50 MB a second. A failover in the middle of a slot would hide its keys.
@@ -180,7 +182,9 @@ steps:
     # belay: allow text-may-run because the value is an address from the observation
     run: |
       master=${steps.masters.from}
-      said=$(at "$master" migrate 2>&1) || case $said in *'wrong number'*) ;; *) fail "belay needs the command MIGRATE: $said" ;; esac
+      # Redis checks the rights only for a complete command. The key does not exist, and the payload is not valid.
+      said=$(at "$master" migrate 127.0.0.1 1 belay-probe-of-rights 0 1 2>&1; at ${steps.masters.to} restore-asking belay-probe-of-rights 0 none 2>&1)
+      case $said in *NOPERM* | *'unknown command'* | *'no answer'*) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
       limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
       sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys-samples 1000000 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
         fail "belay could not read the sizes of the keys: $(printf '%s\n' "$sizes" | tail -n 1)"
@@ -226,7 +230,23 @@ steps:
     otherwise: '"The slots have moved, but the master of \($inputs.to.name) may have dropped keys meanwhile. See evicted_keys in its INFO"'
     within: 10s
 
+  position:
+    diagnose: Read how much the master of the second shard has sent
+    out: { offset: '[$cluster.members[] | select(.id == $inputs.to.member.shard).offset][0]' }
+    expect: '[$cluster.members[] | select(.id == $inputs.to.member.shard).offset][0] != null'
+    otherwise: '"The slots have moved, but the master of \($inputs.to.name) does not answer. See belay status"'
+    within: 10s
+
+  received:
+    verify: The replicas of the second shard have received the moved keys
+    expect: $cluster.members | all(.shard != $inputs.to.member.shard or .healthy and .offset >= $steps.position.offset)
+    otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) is behind or does not answer. See belay status"'
+    within: ${patience}
+    progress: '[$cluster.members[] | select(.shard == $inputs.to.member.shard) | $steps.position.offset - (.offset // 0)] | max'
+    stalled: 5m
+
   copied:
-    verify: No replica of the second shard has skipped a moved key
-    expect: $cluster.members | all(.shard != $inputs.to.member.shard or (.trouble // "" | contains("skipped writes") | not))
+    verify: None of them has skipped a moved key
+    expect: $cluster.members | all(.shard != $inputs.to.member.shard or .has_skipped == false)
     otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) has skipped writes, and a failover would lose them. See belay status"'
+    within: 5s

@@ -2,7 +2,7 @@ system: redis-cluster
 summary: Redis Cluster 7.0 and later, or Valkey, with one server on each node and systemd to start it.
 quorum: external              # only the masters vote: see `groups`
 leader: none                  # each shard has its own master: see `leads`
-standard_guards: [not_the_leader, rest_connected]
+standard_guards: [not_the_leader, keep_an_heir, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   product: redis              # in the names of programs, units and directories
@@ -76,7 +76,11 @@ before_run: |                 # the password stays on the node
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
-    for file in $(redis module list 2>/dev/null | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
+    modules=$(redis module list 2>/dev/null) || {
+      modules=$(redis info modules) || exit
+      ! printf '%s\n' "$modules" | grep '^module:' | grep -qv name=lua, || echo "perhaps modules: MODULE LIST fails;"
+    }
+    for file in $(printf '%s\n' "$modules" | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
       [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
@@ -206,7 +210,7 @@ observe:
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
-        lines=$(redis config get min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname 2>&1) ||
+        lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
@@ -236,6 +240,7 @@ observe:
        elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
        elif ($self | owned != "") and ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
        else null end) as $down
+    | ($info.role != "master" and ($info.unexpected_error_replies // "0") != "0") as $has_skipped
     | if $masters == [] then {down: "it has not met the cluster"} else {
         cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
         own: {
@@ -245,10 +250,14 @@ observe:
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
             then "clients cannot find it: it has no cluster-announce-hostname"
-            elif $info.role != "master" and ($info.unexpected_error_replies // "0") != "0" then "it has skipped writes of its master. Remove it, and add it again"
+            elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif [$self.slots | scan("-<-([0-9a-f]+)")[0]] - [$masters[].id] != []
             then "clients do not find the keys that it has imported, because their master has changed. On the new one, run CLUSTER SETSLOT … MIGRATING \($self.id)"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
+          barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
+            elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
+          has_skipped: $has_skipped, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
+          routes: (if $self.slots | contains("[") then null else [$masters[] | owned] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
@@ -265,9 +274,15 @@ observe:
   identify: $member.name == "\($node.address):\($node.port)"
   compare: '{shard_slots, moving}'   # any copy of a shard may be its master
 
+needs_effect:
+  systemctl: [redis, valkey]
+  redis-cli: [shutdown, failover, replicate, forget, meet, add-node, del-node]
+  valkey-cli: [shutdown, failover, replicate, forget, meet, add-node, del-node]
+
 guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }
 
 guards:                       # `stop` includes `restart`
@@ -299,24 +314,11 @@ guards:                       # `stop` includes `restart`
   keep_room:                  # the run may have stopped the target by now
     on: remove
     require: |
-      [$cluster.members[] | select(.healthy and .shard == $target.member.shard)] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
+      [$cluster.members[] | select(.healthy and .shard == $target.member.shard and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
       | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory and ($most == 0 or .maxmemory < $most)).name] as $small
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
-  keep_an_heir:
-    on: remove
-    require: |
-      [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .shard == $target.member.shard))] as $others
-      | ($before.members | all(.name != $target.name or .healthy != true or .reluctant)) or $others == [] or ($others | any(.reluctant != true))
-    because: each other replica has cluster-replica-no-failover, so none would replace the master
-  keep_a_whole_copy:          # a replica that has skipped writes still serves, and can be elected
-    on: remove
-    require: |
-      def has_skipped: .trouble // "" | contains("skipped writes");
-      [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .shard == $target.member.shard))] as $others
-      | ($before.members | all(.name != $target.name or .healthy != true or has_skipped)) or $others == [] or ($others | any(has_skipped | not))
-    because: each other replica has skipped writes, so a failover would lose them. Replace these replicas first
   can_fail_over:
     on: transfer-leadership
     require: |

@@ -208,3 +208,12 @@ steps:
     within: ${patience}
     every: 1s
     steady: 3
+
+  seen:
+    verify: The other sentinels reach its sentinel
+    expect: |
+      [$cluster.members[].watches[]? | select(.name == $inputs.node.master)] | all(.sentinels | index($inputs.node.address) != null)
+    otherwise: '"Another sentinel does not reach the one on \($inputs.node.name). Check its announce-ip and announce-port, and the firewall"'
+    within: 1m
+    every: 1s
+    steady: 2

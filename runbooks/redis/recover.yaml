@@ -54,17 +54,13 @@ steps:
     expect: tonumber < ($inputs.left | length)
     otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
 
-  others:                                   # they may have a majority that the remaining nodes cannot reach
-    diagnose: Check whether Redis or a sentinel runs on a lost node
+  stopped:                                  # they may have a majority that the remaining nodes cannot reach
+    diagnose: Redis and the sentinel are stopped on each lost node
     at: ${lost}
-    max_failures: 100%
+    unreachable: skip
     run: systemctl show -P ActiveState ${here.service} ${here.sentinel_service}
-    out: { runs: 'split("\n") - ["inactive", "failed", ""] != []' }
-
-  stopped:
-    diagnose: Both are stopped there
-    expect: '[$steps.others.nodes[]? | select(.runs == true)] == []'
-    otherwise: '"Redis or a sentinel still runs on \([$steps.others.nodes[] | select(.runs == true) | .node] | join(", ")). Stop it first"'
+    expect: split("\n") - [""] | length == 2 and all(IN("inactive", "failed"))
+    otherwise: '"Redis or a sentinel still runs on \($here.name). Stop it first"'
 
   lost_majority:                            # Sentinel's own check. It prevents a second master while the first one runs
     diagnose: Most sentinels are down, and the master is down or on a remaining node
@@ -109,7 +105,7 @@ steps:
       name: |
         $steps.copies.nodes as $all | [$all[] | select(. as $one | $all | all(.keys == 0 and .history != $one.history and .earlier != $one.history
           or (.history == $one.history and (.offset <= $one.offset or $one.master)) or (.history == $one.earlier and .offset < $one.until)))]
-        | max_by([.keys > 0, .master, .offset, (.incomplete | not), (.too_small | not), .rank]).node
+        | max_by([.keys > 0, .master, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node
 
   complete:                                 # an offset also counts the writes that a replica has skipped or evicted
     diagnose: No new master has dropped keys that another node still has

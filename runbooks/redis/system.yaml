@@ -2,7 +2,7 @@ system: redis
 summary: Redis 6.2 and later, or Valkey, with Sentinel and systemd.
 quorum: external              # the sentinels choose the master
 leader: movable
-standard_guards: [not_the_leader, keep_a_replica, has_successor, one_at_a_time, rest_connected]
+standard_guards: [not_the_leader, keep_a_replica, keep_an_heir, has_successor, one_at_a_time, rest_connected]
 
 node:                         # defaults for every node; the inventory can override them
   master: mymaster            # the name that Sentinel gives the master
@@ -84,7 +84,11 @@ before_run: |                 # passwords stay on the node
       esac; done
       [ -n "$line" ] || echo "user=$user"
     done
-    for file in $(redis module list 2>/dev/null | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
+    modules=$(redis module list 2>/dev/null) || {
+      modules=$(redis info modules) || exit
+      ! printf '%s\n' "$modules" | grep '^module:' | grep -qv name=lua, || echo "perhaps modules: MODULE LIST fails;"
+    }
+    for file in $(printf '%s\n' "$modules" | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
       [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
@@ -219,6 +223,14 @@ before_run: |                 # passwords stay on the node
       fail "$1. belay could not save the data of the old master and stop it. Do that now"
     fail "$1. belay has stopped the old master, and kept its data in $copy. Restore what is missing before you start it again"
   }
+  can_promote() {             # HOST:PORT, with the login of this node's sentinel
+    [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file} || return 0
+    login_for ${here.master} "$1"
+    # Sentinel sends one transaction. This one is never run.
+    said=$(printf '%s\n' multi exec multi 'slaveof no port' 'config rewrite' 'client kill type none' | client 5 "$user" "$secret" "$1" 2>&1)
+    [ "$(echo "$said" | grep -cx -e QUEUED -e OK)" = 5 ] && [ "$said" = "$${said#*NOPERM}" ] ||
+      fail "Sentinel could not promote it: $(echo "$said" | grep -vE '^(OK|QUEUED|)$' || echo no answer)"
+  }
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
     self=${here.address}:${here.port}
     sentinel_login
@@ -231,13 +243,7 @@ before_run: |                 # passwords stay on the node
       said=$(redis $words 2>&1) || case $said in *NOPERM* | *'unknown command'* | *'nknown subcommand'* | *'no answer') fail "$said" ;; *ERR*) ;; *) fail "$said" ;; esac
     done
     # Sentinel would try until its failover-timeout, and the writes would wait that long.
-    if [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file}; then
-      login_for ${here.master} "$1"
-      # Sentinel sends one transaction. This one is never run.
-      said=$(printf '%s\n' multi exec multi 'slaveof no port' 'config rewrite' 'client kill type none' | client 5 "$user" "$secret" "$1" 2>&1)
-      [ "$(echo "$said" | grep -cx -e QUEUED -e OK)" = 5 ] && [ "$said" = "$${said#*NOPERM}" ] ||
-        fail "Sentinel could not promote it: $(echo "$said" | grep -vE '^(OK|QUEUED|)$' || echo no answer)"
-    fi
+    can_promote "$1"
     known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")
     ranks=
@@ -364,7 +370,7 @@ observe:
       parse: keys
     settings:
       run: |
-        for name in save replica-read-only replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
+        for name in save replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -381,7 +387,7 @@ observe:
           exit
         fi
         current=$(current_master) || exit
-        echo "state - running $current"
+        echo "state - running $current $(systemctl is-active ${here.sentinel_service})"
         [ -z "$masters" ] || echo "$masters" | sed 's/^/master /'
         for name in $(echo "$masters" | cut -d ' ' -f 1); do
           peers=$(table 'ip flags' sentinels "$name") && replicas=$(table 'place flags slave-priority' replicas "$name") || exit
@@ -396,7 +402,7 @@ observe:
     if .info == null then null else
     .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
     | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
-    rows("state"; "-")[0] as [$sentinel, $named]
+    rows("state"; "-")[0] as [$sentinel, $named, $unit]
     | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags] | {
         name: $name, quorum: ($quorum | tonumber), verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
@@ -427,6 +433,8 @@ observe:
        elif $limit > 0 and $memory > $limit and ($evicts | not) then "it refuses writes: it has reached maxmemory"
        else null end) as $down
     | ($down // (if $info.role == "master" and $master != null and $master != $self then "it is a master, but Sentinel names \($master)" else null end)) as $down
+    | ($info.role != "master" and ($info.unexpected_error_replies // "0") != "0") as $has_skipped
+    | [$watches[] | select(.name == $node.master) | .verdict][0] as $verdict
     | {
         cluster: $node.master, self: $self, leader: $master, down: $down,
         healthy: (if $down != null then false elif $sentinel == null then null else true end),
@@ -444,10 +452,13 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
-            elif $info.role != "master" and ($info.unexpected_error_replies // "0") != "0" then "it has skipped writes of its master. Remove it, and add it again"
+            elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
+            elif $verdict // "OK" | startswith("OK") | not then "its sentinel could not replace the master: \($verdict)"
             else null end),
-          sentinel: $sentinel, watches: $watches, verdict: [$watches[] | select(.name == $node.master) | .verdict][0],
+          barred: (if $settings["replica-priority"] == "0" then "has replica-priority 0" elif $has_skipped then "has skipped writes"
+            elif $info.role != "master" and $settings["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
+          sentinel: $sentinel, sentinel_unit: $unit, watches: $watches, verdict: $verdict,
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
@@ -464,9 +475,15 @@ unsupported:
     found: .priority == null
     means: belay cannot read the settings of Redis. It needs the CONFIG command under this name
 
+needs_effect:
+  systemctl: [redis, valkey]
+  redis-cli: [shutdown, failover, replicaof, slaveof]
+  valkey-cli: [shutdown, failover, replicaof, slaveof]
+
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  promotable: { on: remove, use: redis/check-heirs }
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 
 guards:                       # `stop` includes `restart`
@@ -483,6 +500,16 @@ guards:                       # `stop` includes `restart`
       | all(all(.sentinels | index($target.address) == null) or ([.[].sentinels - [$target.address] | length] | max) + $new >= ([.[].quorum] | max))
     because: without the sentinel on ${target}, a master would have fewer sentinels than its quorum. Add a node first, or lower the quorum
     evidence: '[$cluster.members[].watches[]? | "\(.name): \(.sentinels | length) sentinels, quorum \(.quorum)"] | unique | join("; ")'
+  sentinel_unit:
+    on: [remove, join]
+    require: $cluster.members | all(.sentinel != "running" or .sentinel_unit == "active")
+    because: a sentinel runs outside the unit that `sentinel_service` in the inventory names, so belay could not stop it. Correct the inventory
+    evidence: '[$cluster.members[] | select(.sentinel == "running" and .sentinel_unit != "active").name] | join(", ")'
+  forgets:
+    on: remove
+    require: ($before.members | all(.name != $target.name)) and $target.member != null or ($cluster.members | all(.name == $target.name or .sentinel != "stopped"))
+    because: a stopped sentinel would not forget ${target}, and could make it a replica again later. Start that sentinel first
+    evidence: '[$cluster.members[] | select(.name != $target.name and .sentinel == "stopped").name] | join(", ")'
   can_fail_over:              # the master's sentinel may fail with it, and the rest must have a majority of all
     on: remove
     severity: warning
@@ -500,14 +527,6 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: $target.member | .leads != true or .always_writable != true
     because: with replica-read-only no, ${target} would still accept writes as a replica, and they would be lost. Set it to yes there
-  keep_an_heir:               # keep_a_replica does not know the priorities
-    on: [remove, wipe]
-    require: |
-      [$cluster.members[] | select(.healthy and (.leader | not) and .name != $target.name)] as $others
-      | $target.member.healthy != true or $target.member.priority == 0 or $target.member.joining
-      or $others == [] or ($others | any(.joining or .priority > 0))
-    because: all other replicas have replica-priority 0, so Sentinel could not replace the master
-    evidence: '[$cluster.members[] | select(.priority == 0) | .name] | join(", ")'
   cut_off:
     on: transfer-leadership
     require: $target.member.leads != true or [$cluster.members[].electable[]?] - [$cluster.members[].id] == []
@@ -524,18 +543,11 @@ guards:                       # `stop` includes `restart`
   keep_room:                  # the run may have stopped the target by now
     on: remove
     require: |
-      [$cluster.members[] | select(.healthy and .priority != 0)] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
+      [$cluster.members[] | select(.healthy and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
       | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory and ($most == 0 or .maxmemory < $most)).name] as $small
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
-  keep_a_whole_copy:          # a replica that has skipped writes still serves, and can be elected
-    on: remove
-    require: |
-      def has_skipped: .trouble // "" | contains("skipped writes");
-      [$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .role == "slave" and .priority != 0))] as $others
-      | ($before.members | all(.name != $target.name or .healthy != true or has_skipped)) or $others == [] or ($others | any(has_skipped | not))
-    because: each other replica has skipped writes, so a failover would lose them. Replace these replicas first
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

@@ -408,7 +408,7 @@ case_reshard_that_could_not_finish() {
   says rename-command
   on n3 'sed -i /MIGRATE/d /etc/redis/redis.conf'
   belay 4 reshard n3 n1 --set slots=1 --yes
-  says 'needs the command MIGRATE'
+  says 'needs the commands MIGRATE'
 }
 
 case_start_of_a_master_without_its_data() {
@@ -672,4 +672,35 @@ case_shards_that_keep_keys_differently() {
   belay 6,7 reshard n1 n2 --set slots=1 --yes
   says 'a failover would lose them'
   prints 1 redis n2 get '{06S}'
+}
+
+case_masters_that_send_clients_to_each_other() {
+  start 0
+  redis n1 cluster setslot 0 node "$(redis n2 cluster myid)"
+  for node in n1 n2; do on $node "REDISCLI_AUTH=lab redis-cli get '{06S}' | grep MOVED"; done
+  belay 4 status
+  says 'disagree on which member serves which data'
+}
+
+case_member_that_cannot_save_its_list() {
+  start 0
+  on n2 'chown root /var/lib/redis/nodes.conf && chmod 644 /var/lib/redis/nodes.conf'
+  belay 4 move-leader n1 --yes
+  says 'n2: exit status 1: it cannot write'
+  on n2 'chown redis /var/lib/redis/nodes.conf'
+  for node in $(members); do redis "$node" acl setuser default -migrate; done
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'needs the commands MIGRATE'
+}
+
+case_last_replica_that_has_not_evicted() {
+  start 1
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  write_data
+  redis n7 config set replica-ignore-maxmemory no maxmemory-policy allkeys-random maxmemory 1
+  eventually 30 prints 0 redis n7 dbsize
+  redis n7 config set maxmemory 0
+  belay 4 remove-node n4 --yes
+  says 'n7 has evicted keys'
 }

@@ -765,8 +765,9 @@ case_recover_with_a_replica_that_has_skipped_an_update() {
   sleep 1
   lose_quorum
   recover_words n3,n4 n1,n2
-  belay 4 "${words[@]}" --yes
-  says 'n4 has 1 keys and has skipped writes'
+  # At equal offsets, belay chooses n3.
+  belay 0,4 "${words[@]}" --yes
+  [ "$code" = 0 ] || says 'n4 has 1 keys and has skipped writes'
   prints 101 redis n3 get stock
 }
 
@@ -1062,7 +1063,7 @@ case_last_replica_with_all_writes() {
   eventually 60 "$program" status
   redis n1 incrby stock 100
   belay 4 remove-node n3 --yes
-  says 'each other replica has skipped writes'
+  says 'n2 has skipped writes'
   prints 100 redis n3 get stock
   belay 0 plan remove-node n2
   redis n2 config set appendonly no shutdown-on-sigterm nosave
@@ -1070,4 +1071,72 @@ case_last_replica_with_all_writes() {
   hold_back n2
   belay 4 remove-node n2 --yes
   says 'saves nothing'
+}
+
+case_last_replica_that_sentinel_can_promote() {
+  start 0
+  on n2 "printf 'rename-command %s \"\"\n' SLAVEOF REPLICAOF >> /etc/redis/redis.conf && systemctl restart $service"
+  eventually 60 "$program" status
+  belay 4 remove-node n3 --yes
+  says 'No other replica could replace the master'
+  belay 0 plan remove-node n2
+  on n2 'systemctl stop redis-sentinel'
+  on n3 'systemctl stop redis-sentinel'
+  eventually 60 eval '! sentinel n1 ckquorum orders'
+  belay 4 status
+  says NOQUORUM
+}
+
+case_lost_node_that_cannot_be_checked() {
+  start 0
+  write_data
+  on n1 "systemctl stop redis-sentinel $service"
+  on n2 "systemctl stop $service && cat > /usr/local/bin/systemctl && chmod +x /usr/local/bin/systemctl" <<'END'
+#!/bin/sh
+case "$*" in *ActiveState*sentinel*) echo 'Failed to get properties: Connection timed out' >&2; exit 1 ;; esac
+exec /usr/bin/systemctl "$@"
+END
+  recover_all
+  belay 4 plan "${words[@]:0:3}"
+  says 'n2: exit status 1: Failed to get properties'
+}
+
+case_sentinel_that_belay_could_not_stop_or_tell() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n2 'systemctl stop redis-sentinel'
+  belay 4 remove-node n3 --yes
+  says 'a stopped sentinel would not forget n3'
+  on n2 'systemctl start redis-sentinel'
+  on n3 'systemctl stop redis-sentinel && systemd-run -u other -p RuntimeDirectory=sentinel --uid redis redis-sentinel /etc/redis/sentinel.conf --daemonize no --supervised no'
+  eventually 30 sentinel n3 ckquorum orders
+  belay 4 remove-node n3 --yes
+  says sentinel_unit
+}
+
+case_recover_with_a_replica_whose_counters_were_reset() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n3 "echo 'rename-command SADD \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  redis n1 set stock 1
+  eventually 30 prints 1 redis n3 get stock
+  write_data
+  redis n3 config resetstat
+  redis n4 config set replica-priority 0
+  on n1 "systemctl stop $service"
+  lose_quorum
+  recover_words n3,n4 n1,n2
+  belay 0 "${words[@]}" --yes
+  data_is_whole
+}
+
+case_new_sentinel_that_the_others_do_not_reach() {
+  start 1
+  write_data
+  on n4 'echo sentinel announce-port 26380 >> /etc/redis/sentinel.conf'
+  belay 5 add-node n4 --yes
+  says 'does not reach the one on n4'
+  is_whole 3
 }

@@ -1,0 +1,23 @@
+runbook: redis/check-heirs
+summary: Check that the sentinels could still promote a replica. belay runs it before each removal, also in a rollback.
+inputs:
+  node: { type: node, help: the replica that leaves }
+
+steps:
+  promote:
+    diagnose: Try the commands of a failover on each replica, without running them
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: healthy
+    each: { next: healthy }
+    run: (can_promote ${next.address}:${next.port}) 2>&1 || true
+    out: { replica: $each.name, problem: . }
+
+  heir:
+    diagnose: One of those that stay can be promoted
+    expect: |
+      ([$before.members[] | select(.healthy and .barred == null and (.leads | not)).name] - [$inputs.node.name]) as $others
+      | [$steps.promote.nodes[]? | select(.problem != "").replica] as $refusing
+      | $others == [] or $others - $refusing != [] or ($inputs.node.name | IN($refusing[]))
+    otherwise: |
+      [$steps.promote.nodes[] | select(.problem != "" and .replica != $before.leader)][0]
+      | "No other replica could replace the master. \(.replica): \(.problem)"
