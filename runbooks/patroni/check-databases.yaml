@@ -4,6 +4,7 @@ inputs:
   nodes: { type: nodes, help: the members that may lead }
 
 steps:
+  # belay: allow lost-answer because the next step reports a node that is missing
   open:
     diagnose: Open each database on the members
     at: ["${nodes}", "healthy - ${nodes}"]
@@ -26,6 +27,7 @@ steps:
     expect: $steps.compare.problems == []
     otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales, extensions and files, and let the user postgres log in to each database"'
 
+  # belay: allow lost-answer because the next step reports a node that is missing
   order:                                    # an index is valid only with the order of the machine that has built it
     diagnose: Sort sample texts with each collation that is in use
     at: ["${nodes}", "healthy - ${nodes}"]

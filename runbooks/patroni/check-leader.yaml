@@ -70,7 +70,7 @@ steps:
     at: ["${node}", "${to}"]
     run: |
       config=$(rest --max-time 4 ${here.api}/config) &&
-        slots=$(sql -c "select coalesce(json_agg(json_build_object('name', slot_name, 'position', restart_lsn - '0/0', 'behind', case when not pg_is_in_recovery()
+        slots=$(sql -c "select coalesce(json_agg(json_build_object('name', slot_name, 'active', active, 'position', restart_lsn - '0/0', 'behind', case when not pg_is_in_recovery()
             then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end,
             'far', case when not pg_is_in_recovery() then pg_current_wal_lsn() - restart_lsn > pg_size_bytes(coalesce(current_setting('wal_keep_size', true), '0')) / 2 end)), '[]')
           from pg_replication_slots where slot_type = 'physical' and not temporary") &&
@@ -80,7 +80,14 @@ steps:
       list: |                               # an entry without a name matches by its other keys
         [(.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name), (select(.[2] == "False") | null)] as $ignored | (.[0].slots // {} | keys) as $permanent
         | .[1] | map(if .name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) then select(.far != false)
-          else . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | select(.ignored or (.name | IN($permanent[]))) end)
+          else . + {ignored: ((.name | IN($ignored[])) or ($ignored | any(. == null)))} | . + {dropped: (.active and (.ignored or (.name | IN($permanent[])) | not))}
+            | select(.ignored or .dropped or (.name | IN($permanent[]))) end)
+
+  known_slots:                              # Patroni cannot drop a slot while it is in use
+    diagnose: Patroni knows each slot that a client of the leader uses
+    expect: '[$steps.slots.nodes[] | select(.node == $inputs.node.name).list[] | select(.dropped)] == []'
+    otherwise: |
+      "The next leader would lack the slot \([$steps.slots.nodes[].list[] | select(.dropped).name] | join(", ")), so its client would stop. Add it to `slots` with patronictl edit-config"
 
   same_slots:
     diagnose: The next leader has those that Patroni ignores
@@ -146,7 +153,13 @@ steps:
         union all select name || '=' || (setting <> '') || case when name = 'ssl_ca_file' and setting <> '' and current_setting('ssl')::bool
           then md5(pg_read_binary_file(setting)) else '' end from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)
-        from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)"
+        from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)" || exit
+      file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
+      [ -n "$file" ] || exit 0
+      names=$(openssl x509 -noout -subject_hash -issuer_hash -in "$file") && text=$(openssl x509 -noout -text -in "$file") || exit
+      set -- $names $(printf '%s\n' "$text" | sed -n '/Authority Key Identifier/ { n; s/keyid://; p; }')
+      # Each node makes a self-signed certificate of its own, and clients do not verify it.
+      if [ "$1" = "$2" ]; then echo certificate_issuer=self; else echo "certificate_issuer=$2 $3"; fi
     parse: keys
     expect: length > 0
     otherwise: '"belay could not read its settings"'
@@ -157,7 +170,7 @@ steps:
     out:
       differences: |
         $steps.settings.nodes | map(select(.node == $inputs.node.name))[0].values as $old
-        | map(.node as $next | [.values | to_entries[] | select(.value != ($old[.key] // .value)).key] - ($inputs.node.may_differ | [splits("[, ]")])
+        | map(.node as $next | [.values | to_entries[] | select(.value != ($old[.key] // .value) and [.key, $old[.key]] != ["certificate_issuer", "self"]).key] - ($inputs.node.may_differ | [splits("[, ]")])
           | select(. != []) | "As the leader, \($next) would have other settings: \(join(", "))")
 
   same_settings:                            # many matter only on a leader, such as archive_command

@@ -98,9 +98,9 @@ findings:
     when: '[$steps.writable.nodes[] | select(.ok and .refusal != "").refusal][:1]'
     means: ${it}
   no_successor:
-    when: '[$cluster.members[] | select(.leads | not)] | length > 0 and all(.barred != null or .synchronous_mode and .can_be_synchronous == false)'
+    when: '[$cluster.members[] | select(.leads | not)] | length > 0 and all(.barred != null)'
     means: no replica can take over if the leader fails
-    evidence: '[$cluster.members[] | select(.leads | not) | "\(.name) \(.barred // "cannot be synchronous")"]'
+    evidence: '[$cluster.members[] | select(.leads | not) | "\(.name) \(.barred)"]'
   store_lost:
     severity: critical
     when: |

@@ -18,19 +18,13 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
-  ports:                                    # a replica without its store does not serve, but may have the newest data
-    diagnose: Check whether PostgreSQL runs on a lost node
+  stopped:                                  # a replica without its store does not serve, but may have the newest data
+    diagnose: PostgreSQL is stopped on each lost node
     at: ${lost}
-    max_failures: 100%
+    unreachable: skip
     run: ss -Hltn "sport = :${here.port}"
-    out: { stopped: '. == ""' }
-
-  stopped:
-    diagnose: It is stopped on each one that belay reaches
-    expect: |
-      [$steps.ports.nodes[]?] | all(.stopped)
-      and [$before.nodes[] | select(.state != "unreachable" and .listens != false).name | select(IN($inputs.lost[].name))] - map(.node) == []
-    otherwise: '"PostgreSQL may still run on a lost node, and have the newest data. Repair that node and name it as left, or stop PostgreSQL there"'
+    expect: . == ""
+    otherwise: '"PostgreSQL may still run on this lost node, and have the newest data. Repair that node and name it as left, or stop PostgreSQL there"'
 
   spares:
     use: common/check-spares

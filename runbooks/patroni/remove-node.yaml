@@ -25,18 +25,12 @@ steps:
     out:
       name: '($inputs.node.member_name | ascii_downcase | gsub("[^a-z0-9_]"; "_")) as $slot | if $slot | IN($before.members[].slots[]?) then $slot else "" end'
 
-  data_dir:                                 # the machine may be off
-    diagnose: Compare its data directory with the inventory
-    needs: []
-    at: ${node}
-    max_failures: 100%
-    run: (check_data_dir) 2>&1 || true
-    out: { mismatch: . }
-
   check_data_dir:
     diagnose: The inventory has its data directory
-    expect: '[$steps.data_dir.nodes[]?.mismatch | values] | all(. == "")'
-    otherwise: $steps.data_dir.nodes[0].mismatch
+    needs: []
+    at: ${node}
+    unreachable: skip
+    run: check_data_dir
 
   check_etcd:
     diagnose: Check whether it is also a member of Patroni's etcd

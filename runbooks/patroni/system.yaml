@@ -2,7 +2,7 @@ system: patroni
 summary: PostgreSQL under Patroni 3 and 4, with curl and psql on every node and systemd to start it.
 quorum: external              # etcd, Consul or ZooKeeper holds the leader lock
 leader: movable
-standard_guards: [same_node, not_the_leader, keep_a_replica, one_at_a_time]
+standard_guards: [same_node, not_the_leader, keep_a_replica, keep_an_heir, one_at_a_time]
 
 node:                         # defaults for every node; the inventory can override them
   scope: main                 # Patroni's name of the cluster
@@ -272,6 +272,7 @@ observe:
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
+          union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where pg_is_in_recovery() and state <> 'backup'
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
@@ -307,6 +308,8 @@ observe:
     | ($self.xlog | if .received_location == null then 0 else .received_location - .replayed_location end) as $unapplied
     | ($listed.lag // 0 | if type == "number" then . + $unapplied else null end) as $lag
     | ([$postgres.listen // "*", $listed.host // "localhost" | test("^((127[.][0-9.]+|::1|localhost)[, ]*)+$")] == [true, false]) as $only_local
+    | ($config.synchronous_mode | IN(null, false, "off", "false") | not) as $synchronous_mode
+    | (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null) as $can_be_synchronous
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
@@ -337,11 +340,11 @@ observe:
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
             elif $only_local then "listens only on \($postgres.listen)"
-            elif $postgres.read_only == "on" then "has default_transaction_read_only" else null end),
-          synchronous_mode: ($config.synchronous_mode | IN(null, false, "off", "false") | not),
+            elif $postgres.read_only == "on" then "has default_transaction_read_only"
+            elif $synchronous_mode and ($can_be_synchronous | not) then "cannot be synchronous" else null end),
+          synchronous_mode: $synchronous_mode, can_be_synchronous: $can_be_synchronous,
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
-          can_be_synchronous: (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
           access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
@@ -350,7 +353,10 @@ observe:
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
-            then "another member has the same connect_address, so clients and replicas reach the wrong server" else null end),
+            then "another member has the same connect_address, so clients and replicas reach the wrong server"
+            elif $listed.api_url != null and ($members | any(.name != $name and .api_url == $listed.api_url))
+            then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
+          outsiders: ($postgres.followers // "" | split(",") - [$members[].name]),
           local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
@@ -376,6 +382,11 @@ unsupported:
   scheduled_switchover:
     found: .scheduled
     means: A switchover is scheduled, and could happen during the run. Cancel it with `patronictl flush SCOPE switchover`
+
+needs_effect:
+  patronictl: [restart, reinit, switchover, failover, remove]
+  pg_ctl: [stop, restart, promote, kill]
+  pg_ctlcluster: [stop, restart, promote]
 
 guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
@@ -406,21 +417,16 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and .barred == null))
     because: no healthy replica can take over
     evidence: '[$cluster.members[] | select(.name != $target.name) | "\(.name) \(.barred // "is \(.health)")"] | join(", ")'
-  keep_an_heir:               # keep_a_replica does not know the tags
-    on: [remove, wipe]
-    require: |
-      [$cluster.members[] | select(.healthy and (.leads | not) and .name != $target.name)] as $others
-      | def may_lead: .barred == null and (.synchronous_mode != true or .can_be_synchronous != false);
-      $target.member.healthy != true or ($target.member | may_lead | not) or $target.member.joining
-      or $others == [] or ($others | any(may_lead))
-    because: no other replica can take over
-    evidence: |
-      [$cluster.members[] | select(.barred != null or .synchronous_mode and .can_be_synchronous == false) | "\(.name) \(.barred // "cannot be synchronous")"] | join(", ")
   upstream:
     on: remove
     require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
     because: another replica gets its changes from ${target}, and may not reach the leader. Change its tag replicatefrom first
     evidence: '[$cluster.members[] | select(.tags.replicatefrom == $target.member.id).name] | join(", ")'
+  outsiders:
+    on: remove
+    require: ($target.member.outsiders // []) == []
+    because: a server or a backup program outside the cluster gets its changes from ${target}. Connect it to another member first
+    evidence: $target.member.outsiders // [] | join(", ")
   short_of_replicas:
     on: restart
     severity: warning

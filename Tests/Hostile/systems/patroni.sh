@@ -536,7 +536,7 @@ case_recover_while_a_lost_member_runs() {
   on "$old" 'systemctl stop patroni'
   sleep 35
   belay 4 recover "$left" "$old,$lost" --yes --confirm "go on without $old,$lost and lose what only they have"
-  says 'may still run on a lost node'
+  says 'may still run on this lost node'
 }
 
 case_switchover_restarts_the_old_leader() {
@@ -1300,4 +1300,61 @@ case_commands_that_only_a_start_runs() {
   belay 0 restart-node "$node" --yes
   on "$node" 'chmod 600 /etc/tls/phrase'
   refuses 'its ssl_passphrase_command fails'
+}
+
+case_spare_with_a_copied_api_address() {
+  start 1
+  on n4 "sed -i 's/connect_address: $(address n4):8008/connect_address: $(address n1):8008/' $config"
+  belay 5 add-node n4 --yes
+  says 'the same restapi.connect_address'
+  prints 3 member_count
+}
+
+case_clients_of_the_log_outside_the_cluster() {
+  start 0
+  local old other receive='systemd-run -u backup --uid postgres /usr/lib/postgresql/15/bin/pg_receivewal -D /tmp --synchronous'
+  old=$(leader) other=$(follower)
+  on "$other" "$receive"
+  eventually 10 prints 1 sql "$other" 'select count(*) from pg_stat_replication'
+  belay 4 remove-node "$other" --yes
+  says pg_receivewal
+  on "$old" "systemctl kill -s STOP --kill-who=main patroni"
+  sql "$old" "select pg_create_physical_replication_slot('barman')"
+  on "$old" "$receive -S barman && sleep 1; systemctl kill -s CONT --kill-who=main patroni"
+  belay 4 move-leader --yes
+  says 'would lack the slot barman'
+  prints "$old" leader
+}
+
+case_next_leader_with_another_authority() {
+  start 0
+  local node next
+  next=$(follower)
+  for node in one other; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout $node.key -out $node.pem; done
+  certify() {
+    openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -CA "$2.pem" -CAkey "$2.key" -keyout key -out cert
+    cat key cert | on "$1" 'cat > /etc/server.pem && chown postgres /etc/server.pem && chmod 600 /etc/server.pem'
+    for setting in "ssl_cert_file = '/etc/server.pem'" "ssl_key_file = '/etc/server.pem'" 'ssl = on'; do sql "$1" "alter system set $setting"; done
+    sql "$1" 'select pg_reload_conf()'
+  }
+  for node in $(members); do certify "$node" one; done
+  belay 0 plan move-leader --to "$next"
+  certify "$next" other
+  belay 4 move-leader --to "$next" --yes
+  says certificate_issuer
+}
+
+case_old_member_dies_while_the_new_one_joins() {
+  start 1
+  local old ended=0
+  old=$(follower)
+  write_data
+  "$program" replace-node "$old" --with n4 --yes >replaced 2>&1 &
+  eventually 120 grep -q 'ok .*join.start' replaced
+  fault "$old" stop-host
+  wait $! || ended=$?
+  cat replaced
+  prints 6 echo "$ended"
+  grep -q "$old has failed since" replaced
+  is_whole 3
 }
