@@ -35,7 +35,7 @@ steps:
       places=$(other_data_dirs) || exit
       for place in $places; do
         case $place in /*) ;; *) continue ;; esac
-        [ "$place" -ef ${node.data_dir} ] || [ ! -e "$place/ibdata1" -a ! -e "$place/ib_logfile0" ] || fail "InnoDB has old files in $place. Move them away, and keep them"
+        [ "$place" -ef ${node.data_dir} ] || [ ! -e "$place/ibdata1" -a ! -e "$place/ib_logfile0" -a ! -e "$place/undo001" ] || fail "InnoDB has old files in $place. Move them away, and keep them"
       done
       filters
     expect: split("\n") - [$before.members[].filters[]?] == []

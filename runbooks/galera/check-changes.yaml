@@ -35,7 +35,7 @@ steps:
         table {
           name = key($0); sub(/^[^ ]* */, "")
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
-          if (name !~ /^max_|_timeout$/) print name
+          if (name !~ /^(wsrep_)?max_|_timeout$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |

@@ -61,6 +61,7 @@ steps:
     expect: $steps.quorum.weight == "1" or ($inputs.node.may_differ | contains("pc.weight"))
     otherwise: '"It has pc.weight=\($steps.quorum.weight), and the plan counts 1. If you accept that, name pc.weight in the variable may_differ of the inventory"'
 
+  # belay: allow lost-answer because the next steps need an answer from it and from one other member
   settings:                                 # without places, tuning, and what another check compares. A value may be a password
     diagnose: Read the settings of the servers
     when: $before.agreed

@@ -11,6 +11,9 @@ steps:
     run: |
       said=$(try_settings) ||
         fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
+      options=$(my_print_defaults --mysqld) || exit
+      repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
+      [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
 
   running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
     diagnose: It would find and read the same tables as now

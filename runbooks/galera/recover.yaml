@@ -27,22 +27,15 @@ steps:
     use: common/check-spares
     with: { left: "${nodes}", lost: "${lost}" }
 
-  lost_data:                                # the machines may be off
-    diagnose: Check whether the lost nodes have their data
-    when: $inputs.lost // [] | length > 0
-    at: ${lost}
-    max_failures: 100%
-    run: has_data
-    out: { data: . }
-
   really_lost:
     diagnose: No lost node that belay reaches has its data
-    expect: |
-      [$inputs.lost[]?.name] - [$cluster.nodes[] | select(.state == "unreachable") | .name] - [$steps.lost_data.nodes[]? | select(.data == "no") | .node] == []
+    when: $inputs.lost // [] | length > 0
+    at: ${lost}
+    unreachable: skip
+    run: has_data
+    expect: . == "no"
     otherwise: |
-      [$steps.lost_data.nodes[]? | select(.data == "yes") | .node] as $names
-      | if $names == [] then "belay could not check the data of a lost node. Compare data_dir in the inventory with its configuration"
-      else "The data of \($names | join(", ")) is still there, and may be the newest. Name such a node as remaining. If its data is damaged, move it away first" end
+      "The data of \($here.name) is still there, and may be the newest. Name such a node as remaining. If its data is damaged, move it away first"
 
   check_peers:                              # the inventory may not know every member
     diagnose: Galera runs on no other address of wsrep_cluster_address
@@ -246,6 +239,7 @@ steps:
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
       all_stopped
       sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
+      # belay: allow stop-without-effect because no cluster is left that a guard could judge
       galera_new_cluster ${here.service} && systemctl enable ${here.service}
     timeout: 10m
     rollback: none

@@ -26,7 +26,7 @@ before_run: |
     [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
-  other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir'; }; }
+  other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir' && setting 'innodb.undo.directory'; }; }
   has_data() {                # prints yes or no. Operators delete grastate.dat to make a node start
     check_data_dir
     found=$([ ! -d ${here.data_dir} ] || { cd ${here.data_dir} &&
@@ -191,7 +191,7 @@ observe:
         printf '%s\n' "$rights" | grep -qE '^GRANT (ALL PRIVILEGES|SELECT,.* EVENT.*) ON [*][.][*] ' ||
           fail "belay cannot see all tables and events. Give the user in /root/.my.cnf the rights SELECT and EVENT on *.*"
         tables=$(sql -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
-          from information_schema.tables where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
+          from information_schema.tables where binary table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
         sql -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
           union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
@@ -275,6 +275,13 @@ unsupported:
     found: .outside
     means: A table has its own DATA DIRECTORY, or a database is a link. A full copy may leave it out. Move it into the data directory of MariaDB
     on: [join, stop, remove, wipe]
+
+needs_effect:
+  mariadb-admin: [shutdown]
+  mysqladmin: [shutdown]
+  galera_new_cluster: []
+  systemctl: [mysql, mysqld]
+  service: [mysql, mysqld]
 
 guard_runbooks:               # `recover` writes the addresses, and compares the histories of all nodes
   starts_alone: { on: start, use: galera/check-joins, overridable: false, except: galera/recover }

@@ -18,6 +18,21 @@ steps:
       all=$(settings) || exit
       ! printf '%s\n' "$all" | grep -q '^[^#]*pause_if_all_down' || fail "belay does not support pause_if_all_down, and could not take this node out again. Use pause_minority"
 
+  discovery:                                # with peer discovery, the start itself joins
+    diagnose: Its first start would join no other cluster
+    at: ${node}
+    run: |
+      all=$(settings) || exit
+      for name in $(printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^cluster_formation[.]classic_config[.]nodes[.][^=]*= *//p' | tr -d "\"'"); do
+        names=$(timeout 20 erl -noshell -eval '{ok, [[Host]]} = init:get_argument(ask), io:format("~p", [net_adm:names(Host)]), halt().' -ask "$${name#*@}") ||
+          { echo "belay could not check whether $name runs" >&2; exit 1; }
+        case $names in *"\"$${name%@*}\""*) echo "$name" ;; esac
+      done
+    timeout: 3m
+    expect: split("\n") - [$before.members[].id] == []
+    otherwise: |
+      "Its cluster_formation.classic_config names \(split("\n") - [$before.members[].id] | join(", ")), which runs and is no member. It could join that cluster instead"
+
   definitions: { use: rabbitmq/check-definitions, with: { node: "${node}" } }
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" }, out: { mirrored: $steps.mirrors.bytes // 0 } }
@@ -60,9 +75,9 @@ steps:
     diagnose: Read the configuration on it and on the members
     at: ["${node}", healthy]
     run: |
-      all=$(settings) || exit
+      all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^cluster_formation[.]peer_discovery_backend *= *(rabbit_peer_discovery_)?classic_config/d') || exit
       printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^([a-z][[:alnum:]_.]*) *= */\1=/p' |
-        sed -E '/^(log|cluster_formation|disk_free|vm_memory|total_memory|node_tags)[._]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
+        sed -E '/^(log|cluster_formation[.](classic_config|consul[.]svc_addr)|disk_free|vm_memory|total_memory|node_tags)[._]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
           s/^([^=]*(pass|secret|token|uri|url)[^=]*|[^=]*(file|dir|key))=.*/\1=(set)/'
       erlang=$(printf '%s\n' "$all" | sed -n 's/^erlang: //p' | tr -d ' \n')
       [ "$${erlang:-[].}" = '[].' ] || echo "advanced.config=digest $(printf %s "$erlang" | sha256sum | cut -c 1-6)"

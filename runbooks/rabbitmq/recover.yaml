@@ -20,24 +20,15 @@ steps:
     with: { left: "${keep}", lost: "${lost}" }
 
   others:
-    diagnose: Check whether the other nodes are running and still have their data
-    at: ["${keep}", "${lost}"]
-    max_failures: 100%
-    run: |
-      echo service: $(systemctl is-active ${here.service})
-      echo data: $(is_member)
-    parse: keys
-    out: { runs: '.service != "inactive" and .service != "failed"', has_data: '.data == "yes"' }
-
-  stopped:                                  # a node with an alarm does not serve, but it still votes
     diagnose: RabbitMQ is stopped on ${lost}
-    expect: |
-      [($steps.others.nodes[] | select(.runs).node), ($before.nodes[] | select(.state != "unreachable" and .listens != false).name)]
-      - [$steps.others.nodes[] | select(.runs == false).node] | unique | map(select(IN($inputs.lost[].name))) == []
-    otherwise: |
-      [($steps.others.nodes[] | select(.runs).node), ($before.nodes[] | select(.state != "unreachable" and .listens != false).name)]
-      - [$steps.others.nodes[] | select(.runs == false).node] | unique | map(select(IN($inputs.lost[].name)))
-      | "RabbitMQ may still run on \(join(", "))"
+    at: ["${keep}", "${lost}"]
+    unreachable: skip
+    run: |
+      state=$(systemctl show -P ActiveState ${here.service}) && data=$(is_member) && printf 'service: %s\ndata: %s\n' "$state" "$data"
+    parse: keys
+    expect: $here.name == $inputs.keep.name or (.service | IN("inactive", "failed"))    # a node with an alarm does not serve, but it still votes
+    otherwise: '"RabbitMQ may still run on \($here.name)"'
+    out: { has_data: '.data == "yes"' }
 
   majority:
     diagnose: The nodes that still have data are not a majority

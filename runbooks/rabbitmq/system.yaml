@@ -300,14 +300,14 @@ unsupported:
   node_cleanup:
     found: .features | any(. == "node_cleanup")
     means: RabbitMQ may remove a stopped node, and delete its queues. Set cluster_formation.node_cleanup.only_log_warning = true
-    on: stop
+    on: [stop, join]
   jms_topics:
     found: .features | any(. == "jms")
     means: this version of the plugin rabbitmq_jms_topic_exchange keeps its exchanges on a single node, and they fail without it
     on: [stop, remove]
   ram_nodes:
     found: .features | any(. == "ram")
-    means: a RAM node keeps no definitions on its disk. Change it with `rabbitmqctl change_cluster_node_type disc`
+    means: a RAM node keeps no definitions on its disk. Move its queues to other nodes first, because `rabbitmqctl change_cluster_node_type disc` deletes its messages
   delayed_messages:
     found: .features | any(. == "delayed")
     means: the plugin rabbitmq_delayed_message_exchange keeps messages on a single node, and belay cannot move them
@@ -316,6 +316,9 @@ unsupported:
     found: .features | any(. == "mqtt")
     means: this version of the MQTT plugin has a Raft cluster of its own, and belay cannot change its members
     on: [join, remove]
+
+needs_effect:
+  rabbitmqctl: [stop, stop_app, shutdown, reset, force_reset, join_cluster, forget_cluster_node, change_cluster_node_type]
 
 guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }

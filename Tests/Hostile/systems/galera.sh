@@ -1079,3 +1079,21 @@ case_recover_without_a_plugin() {
   says 'n2 cannot open the plugin ed25519'
   takes_writes
 }
+
+case_options_that_a_repair_has_left() {
+  start 1
+  on n3 "systemctl stop $service && printf '[mysqld]\nskip-grant-tables\n' > /etc/mysql/mariadb.conf.d/99-repair.cnf"
+  belay 4 restart-node n3 --yes
+  says 'for a repair: skip-grant-tables'
+  on n3 'rm /etc/mysql/mariadb.conf.d/99-repair.cnf'
+  belay 0 restart-node n3 --yes
+  on n2 "printf '[mysqld]\nwsrep_max_ws_size=1M\n' > /etc/mysql/mariadb.conf.d/99-limit.cnf"
+  belay 4 restart-node n2 --yes
+  says wsrep_max_ws_size
+  as_root n1 'create database SYS; create table SYS.own (id int) engine = MyISAM'
+  belay 4 remove-node n1 --yes
+  says SYS/own
+  on n4 "mkdir /srv/undo && touch /srv/undo/undo001 && printf '[mysqld]\ninnodb_undo_directory=/srv/undo\n' > /etc/mysql/mariadb.conf.d/99-undo.cnf"
+  belay 4 add-node n4 --yes
+  says 'old files in /srv/undo'
+}

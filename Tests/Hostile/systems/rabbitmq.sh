@@ -761,3 +761,18 @@ case_recover_with_dead_letters() {
   belay 0 "${words[@]}" --yes --set lose_dead_letters=true
   has_invoices
 }
+
+case_spare_with_its_own_peer_discovery() {
+  lab 3 2
+  on n5 "systemctl start $service"
+  on n4 "cp /etc/rabbitmq/rabbitmq.conf /tmp/kept; echo cluster_formation.classic_config.nodes.9 = rabbit@n5 >> /etc/rabbitmq/rabbitmq.conf"
+  belay 4 add-node n4 --yes
+  says 'rabbit@n5, which runs and is no member'
+  on n5 "systemctl stop $service"
+  belay 0 plan add-node n4
+  for setting in 'node_cleanup.only_log_warning = false' 'node_type = ram'; do
+    on n4 "{ cat /tmp/kept; echo cluster_formation.$setting; } > /etc/rabbitmq/rabbitmq.conf"
+    belay 4 add-node n4 --yes
+    says "Only n4 has cluster_formation.$setting"
+  done
+}
