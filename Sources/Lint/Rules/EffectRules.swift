@@ -167,7 +167,8 @@ private func findStopWithoutEffect(_ runbook: LintRunbook) -> [LintFinding] {
         {
           return [unguardedChange(at: script.place(word.range))]
         }
-        return command.stoppedUnits.filter(script.isOwnUnit).map {
+        let others = runbook.isSpare(script.at) ? [] : script.indirectStops(by: command)
+        return (command.stoppedUnits.filter(script.isOwnUnit) + others).map {
           unguardedStop(at: script.place($0.range), effect: script.effect)
         }
       }
@@ -187,6 +188,29 @@ private func declaresAStop(_ effect: Effect?, at place: Selector?) -> Bool {
 }
 
 extension LintScript {
+  /// The words with which a signal or a package manager stops the database.
+  fileprivate func indirectStops(by command: LintCommand) -> [ShellCommand.Word] {
+    let servers: Set = [
+      "postgres", "mysqld", "mariadbd", "beam.smp", "java", "redis-server", "valkey-server",
+    ]
+    let own = command.operands.filter { isOwnUnit($0) || system != nil && servers.contains($0.text) }
+    switch command.program {
+    case "pkill", "killall":
+      let isHarmless = command.arguments.contains { $0.text.contains(/^-(0|(SIG)?(HUP|USR[12]|CONT))$/) }
+      return isHarmless ? [] : own
+    case "apt", "apt-get":
+      guard system != nil, !text.text.contains("SYSTEMD_OFFLINE"),
+        command.option("-s", "-d", "--simulate", "--download-only", "--print-uris") == nil
+      else { return [] }
+      if ["upgrade", "dist-upgrade", "full-upgrade"].contains(command.verb) {
+        return Array(command.operands.prefix(1))
+      }
+      return ["install", "reinstall", "remove", "purge"].contains(command.verb)
+        ? own.filter { !$0.text.hasSuffix("-client") } : []
+    default: return []
+    }
+  }
+
   /// Whether it is the undo of an act that has stopped this node.
   fileprivate var undoesAStop: Bool {
     part == .undo && [.stop, .remove].contains(step?.effect?.kind) && step?.effect?.target.value == at
