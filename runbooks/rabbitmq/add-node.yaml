@@ -77,7 +77,7 @@ steps:
     run: |
       all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^cluster_formation[.]peer_discovery_backend *= *(rabbit_peer_discovery_)?classic_config/d') || exit
       printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^([a-z][[:alnum:]_.]*) *= */\1=/p' |
-        sed -E '/^(log|cluster_formation[.](classic_config|consul[.]svc_addr)|disk_free|vm_memory|total_memory|node_tags)[._]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
+        sed -E '/^(log|cluster_formation[.](classic_config|consul[.]svc_addr)|disk_free|vm_memory|total_memory|node_tags)[._=]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
           s/^([^=]*(pass|secret|token|uri|url)[^=]*|[^=]*(file|dir|key))=.*/\1=(set)/'
       erlang=$(printf '%s\n' "$all" | sed -n 's/^erlang: //p' | tr -d ' \n')
       [ "$${erlang:-[].}" = '[].' ] || echo "advanced.config=digest $(printf %s "$erlang" | sha256sum | cut -c 1-6)"

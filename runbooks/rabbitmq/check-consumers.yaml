@@ -34,14 +34,13 @@ steps:
     expect: .names == []
     otherwise: '"RabbitMQ may drop messages of \(.names[:5] | join(", ")) when a consumer loses its connection. Raise its delivery-limit or expires, or move the consumers to a node that stays"'
 
-  returned:                                 # messages without an acknowledgement go back into their queue, and meet its limits there
+  # Messages without an acknowledgement go back into their queue, and meet its limits there. A channel does not tell whose it holds.
+  returned:
     diagnose: No queue would drop the messages that consumers hold through ${node}
     when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
-      ask 'Holding = [Consumers || Channel <- rabbit_channel:list_local(),
-          Consumers <- case catch rabbit_channel:info(Channel, [messages_unacknowledged, consumer_count]) of
-            [{_, 0}, _] -> []; [_, {_, Count}] -> [Count]; _NoAnswer -> [0] end],
+      ask 'Holding = [Channel || Channel <- rabbit_channel:list_local(), [{messages_unacknowledged, 0}] /= (catch rabbit_channel:info(Channel, [messages_unacknowledged]))],
         DefaultLimit = case string:to_integer(rabbit_misc:version()) of {3, _} -> undefined; _ -> 20 end,
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Kind /= stream, Nodes /= Down, not DeadLetters(Q),
         Kind /= quorum orelse Holding /= [],
@@ -49,8 +48,8 @@ steps:
         Tries <- [case Setting("delivery-limit", Q) of undefined -> DefaultLimit; Set -> Set end], MayBeLast <- [Kind == quorum andalso is_integer(Tries) andalso Tries >= 0],
         Always <- [MayBeLast orelse is_integer(Setting("message-ttl", Q)) orelse (Drops andalso is_integer(Setting("max-length-bytes", Q)))],
         Always orelse (Drops andalso is_integer(Most)),
-        (Kind /= quorum andalso amqqueue:qnode(Q) == node()) orelse lists:member(0, Holding)
-          orelse false /= (catch case [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)] of [] -> Holding /= []; At -> lists:member(node(), At) end),
+        (Kind /= quorum andalso amqqueue:qnode(Q) == node()) orelse Holding /= []
+          orelse false /= (catch lists:member(node(), [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
         case catch Counts(Q, [messages, messages_unacknowledged]) of
           [{messages, All}, {_, Held}] -> Held > 0 andalso (Always orelse All > Most); _ -> true end]}'
     parse: json

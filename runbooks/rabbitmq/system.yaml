@@ -32,13 +32,11 @@ before_run: |
     Counts = fun(Q, Items) -> rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, Items], 5000) end,
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Key = Choice("dead-letter-routing-key", Q), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
-      Keys = case Key of undefined -> [{direct, element(4, Own)} | [{Kind(element(2, B)), element(3, B)} || B <- rabbit_binding:list_for_destination(Own)]]; _ -> [{direct, Key}] end,
       Keeps = fun(To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} ->
         amqqueue:is_durable(Next) andalso not amqqueue:is_auto_delete(Next) andalso amqqueue:get_exclusive_owner(Next) == none
+          andalso amqqueue:get_type(Next) /= rabbit_stream_queue
           andalso [] == [Limit || Limit <- ["dead-letter-exchange", "max-length", "max-length-bytes", "message-ttl", "expires"], Setting(Limit, Next) /= undefined];
         _ -> false end end,
-      Routes = fun(Type, Bound) -> fun({From, K}) -> lists:member(K, Bound)
-        andalso (From == direct orelse From == topic andalso (Type == topic orelse binary:match(K, [<<"*">>, <<"#">>]) == nomatch)) end end,
       case Choice("dead-letter-exchange", Q) of
         undefined -> false;
         <<>> -> is_binary(Key) andalso Keeps(rabbit_misc:r(Own, queue, Key));
@@ -46,7 +44,7 @@ before_run: |
           Bound = [K || {binding, _, K, To = {resource, _, queue, _}, _} <- rabbit_binding:list_for_source(Source), Keeps(To)],
           Bound /= [] andalso case Kind(Source) of
             fanout -> true;
-            Type -> lists:member(Type, [direct, topic]) andalso (lists:all(Routes(Type, Bound), Keys) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
+            Type -> lists:member(Type, [direct, topic]) andalso (lists:member(Key, Bound) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
     end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
     Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
@@ -247,7 +245,10 @@ observe:
               {ok, App} -> App /= rabbit andalso not lists:keymember(App, 1, application:which_applications()); _ -> true end end,
               case Backend of {Login, Rights} -> lists:flatten([Login, Rights]); _ -> [Backend] end) end, application:get_env(rabbit, auth_backends, [])),
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
-            crashed => lists:sublist([Name(Q) || {Q, classic, [N], []} <- Found, N == node(), true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
+            crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
+              true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
+            read_only => [H || H <- rabbit_vhost:list_names(), Part <- ["", "queues"],
+              {ok, File} <- [file:read_file_info(filename:join(rabbit_vhost:msg_store_dir_path(H), Part))], element(4, File) /= read_write],
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
             features => [F || {F, true} <- [
               {ram, ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type())},
@@ -277,6 +278,7 @@ observe:
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
+                 elif .read_only[0] != null then "it cannot write the messages of the virtual host \(.read_only[0]). Check the owner and mode of msg_stores"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
                votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),

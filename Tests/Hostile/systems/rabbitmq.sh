@@ -643,11 +643,12 @@ case_dead_letter_exchange_with_another_key() {
   sleep 3
   belay 4 restart-node n2 --yes
   says 'mirrored.jobs may drop'
+  # An older message may have a key that no binding shows any more.
   client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
-  belay 0 plan restart-node n2
-  client n1 "c.queue_bind('mirrored.jobs', 'amq.topic', 'jobs.*'); c.queue_bind('orders', 'dead', 'jobs.*')"
   belay 4 restart-node n2 --yes
   says 'mirrored.jobs may drop'
+  on n1 "$ctl set_policy key ^mirrored.jobs '{\"ha-mode\":\"all\",\"dead-letter-routing-key\":\"other\"}' --priority 9"
+  belay 0 plan restart-node n2
 }
 
 case_jms_exchange_on_one_node() {
@@ -682,8 +683,6 @@ c.queue_bind('mirrored.jobs', 'amq.direct', 'key'); publish('mirrored.jobs', 5)"
   client n1 "c.queue_declare('mirrored.delay', durable=True, arguments={'x-message-ttl': 500, 'x-dead-letter-exchange': ''}); c.queue_bind('mirrored.delay', 'dead', 'mirrored.jobs')"
   belay 4 restart-node n2 --yes
   says 'mirrored.jobs may drop'
-  client n1 "c.queue_bind('orders', 'dead', 'mirrored.jobs')"
-  belay 0 plan restart-node n2
 }
 
 case_dead_letters_without_a_safe_place() {
@@ -775,4 +774,21 @@ case_spare_with_its_own_peer_discovery() {
     belay 4 add-node n4 --yes
     says "Only n4 has cluster_formation.$setting"
   done
+}
+
+case_held_messages_that_seem_safe() {
+  start 0
+  client n1 "c.queue_declare('log', durable=True, arguments={'x-queue-type': 'stream'}); c.queue_declare('other')
+c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 600000, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'log'}); publish('mirrored.jobs', 5)"
+  local channel='import pika; c = pika.BlockingConnection().channel()'
+  on n2 "systemd-run python3 -c \"$channel; c.basic_get('mirrored.jobs'); c.basic_consume('other', print); c.connection.sleep(300)\""
+  sleep 3
+  on n1 "systemd-run python3 -c \"$channel; c.basic_qos(prefetch_count=1); c.basic_consume('mirrored.jobs', print); c.connection.sleep(300)\""
+  sleep 3
+  belay 4 restart-node n2 --yes
+  says 'mirrored.jobs may drop'
+  belay 0 plan restart-node n3
+  on n3 'chmod -R a-w /var/lib/rabbitmq/mnesia/*/msg_stores'
+  belay 4 status
+  says 'cannot write the messages'
 }
