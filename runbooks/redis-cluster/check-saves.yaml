@@ -12,7 +12,11 @@ steps:
     run: |
       [ ${effect} = transfer-leadership ] || [ ${here.name} != ${node} ] || exit 0
       process=$(systemctl show -P MainPID ${here.service}) && file=$(setting ${here.config_file} cluster-config-file) || exit
-      [ "$process" != 0 ] || exit 0         # it has stopped, or runs outside its unit
+      if [ "$process" = 0 ]; then
+        is_running || exit 0
+        process=$(field process_id "$said")
+        grep -qsE '^(redis|valkey)' "/proc/$process/comm" || fail "belay could not check its files: Redis runs outside the unit" ${here.service}
+      fi
       [ -n "$file" ] || file=nodes.conf
       # The paths of its process, because its unit may make a directory read-only.
       case $file in /*) place=root ;; *) place=cwd ;; esac

@@ -183,8 +183,9 @@ steps:
     run: |
       master=${steps.masters.from}
       # Redis checks the rights only for a complete command. The key does not exist, and the payload is not valid.
-      said=$(at "$master" migrate 127.0.0.1 1 belay-probe-of-rights 0 1 2>&1; at ${steps.masters.to} restore-asking belay-probe-of-rights 0 none 2>&1)
-      case $said in *NOPERM* | *'unknown command'* | *'no answer'*) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
+      for said in "$(at "$master" migrate 127.0.0.1 1 belay-probe-of-rights 0 1 2>&1)" "$(at ${steps.masters.to} restore-asking belay-probe-of-rights 0 none 2>&1)"; do
+        case $said in NOKEY | *' MOVED '* | *'DUMP payload'*) ;; *) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
+      done
       limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
       sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys-samples 1000000 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
         fail "belay could not read the sizes of the keys: $(printf '%s\n' "$sizes" | tail -n 1)"
@@ -239,11 +240,21 @@ steps:
 
   received:
     verify: The replicas of the second shard have received the moved keys
-    expect: $cluster.members | all(.shard != $inputs.to.member.shard or .healthy and .offset >= $steps.position.offset)
+    expect: |                               # without their master they never will: see the next step
+      $cluster.members | any(.id == $inputs.to.member.shard and .health == "unhealthy")
+      or all(.shard != $inputs.to.member.shard or .healthy and .offset >= $steps.position.offset)
     otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) is behind or does not answer. See belay status"'
     within: ${patience}
     progress: '[$cluster.members[] | select(.shard == $inputs.to.member.shard) | $steps.position.offset - (.offset // 0)] | max'
     stalled: 5m
+
+  same_master:
+    verify: The master of the second shard has run all the time
+    expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard)][0]] | .[1].healthy and .[1].leads and .[0].run_id == .[1].run_id'
+    otherwise: |
+      [$before.members[] | select(.id == $inputs.to.member.shard).name][0] as $name
+      | "The slots have moved, but the master \($name) has failed since, and its replicas may lack moved keys. Copy its files before it starts: as a replica it drops them"
+    within: 5s
 
   copied:
     verify: None of them has skipped a moved key

@@ -256,7 +256,7 @@ observe:
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          has_skipped: $has_skipped, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
+          has_skipped: $has_skipped, run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | owned] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),

@@ -687,7 +687,13 @@ case_member_that_cannot_save_its_list() {
   on n2 'chown root /var/lib/redis/nodes.conf && chmod 644 /var/lib/redis/nodes.conf'
   belay 4 move-leader n1 --yes
   says 'n2: exit status 1: it cannot write'
+  on n5 "systemctl stop $service && systemd-run -u other -p RuntimeDirectory=redis --uid redis redis-server /etc/redis/redis.conf --daemonize no --supervised no"
   on n2 'chown redis /var/lib/redis/nodes.conf'
+  eventually 60 "$program" status
+  on n5 'chown root /var/lib/redis/nodes.conf && chmod 644 /var/lib/redis/nodes.conf'
+  belay 4 move-leader n1 --yes
+  says 'n5: exit status 1: it cannot write'
+  on n5 'chown redis /var/lib/redis/nodes.conf'
   for node in $(members); do redis "$node" acl setuser default -migrate; done
   belay 4 reshard n1 n2 --set slots=1 --yes
   says 'needs the commands MIGRATE'
@@ -703,4 +709,14 @@ case_last_replica_that_has_not_evicted() {
   redis n7 config set maxmemory 0
   belay 4 remove-node n4 --yes
   says 'n7 has evicted keys'
+}
+
+case_master_that_fails_after_it_has_taken_slots() {
+  start 0
+  # The replica gets nothing from the move on, and the master restarts while belay waits for it.
+  sed -i 's/^  covered:/  cut: { verify: x, at: n5, run: "redis config set masterauth outdated \&\& redis client kill type master" }\n&/
+    s/^  received:/  crash: { verify: x, at: n2, run: "redis shutdown nosave; true" }\n&/' runbooks/redis-cluster/reshard.yaml
+  drop_in n2 stay Restart=no
+  belay 6 reshard n1 n2 --set slots=1 --yes
+  says 'Copy its files before it starts'
 }
