@@ -9,15 +9,17 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: healthy
     each: { next: healthy }
-    run: (can_promote ${next.address}:${next.port}) 2>&1 || true
+    run: |
+      [ ${here.member.sentinel} = absent ] || (can_promote ${next.address}:${next.port}) 2>&1 || true
     out: { replica: $each.name, problem: . }
 
   heir:
-    diagnose: One of those that stay can be promoted
+    diagnose: One of those that stay can be promoted, unless the one that leaves cannot either
     expect: |
       ([$before.members[] | select(.healthy and .barred == null and (.leads | not)).name] - [$inputs.node.name]) as $others
       | [$steps.promote.nodes[]? | select(.problem != "").replica] as $refusing
-      | $others == [] or $others - $refusing != [] or ($inputs.node.name | IN($refusing[]))
+      | $others == [] or $others - $refusing != []
+        or ($steps.promote.nodes | any(.replica == $inputs.node.name and (.problem | test("NOPERM|unknown command|needs the password"))))
     otherwise: |
       [$steps.promote.nodes[] | select(.problem != "" and .replica != $before.leader)][0]
       | "No other replica could replace the master. \(.replica): \(.problem)"

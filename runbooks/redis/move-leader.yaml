@@ -50,8 +50,15 @@ steps:
     every: 1s
     steady: 2
     out:
+      # A command that dies with its machine cannot put back the settings that it has changed for the failover.
       todo: |
-        if $cluster.members | any(.leader and .starts_as_master == false)
-        then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files"
-        elif $cluster.members | any(.name == $inputs.node.name and .role == "slave" and .starts_as_master)
-        then "After a restart, \($inputs.node.name) would be a second master. Write replicaof into its configuration" else "" end
+        def timeout: [.watches[]? | select(.name == $inputs.node.master).failover_timeout][0];
+        [if $cluster.members | any(.leader and .starts_as_master == false)
+          then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files"
+          elif $cluster.members | any(.name == $inputs.node.name and .role == "slave" and .starts_as_master)
+          then "After a restart, \($inputs.node.name) would be a second master. Write replicaof into its configuration" else empty end,
+        ($before.members[] as $old | $cluster.members[] | select(.name == $old.name)
+          | (select(timeout == "15000" and ($old | timeout | . != null and . != "15000"))
+              | "On \(.name), run SENTINEL SET \($inputs.node.master) failover-timeout \($old | timeout)"),
+            (select(.priority != null and $old.priority != null and .priority != $old.priority)
+              | "On \(.name), replica-priority is \(.priority), and was \($old.priority)"))] | join(". ")

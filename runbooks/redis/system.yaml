@@ -224,7 +224,8 @@ before_run: |                 # passwords stay on the node
     fail "$1. belay has stopped the old master, and kept its data in $copy. Restore what is missing before you start it again"
   }
   can_promote() {             # HOST:PORT, with the login of this node's sentinel
-    [ -e ${here.sentinel_file} ] && ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file} || return 0
+    [ -e ${here.sentinel_file} ] || fail "belay could not check the login of the sentinel:" ${here.sentinel_file} "is missing. Set sentinel_file in the inventory"
+    ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file} || return 0
     login_for ${here.master} "$1"
     # Sentinel sends one transaction. This one is never run.
     said=$(printf '%s\n' multi exec multi 'slaveof no port' 'config rewrite' 'client kill type none' | client 5 "$user" "$secret" "$1" 2>&1)
@@ -380,7 +381,7 @@ observe:
     sentinel:
       run: |
         sentinel_login
-        if ! masters=$(table 'name place quorum flags' masters 2>&1); then
+        if ! masters=$(table 'name place quorum flags failover-timeout' masters 2>&1); then
           [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
           case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
           if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
@@ -403,8 +404,8 @@ observe:
     .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
     | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
     rows("state"; "-")[0] as [$sentinel, $named, $unit]
-    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags] | {
-        name: $name, quorum: ($quorum | tonumber), verdict: (rows("ckquorum"; $name)[0] | join(" ")),
+    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout] | {
+        name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
@@ -464,7 +465,7 @@ observe:
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
       } end
   identify: $member.id == "\($node.address):\($node.port)"
-  compare: '{priority, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum}] | sort_by(.name) end)}'
+  compare: '{priority, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum, failover_timeout}] | sort_by(.name) end)}'
 
 unsupported:
   hidden_replica:
