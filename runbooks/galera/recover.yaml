@@ -237,6 +237,8 @@ steps:
     # belay: allow text-may-run because sed gets no value
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node starts first"; exit; }
+      # An earlier attempt may have taken too long, and succeeded after all.
+      case $(sql -NBe "show status like 'wsrep_cluster_status'" 2>/dev/null) in *[[:space:]]Primary) systemctl enable ${here.service}; exit ;; esac
       all_stopped
       sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
       # belay: allow stop-without-effect because no cluster is left that a guard could judge

@@ -69,8 +69,11 @@ steps:
     diagnose: Read each node's identifier
     needs: []
     at: [members, spares]
-    run: '[ ! -e ${here.data_dir}/node_id ] || cat -- ${here.data_dir}/node_id'
-    out: { id: 'if . == "" then null else . end' }
+    run: |
+      [ ! -e ${here.data_dir}/node_id ] || { id=$(cat -- ${here.data_dir}/node_id) && echo "id=$id"; } || exit
+      case $(rpc ${here.rpc} ledger.v1.AdminService/GetClusterInfo 2>&1) in *'"'${here.rpc}'"'*) echo listed=yes ;; esac
+    parse: keys
+    out: { id: 'if .id == "" then null else .id end', listed: .listed != null }
     timeout: 10s
 
   waiting:
@@ -188,7 +191,7 @@ findings:
     severity: critical
     when: |
       [$steps.identity.nodes[] | select(.ok and .id != null)] | group_by(.id)
-      | map(select(length > 1) | {id: .[0].id, nodes: map(.node), last: .[-1].node})
+      | map(select(length > 1) | {id: .[0].id, nodes: map(.node), last: sort_by(.listed | not)[-1].node})
     means: more than one node has the identifier ${it.id}; the cluster treats them as the same member
     evidence: $it.nodes
     mend: ssh ${it.last} systemctl disable --now ledger

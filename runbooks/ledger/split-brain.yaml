@@ -131,6 +131,11 @@ steps:
     timeout: 1h
     rollback: { covered-by: aside }
 
+  boot:                     # an earlier removal may have disabled it
+    act: Let Ledger start at boot on ${survivor}
+    at: ${survivor}
+    service: { name: ledger, enabled: true }
+
   single:                   # for one start only: the next one would force a new cluster again
     act: Add --single to the unit for the next start
     at: ${survivor}

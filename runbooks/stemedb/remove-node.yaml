@@ -75,7 +75,8 @@ steps:
   rest:
     verify: All other members are healthy, several times in a row
     expect: |
-      $cluster.healthy and ($cluster.members | all(.name != $inputs.node.name and .whole))
+      $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name and .healthy and .whole))
+    otherwise: '"Not all other members are healthy. See belay status"'
     within: 1m
     every: 1s
     steady: 3

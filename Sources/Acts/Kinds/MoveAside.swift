@@ -32,7 +32,10 @@ struct MoveAct: WrittenAct {
   func planned(on site: some PlanningSite) -> TaskKind {
     let path = site.text(path)
     let now = site.now(.path(path))?.path
-    if now == .link { site.refuse("\(path) is a symbolic link, and is not moved. Name its target instead") }
+    if now == .link {
+      site.refuse(
+        "\(path) is a symbolic link, and is not moved. Name its target instead, or mount the target there")
+    }
     if now == .absent, !mayBeMissing, !site.followsAnAct {
       site.refuse("\(path) does not exist; write `missing: ok` if it may be missing")
     }

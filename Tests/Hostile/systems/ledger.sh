@@ -234,3 +234,11 @@ case_backup_without_the_list_of_peers() {
   belay 4 backup "$node" --yes
   says 'names with --peers'
 }
+
+case_survivor_that_does_not_start_at_boot() {
+  start 0
+  on n1 'systemctl disable ledger && standin fault two-leaders n2 n3'
+  recover_all
+  belay 0 "${words[@]}" --yes
+  prints enabled on n1 'systemctl is-enabled ledger'
+}
