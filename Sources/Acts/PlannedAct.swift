@@ -11,8 +11,9 @@ package protocol PlannedAct: Sendable {
   var isRefusedOnMembers: Bool { get }
   func prepare(in site: ActSite) throws -> PreparedCommand
 
-  /// Whether the act may start this unit.
+  /// Whether the act may start or stop this unit.
   func starts(_ unit: String) -> Bool
+  func stops(_ unit: String) -> Bool
 
   /// It must work even if the act ended halfway.
   func prepareUndo(in site: ActSite) throws -> PreparedCommand
@@ -47,6 +48,7 @@ extension PlannedAct {
   package var isRefusedOnMembers: Bool { false }
   package func cleanUpCommand(in site: ActSite) -> String? { nil }
   package func starts(_ unit: String) -> Bool { false }
+  package func stops(_ unit: String) -> Bool { false }
   package var unitStoppedByUndo: String? { nil }
   package var undoStartsAUnit: Bool { false }
   package var reasonToNeedBackup: String? { nil }

@@ -55,8 +55,12 @@ struct RemoteFile {
 
   func cleanUpCommand(in site: ActSite) -> String { call("forget", site, []) }
 
+  /// What `file.sh` does after each change of this file.
+  var afterwards: String { path.contains("/systemd/system/") ? ", and reload systemd" : "" }
+
   var undoDisplay: String {
-    if case .absent = previous { "remove \(path) again" } else { "put the previous \(path) back" }
+    if case .absent = previous { return "remove \(path) again" + afterwards }
+    return "put the previous \(path) back" + afterwards
   }
 
   var reasonToNeedBackup: String? {

@@ -81,10 +81,11 @@ extension Command {
         than: plan, Set(left.compactMap(\.node)).subtracting(skipped.map(\.node)))
       workspace.warnOfOtherFiles(than: plan)
     }
-    guard isLate || workspace.planner.sources == plan.sources else {
+    let changed = workspace.otherFiles(than: plan)
+    guard isLate || changed.isEmpty else {
       throw Stop(
-        .changed, "the files that this run was planned from have changed since",
-        help: "restore the reviewed versions: \(plan.sources.keys.sorted().commaList)")
+        .changed, "changed since the run was planned: \(changed.commaList)",
+        help: "restore what was reviewed, or undo the run: belay rollback \(seen.start.run)")
     }
     try workspace.refuseOlderRule(than: plan)
     workspace.warnOfStore()

@@ -22,6 +22,21 @@ struct LivenessProbe: Sendable {
       ? "\(unit) is stopped" : nil
   }
 
+  /// Whether the node says that the unit runs, or is starting.
+  func isActive(on node: NodeName) async -> Bool {
+    guard let unit = service(on: node) else { return false }
+    return await ask(node, ["active", unit]) == ["active"]
+  }
+
+  /// The start of the unit that runs now, if it has begun after this file was written. Nil if the node cannot tell.
+  func start(on node: NodeName, after path: String? = nil) async -> String? {
+    guard let unit = service(on: node) else { return nil }
+    return await ask(node, ["start", unit] + [path].compactMap(\.self)).first.map(String.init)
+  }
+
+  /// The answer of `start` if there is no such start.
+  static let noStart = "none"
+
   /// The reports, after other nodes have tried the port of each node whose state is unknown. A member is down if the
   /// cluster has agreed members, and none of its healthy ones can connect.
   func settling(_ observation: Observation) async -> [NodeReport] {

@@ -31,10 +31,11 @@ extension RunMachine {
     if let refusal = removal.flatMap({ plan.refusal(of: $0, on: membership.applying(effect), nodes) }) {
       return "belay leaves \(effect.node) running, because it could not remove it afterwards: \(refusal)"
     }
-    guard reopening == nil, effect.kind == .remove || removal != nil,
+    guard !hasEndedWell, effect.kind == .remove || removal != nil,
       let lost = lostMember(replacedBy: effect.node, in: membership)
     else { return nil }
-    return "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running"
+    return
+      "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running until \(lost.label) is back"
   }
 
   /// A member that has failed by itself during the run, if this node is healthy and has a copy of its data.
@@ -55,6 +56,14 @@ extension RunMachine {
 extension Membership {
   func judge(_ effect: PlannedEffect) -> GuardVerdict? {
     judge(effect.kind, on: effect.node, learnerCaughtUp: hasCaughtUp(effect.node))
+  }
+
+  /// An earlier step has chosen the next leader, perhaps days ago.
+  func reasonAgainstHeir(of effect: PlannedEffect) -> String? {
+    guard effect.kind == .transferLeadership, member(of: effect.node)?.leads == true, let heir = effect.other,
+      member(of: heir)?.health != .healthy
+    else { return nil }
+    return "\(heir) is to take over from \(effect.node), but is not a healthy member"
   }
 
   /// etcd promotes a learner only if its log has at least 90% of the leader's.

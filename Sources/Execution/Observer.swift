@@ -108,6 +108,12 @@ package struct Observer: Sendable {
     }
   }
 
+  /// Asks only this node. Its answers may come from other servers, which learn of a stop late.
+  func serves(_ node: NodeName) async -> Bool {
+    guard await liveness.reasonToCallStopped(node) == nil else { return false }
+    return await ask(node).state == .serves
+  }
+
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
     observation.flatMap { run?.stray(in: $0, voting: system.voting) }
   }

@@ -40,6 +40,10 @@ package enum RunEvent: Codable, Hashable, Sendable {
   case outdated(steps: [StepID])
   /// This member has started as a cluster of its own. The run stops it, and never starts it again.
   case strayed(node: NodeName)
+  /// The member of this stop runs again, although the next act or undo needs it stopped. belay repeats the stop if it can.
+  case escaped(stop: StepID)
+  /// The undo of this stop cannot start its member. belay does the undone acts on it again, and then starts it.
+  case keeping(stop: TaskKey, reason: String)
   /// belay continues or undoes the run on another machine than before.
   case moved(from: String, to: String)
   /// An operator rolls the run back with `belay rollback`, after it ended or stopped halfway.
@@ -62,7 +66,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
     case decided, observed, guarded, judged, intended, finished, postponed, settled, retried, undoIntended
     case undoFinished, interrupted, signed, confirmed, awaiting, answered, resumed, moved, reopened, paused,
       ruled
-    case skipped, locked, takenOver, compared, ended, outdated, strayed
+    case skipped, locked, takenOver, compared, ended, outdated, strayed, escaped, keeping
     case rollingBack = "unwinding"
   }
 }

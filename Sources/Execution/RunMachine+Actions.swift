@@ -37,7 +37,9 @@ extension RunMachine {
     }
     let dueUndos = undos.sortedKeys { $0 == .pending }.map(RunAction.undo)
     let due = plan.steps.filter { !passed.contains($0.id) && $0.needs.allSatisfy(passed.contains) }
-    return holdingBackApprovals(retries + dueUndos + due.flatMap(actions))
+    // The steps after a repeated stop wait for it, even if they need only one that has passed since.
+    let stops = due.filter { downtimes.escapes[$0.id] != nil }
+    return holdingBackApprovals(retries + dueUndos + (stops.isEmpty ? due : stops).flatMap(actions))
   }
 
   private func actions(of step: PlannedStep) -> [RunAction] {
@@ -66,6 +68,7 @@ extension RunMachine {
   var hasUndoneAll: Bool { restoration == .restored && stillToUndo.isEmpty && undecided.isEmpty }
 
   private var undosOfCurrentStep: [TaskKey] {
+    if let next = downtimes.toRedo.first { return [next] }
     let open = undos.filter { $0.value == .pending || $0.value == .running }.keys
     let step = rollbackOrder(of: Set(open.map(\.step)), in: plan.steps.map(\.id)).first
     return open.filter { $0.step == step }.sorted()

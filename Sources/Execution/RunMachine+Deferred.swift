@@ -46,7 +46,7 @@ extension RunMachine {
   /// Whether an earlier attempt may have had an effect. A rollback must undo this effect even if the last attempt had
   /// none.
   func actedBefore(_ task: TaskKey) -> Bool {
-    retries[task, default: 0] > 0 || deferred.doubtful.contains(task)
+    retries[task, default: 0] > 0 || deferred.doubtful.contains(task) || downtimes.escapes[task.step] != nil
   }
 
   mutating func postpone(_ task: TaskKey, _ why: String) throws(IllegalEvent) {

@@ -19,6 +19,12 @@ extension RunMachine {
   package var firstFinalAct: PlannedStep? { plan.steps.first { $0.isFinal == true && mayHaveRun($0) } }
   var lastFinalAct: PlannedStep? { plan.steps.last { $0.isFinal == true && mayHaveRun($0) } }
 
+  /// The last final act that lies behind the run. It may be deferred or needless, if an earlier one may have run.
+  private var lastLine: PlannedStep? {
+    guard lastFinalAct != nil else { return nil }
+    return plan.steps.last { $0.isFinal == true && (mayHaveRun($0) || isPassed($0)) }
+  }
+
   /// The act across which `belay rollback` needs a phrase. A run that has replaced data has one even without a final act,
   /// once it has succeeded: clients have written since.
   var lineOfARollback: PlannedStep? {
@@ -58,13 +64,13 @@ extension RunMachine {
 
   /// The steps that a failure undoes now, besides the failed one; nil if the run has not crossed a line.
   package var halfFinished: Set<StepID>? {
-    guard reopening == nil, let line = lastFinalAct else { return nil }
+    guard reopening == nil, let line = lastLine else { return nil }
     return plan.halfFinished(after: line, openTurns: Set(unfinishedTurns), on: lastMembership)
   }
 
   /// Begins to undo the half-finished work. False if the run has not crossed a line.
   mutating func pauseAtTheLine() -> Bool {
-    guard let again = halfFinished, let line = lastFinalAct else { return false }
+    guard let again = halfFinished, let line = lastLine else { return false }
     let join = plan.join(after: line.id).flatMap { $0.steps.isSubset(of: again) ? $0 : nil }
     let needingTheJoin = join.map { plan.steps(needing: $0) } ?? []
     var turns: [StepID: PlannedTurn] = [:]

@@ -72,6 +72,7 @@ extension RunMachine {
   mutating func resumeRollingChange() {
     guard rollingPause != nil else { return }
     rollingPause = .goingOn
+    (downtimes.toRedo, downtimes.kept) = ([], [])
     for (task, state) in undos { if case .stillToUndo = state { undos[task] = .pending } }
     checkOutcomesAgain()
     beginTurnsAgain()
@@ -119,6 +120,9 @@ extension RunMachine {
     // A failed irreversible act may have done a part of its work. This part stays done.
     if failedIrreversibly.contains(task) { deferred.doubtful.insert(task) }
     ineffective.remove(task)
+    downtimes.escapes[task.step] = nil
+    downtimes.served.remove(task.step)
+    downtimes.stale = downtimes.stale.filter { $0.value != task.step }
     tasks[task] = .pending
     undos[task] = nil
     if attempts[task] != nil { restarts[task, default: 0] += 1 + (retries[task] ?? 0) }

@@ -47,6 +47,7 @@ extension RunMachine {
       return
     }
     undos[task] = .undone
+    if outcome == .undone { retryStarts(after: task) }
     // The membership has changed, so a guard may now allow an undo that it refused before.
     guard outcome == .undone, step(task.step)?.undo.effect != nil else { return }
     for refused in refusedUndos { undos[refused] = .pending }
@@ -67,7 +68,9 @@ extension RunMachine {
   package func undoBefore(_ task: TaskKey, on membership: Membership?) -> TaskKey? {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
-      guard let later = self.step(other.step) else { return false }
+      guard let later = self.step(other.step),
+        !downtimes.kept.contains(other) || step.undo.effect?.kind != .start
+      else { return false }
       return step.undoWaits(on: node, for: later, on: sentTo[other], in: membership, of: plan)
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
@@ -95,28 +98,6 @@ extension RunMachine {
   package func mayBeSettledAsUndone(_ task: TaskKey) -> Bool {
     guard let step = step(task.step) else { return false }
     return step.role == .act && step.undo.acts && mayBeUndone(task) && isDoneOrFailed(task)
-  }
-
-  /// One sentence for each member that has started with a file of the run, and not again since its undo.
-  var startsWithUndoneFiles: [String] {
-    undone.compactMap { key -> String? in
-      guard case .restoreFile? = step(key.step)?.undo, let node = sentTo[key], let place = places[key.step],
-        plan.before?.report(of: node)?.state == .serves
-      else { return nil }
-      func starts(_ effect: PlannedEffect?) -> Bool {
-        effect?.node == node && effect?.kind.startsAServer == true
-      }
-      let hasReadIt = plan.steps.dropFirst(place + 1).contains {
-        starts($0.effect) && $0.taskKeys.contains { attempts[$0] != nil }
-      }
-      // Some systems restart a member to move leadership.
-      let move = PlannedEffect(kind: .transferLeadership, node: node)
-      let hasStartedAgain = plan.steps.prefix(place).contains {
-        (starts($0.undo.effect) || $0.undo.effect == move) && $0.taskKeys.contains { undos[$0] == .undone }
-      }
-      return hasReadIt && !hasStartedAgain
-        ? "\(node) has started with the file of \(key.step), and may still use its settings. Restart it" : nil
-    }
   }
 
   /// Whether a membership change stays, because it is irreversible or because its undo failed.

@@ -81,6 +81,7 @@ package struct RunMachine: Sendable {
   var ineffective: Set<TaskKey> = []
   /// Members that have started as a cluster of their own, until they are healthy members again.
   private(set) var strays: Set<NodeName> = []
+  var downtimes = DowntimeState()
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
   /// The number of undo attempts from before the task's turn began again.
@@ -125,6 +126,8 @@ package struct RunMachine: Sendable {
       lastMembership = observation.membership ?? lastMembership
       strays = strays.filter { observation.membership?.member(of: $0)?.health != .healthy }
     case .strayed(let node): strays.insert(node)
+    case .escaped(let stop): try noteEscape(from: stop)
+    case .keeping(let stop, let reason): try keepActs(after: stop, reason)
     case .reopened(_, let why): try reopen(why)
     case .paused(let reason): stopReason = stopReason ?? reason
     case .ruled(let task, .undone, _, _): try settleUndo(task)
@@ -215,10 +218,12 @@ package struct RunMachine: Sendable {
       try require(mayHaveBegunUndo(task), "the undo of \(task) is not due")
       undos[task] = .running
       undoAttempts[task, default: 0] += 1
+      noteBeginOfUndo(task)
       undoSentTo[task] = node
       undoCommands[task] = command
-    case .undoFinished(let task, let outcome, _):
+    case .undoFinished(let task, let outcome, let output):
       try finishUndo(task, outcome)
+      downtimes.finishUndo(of: task, outcome, output)
       beginTurnsAgain()
     case .compared(let restoration):
       try require(dueActions.contains(.compare), "there is nothing to compare yet")
@@ -250,6 +255,7 @@ package struct RunMachine: Sendable {
       membershipAtStop = membershipAtStop ?? lastMembership
     }
     (rollingPause, linePause) = (nil, nil)
+    (downtimes.toRedo, downtimes.kept) = ([], [])
     deferred.isCatchingUp = false
     reopening = why
     phase = .forward

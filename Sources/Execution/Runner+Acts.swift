@@ -18,6 +18,11 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }
+    if machine.downtime(neededBy: key) != nil, await stopsAgain(before: key) { return }
+    if let reason = await reasonNotToStop(step) {
+      guard isStillToStart(key) else { return }
+      return refuse(key, reason)
+    }
     let isRefusedOnMembers = task.act?.isRefusedOnMembers == true
     // Starting a member cannot cost the quorum, so it needs no guard and no observation.
     let mustObserve = plan.isJudged(step.effect) || task.isBoundLate || isRefusedOnMembers
@@ -124,7 +129,8 @@ extension Runner {
       effect.kind.addsAMember && machine.restarts[key] != nil
       && membership.member(of: effect.node)?.health == .healthy
     if landed ?? hasJoined, let why = membership.hasAlready(effect) { return .unnecessary(why: why) }
-    if effect.kind == .remove, let trouble = machine.expectation.troubleOfANewMember(in: membership) {
+    let leaves = effect.kind == .remove || effect.kind == .stop && plan.changes.removed.contains(effect.node)
+    if leaves, let trouble = machine.expectation.troubleOfANewMember(replacing: effect.node, in: membership) {
       return .refused(
         reason: "belay keeps \(effect.node), because clients cannot use the new member \(trouble)")
     }
@@ -145,7 +151,7 @@ extension Runner {
     return "a failure was rehearsed \(moment.rawValue) \(step.id)"
   }
 
-  private func prepare(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> PreparedCommand {
+  func prepare(for task: PlannedTask, _ key: TaskKey, in scope: Scope) throws -> PreparedCommand {
     guard let act = task.act else { throw MissingValue(description: "an act without a command") }
     var site = site(key)
     (site.values, site.readFile) = (scope, readFileToCopy)

@@ -26,12 +26,14 @@ extension Runner {
   func refusalByRunbooks(_ step: PlannedStep, _ key: TaskKey, isUndo: Bool, in context: ActContext) async
     -> String?
   {
-    guard let observer, !observer.system.guardRunbooks.isEmpty else { return nil }
+    guard let observer else { return nil }
     let task = step.tasks[key.index]
     var declared = isUndo ? step.effectOfUndo(task) : step.effect
     if let path = declared?.lateOther {
       declared?.other = context.scope.inside(step.locals).text(at: path).map { NodeName($0) }
     }
+    if let reason = declared.flatMap({ context.membership?.reasonAgainstHeir(of: $0) }) { return reason }
+    guard !observer.system.guardRunbooks.isEmpty else { return nil }
     // A final start begins a new cluster on purpose. So only the plan judges it, before the run changes the node's settings.
     let start =
       isUndo || step.isFinal == true

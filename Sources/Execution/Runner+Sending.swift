@@ -10,7 +10,9 @@ extension Runner {
     /// The exit status of the receipt script, with the output of the command.
     fileprivate var result: CommandResult
 
-    var output: TaskOutput { TaskOutput(result) }
+    var output: TaskOutput {
+      if case .done(let exit) = state { TaskOutput(ended(exit)) } else { TaskOutput(result) }
+    }
 
     /// The result of the command itself, without the receipt.
     func ended(_ exit: Int) -> CommandResult {

@@ -26,6 +26,7 @@ extension Runner {
   func undo(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
+    if machine.downtimes.toRedo.contains(key) { return await redo(key, step) }
     if await holdsBackAStray(key, step) { return }
     if await wasUndone(step, key) { return await finishUndo(key, step, .undone) }
     var first = machine.undoBefore(key, on: machine.lastMembership)
@@ -36,8 +37,12 @@ extension Runner {
       first = machine.undoBefore(key, on: now)
     }
     if let first {
-      return leavePending(key, "the undo of \(first.step) must succeed first")
+      return cannotUndo(key, "the undo of \(first.step) must succeed first")
     }
+    if let downtime = await brokenDowntime(neededBy: key), machine.phase != .forward {
+      record(.escaped(stop: downtime.stop.id))
+    }
+    guard machine.actions.contains(.undo(key)) else { return }
     var context = unobserved
     if let outcome = await outcomeWithoutUndo(key, step, &context) {
       return await finishUndo(key, step, outcome)
@@ -46,7 +51,7 @@ extension Runner {
     if refusal == nil { refusal = await refusalByRunbooks(step, key, isUndo: true, in: context) }
     if let reason = refusal {
       guard machine.actions.contains(.undo(key)) else { return }
-      return leavePending(key, reason)
+      return cannotUndo(key, reason)
     }
     guard let node = preparation(in: context).node(of: key, step) else {
       return leavePending(key, "belay does not know on which node to undo it")
@@ -61,9 +66,12 @@ extension Runner {
       let again = UndoOutcome.stillToUndo(reason: "it must run again after the undo of \(step.id)")
       record(.undoFinished(task: start, outcome: again, output: TaskOutput()))
     }
-    guard let (outcome, output) = await journalAndSendUndo(prepared, to: node, step, key, context) else {
+    let reader = await reader(of: key, step, on: node)
+    guard case (let outcome, var output)? = await journalAndSendUndo(prepared, to: node, step, key, context)
+    else {
       return
     }
+    if let reader { output.out[DowntimeState.reader] = .string(reader) }
     await finishUndo(key, step, outcome, output)
   }
 
@@ -127,7 +135,9 @@ extension Runner {
     let mustObserve =
       step.landed != nil || isJudged || step.tasks[key.index].undo?.dependsOnTheCluster == true
     // Long after the run, the member may have been removed or replaced.
-    let mayBeReplaced = machine.reopening != nil && (step.undo.effect != nil || plan.isRecovery)
+    let mayBeReplaced =
+      machine.reopening != nil
+      && (step.undo.effect != nil || plan.isRecovery || step.tasks[key.index].act?.undoStartsAUnit == true)
     guard mustObserve || mayBeReplaced, observer != nil else { return nil }
     var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var isSure = false
@@ -270,7 +280,7 @@ extension Runner {
       }
       await deadline.pause(.milliseconds(500))
     }
-    let stale = machine.startsWithUndoneFiles
+    let stale = await staleMembers()
     record(.compared(restoration: restoration == .restored && !stale.isEmpty ? .differs(stale) : restoration))
   }
 }

@@ -22,6 +22,8 @@ receive() {
   case $1 in size:*) sum=size:$(($(wc -c < "$new"))) ;; *) digest "$new" ;; esac
   [ "$sum" = "$1" ] || refuse "the content of $p did not arrive whole"
 }
+# A unit would otherwise start with the file that systemd has read before.
+reload() { case $p in /*/systemd/system/*) [ ! -d /run/systemd/system ] || systemctl daemon-reload ;; esac; }
 # usage: replace MODE OWNER
 replace() {
   [ -z "$1" ] || chmod "$1" "$new"
@@ -43,21 +45,23 @@ write)
   receive "$3"
   if [ -n "$4" ]; then
     digest "$p"
-    [ "$sum" = "$4" ] || [ "$sum" = "$3" ] || refuse "$p has changed since the plan was made"
+    [ "$sum" = "$4" ] || [ "$sum" = "$3" ] || refuse "$p has changed since the plan was made. Only a new plan can change it"
   fi
   if [ -e "$p" ]; then
     [ -e "$keep" ] || [ -e "$keep.absent" ] || { cp -p -- "$p" "$keep.part"; sync "$keep.part"; mv -- "$keep.part" "$keep"; }
     chmod --reference="$p" "$new" 2>/dev/null || chmod "$(stat -c %a -- "$p")" "$new"
     chown "$(stat -c %u:%g -- "$p")" "$new"
   else : > "$keep.absent"; sync "$keep.absent"; chmod 0644 "$new"; fi
-  replace "$5" "$6" ;;
+  replace "$5" "$6"
+  reload ;;
 
 restore)                                    # if nothing was kept, the act never wrote the file
   [ "$3" != absent ] || [ -d "$directory" ] || exit 0
   if [ -e "$keep" ]; then mv -f -- "$keep" "$p"
   elif [ -e "$keep.absent" ]; then rm -f -- "$p" "$keep.absent"; fi
   rm -f -- "$keep.part" "$p".belay-new.??????
-  sync "$directory" ;;
+  sync "$directory"
+  reload ;;
 
 late)                                       # after the run: KEEP may be gone, and others may have changed the file
   written=$3 forgotten=$4 how=$5 old=$6
@@ -65,6 +69,7 @@ late)                                       # after the run: KEEP may be gone, a
     [ "$how" != absent ] || [ -d "$directory" ] || exit 0
     rm -f -- "$keep" "$keep.absent" "$keep.part" "$p".belay-new.??????
     sync "$directory"
+    reload
     exit 0
   }
   [ ! -L "$p" ] || refuse "$p is a symbolic link by now, and is left alone"

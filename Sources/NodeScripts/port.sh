@@ -1,8 +1,11 @@
 #!/bin/sh
 # Looks for evidence whether a database runs that does not answer. Prints nothing if there is none.
 # usage: port.sh stopped UNIT PORT
+#        port.sh active UNIT
+#        port.sh start UNIT [PATH]
 #        port.sh reach ADDRESS PORT OWN_ADDRESS OWN_PORT
-# `stopped` prints "stopped". `reach` prints "open" or "closed", and then the same for the node's own port.
+# `stopped` and `active` print their name. `reach` prints "open" or "closed", and then the same for the node's own port.
+# `start` prints the ID of the unit's current start, or "none" if it is stopped or has started before PATH was written.
 connect() {
   if command -v bash >/dev/null; then
     # shellcheck disable=SC2016 # bash expands them
@@ -26,5 +29,13 @@ stopped)
   [ -r /proc/net/tcp ] || exit 0
   [ -n "$3" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$3") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6 ||
     echo stopped ;;
+active) case $(systemctl is-active "$2" 2>/dev/null) in active | activating | reloading) echo active ;; esac ;;
+start)
+  case $(systemctl is-active "$2" 2>/dev/null) in inactive | failed) echo none; exit ;; active | activating | reloading) ;; *) exit 0 ;; esac
+  if [ -n "${3-}" ]; then
+    since=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp "$2") && [ -n "$since" ] && newer=$(find "$3" -newermt "$since") || exit 0
+    [ -z "$newer" ] || { echo none; exit; }
+  fi
+  systemctl show -P InvocationID "$2" ;;
 reach) echo "$(connect "$2" "$3") $(connect "$4" "$5")" ;;
 esac

@@ -71,6 +71,11 @@ package struct ProgressText: Sendable {
     case .moved(let old, let new): return "belay ran on \(visible(old)), and now runs on \(visible(new))"
     case .resumed(let by): return "resumed by \(visible(by))"
     case .strayed(let node): return "\(node) serves as a cluster of its own, so belay stops it"
+    case .escaped(let stop):
+      let node = plan.step(stop)?.effect?.node.rawValue ?? "the member"
+      return paint("\(node) runs again", .warning) + ", although \(stop) has stopped it"
+    case .keeping(_, let reason):
+      return paint("belay keeps the change on this member", .warning) + ", because " + lines(reason)
     case .outdated: return "belay repeats the checks that the next act relies on"
     case .reopened(let by, let why): return "rollback started by \(visible(by)): \(lines(why))"
     case .paused(let reason):

@@ -90,6 +90,7 @@ import Testing
 
   @Test("rule 3: an undo that starts a member meets the same check")
   func undo() async throws {
+    let stop = stop.replacing("run: echo stop", with: "run: sed -i s/true/false/ view.json; echo stop")
     let bench = try bench(stop, spoil(undo: "true"), start)
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts(on: "n2") == ["stop"])

@@ -57,19 +57,24 @@ import Testing
 
   @Test(
     "guarantee 6: a member that has started with a file is not restored with that file",
-    arguments: [false, true])
-  func restartWithAFile(restartsAgain: Bool) async throws {
+    arguments: [false, true],
+    [#"file: { path: "${here.home}/x.conf", content: bad }"#, "run: 'true', rollback: 'true /etc/x.conf'"])
+  func restartWithAFile(restartsAgain: Bool, act: String) async throws {
     let again = restartsAgain ? "effect: { restart: n2 }," : ""
     let bench = try Bench(
       """
       first: { act: x, at: n2, run: 'true', rollback: { \(again) run: 'true' } }
-      tune: { act: x, at: n2, file: { path: "${here.home}/x.conf", content: bad } }
+      tune: { act: x, at: n2, \(act) }
       restart: { act: x, at: n2, effect: { restart: n2 }, run: 'true', rollback: 'true' }
       check: { verify: x, at: n2, run: 'false' }
       """)
     let transport = bench.transport()
+    let plan = try await bench.survey(transport)
+    let acts = Set(plan.steps.map(\.id))
     #expect(
-      try await bench.start(transport, plan: bench.survey(transport)).rawValue == (restartsAgain ? 5 : 6))
+      plan.staleStarts(after: acts, undoing: acts).map(\.start.rawValue) == (restartsAgain ? [] : ["restart"])
+    )
+    #expect(try await bench.start(transport, plan: plan).rawValue == (restartsAgain ? 5 : 6))
   }
 
   @Test("guarantee 4: a run does not succeed if clients could work before it, and cannot now")

@@ -20,11 +20,11 @@ steps:
       timeout: 15m
       run: |
         export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
-        cd /var/cache/belay/${run.id} || exit
+        cd /var/cache/belay/${run.id} || { echo "the old packages have been deleted" >&2; exit 75; }
         while read -r name state source old; do
           now=$(dpkg-query -Wf '$${Version}' "$name")
           [ "$now" = "$old" ] || [ "$now" = "$(cat version)" ] ||
-            { echo "$name has been changed to $now since this run, and $old may not read its data" >&2; exit 1; }
+            { echo "$name has been changed to $now since this run, and $old may not read its data" >&2; exit 75; }
         done < old
         dpkg --force-confold -i ./*.deb && SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed
 

@@ -48,3 +48,16 @@ steps:
       case $(printf srvr | nc -w 3 "$host" ${node.port} 2>/dev/null) in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*)
         fail "server" ${node.server_id} "serves at $host, although" ${node.name} "is down. Correct its address in the inventory" ;;
       esac
+
+  followers:                                # a firewall may hide the client port of such a machine
+    diagnose: If ${node} is down, the leader has no follower that belay does not know
+    when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and .health == "unhealthy"))
+    at: leader
+    run: |
+      facts=$(ask mntr) || exit
+      echo "$facts" | awk '$1 == "zk_synced_followers" { all = $2 } $1 == "zk_synced_non_voting_followers" { new = $2 }
+        END { if (all == "") exit 1; print all - new }' || fail "it does not tell how many followers it has"
+    expect: tonumber < ([$cluster.members[] | select(.health != "unhealthy" and (.learner | not))] | length)
+    otherwise: '"The leader has \(.) followers, and belay finds fewer. Correct the address of \($inputs.node.name) in the inventory"'
+    within: 1m                              # the leader drops a dead follower after syncLimit
+    every: 1s

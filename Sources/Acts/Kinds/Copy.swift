@@ -45,7 +45,7 @@ struct CopyAct: WrittenAct {
 package struct PlannedCopy: PlannedAct, Codable, Hashable {
   /// A path on the controller.
   var source: String
-  var path: String
+  package var path: String
   var mode: String?
   var owner: String?
   /// Nil if the file could not be read.
@@ -76,7 +76,9 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
   package var reasonToNeedBackup: String? { file.reasonToNeedBackup }
 
   package var transferSize: Int? { content?.size }
-  package var display: String { "copy \(source) to \(path)" + (content.map { " (\($0.text))" } ?? "") }
+  package var display: String {
+    "copy \(source) to \(path)" + (content.map { " (\($0.text))" } ?? "") + file.afterwards
+  }
   package var undoDisplay: String { file.undoDisplay }
   package var before: StateBefore? {
     previous.map { StateBefore(text: content != nil && $0.digest == content ? "the same content" : $0.text) }

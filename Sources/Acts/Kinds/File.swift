@@ -128,7 +128,7 @@ package struct PlannedFile: PlannedAct, Codable, Hashable {
     return "\(path) was changed since the run, and is left as it is"
   }
 
-  package var display: String { "write \(path)" }
+  package var display: String { "write \(path)" + file.afterwards }
   package var undoDisplay: String { file.undoDisplay }
 
   package func difference(to fresh: Self, in step: StepID) -> String? {

@@ -13,19 +13,24 @@ struct PlannedRun: PlannedAct {
   func prepare(in site: ActSite) throws -> PreparedCommand { try command.prepare(site.values, site.secrets) }
 
   func starts(_ unit: String) -> Bool {
-    func starts(_ command: ShellCommand) -> Bool {
+    controls(unit, now: "enable") { $0 == "start" || $0.hasSuffix("restart") }
+  }
+
+  func stops(_ unit: String) -> Bool { controls(unit, now: "disable") { $0 == "stop" } }
+
+  /// `now`: the verb that has the same effect with `--now`.
+  private func controls(_ unit: String, now: String, by isVerb: (String) -> Bool) -> Bool {
+    func matches(_ command: ShellCommand) -> Bool {
       let words = command.words.map(\.text).drop { $0 != "service" && !$0.hasSuffix("systemctl") }
-      let hasVerb = words.contains {
-        $0 == "start" || $0.hasSuffix("restart") || $0 == "enable" && words.contains("--now")
-      }
+      let hasVerb = words.contains { isVerb($0) || $0 == now && words.contains("--now") }
       // The code in `sh -c CODE`.
       let code = command.words.map(\.text).drop { !shells.contains($0) && $0 != "su" }.drop { $0 != "-c" }
         .dropFirst()
       return hasVerb && words.contains { isSameUnit($0, unit) }
-        || (command.inner + (code.first.map { ShellScript.read($0).commands } ?? [])).contains(where: starts)
+        || (command.inner + (code.first.map { ShellScript.read($0).commands } ?? [])).contains(where: matches)
     }
     return display.contains(unit.prefix { $0 != "." })
-      && ShellScript.read(display).commands.contains(where: starts)
+      && ShellScript.read(display).commands.contains(where: matches)
   }
 
   func prepareUndo(in site: ActSite) throws -> PreparedCommand {

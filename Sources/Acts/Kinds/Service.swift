@@ -104,6 +104,8 @@ package struct PlannedService: PlannedAct, Codable, Hashable {
     isSameUnit(name, unit) && (state == .started || state == .restarted)
   }
 
+  package func stops(_ unit: String) -> Bool { isSameUnit(name, unit) && state == .stopped }
+
   package var unitStoppedByUndo: String? {
     (state == .started || state == .restarted) && expected?.active != "active" ? name : nil
   }

@@ -21,9 +21,8 @@ extension RunLog.Replay {
       lines.append("  \(pending.kind.label) \(step)\(place): \(visible(pending.why))")
       if let command = pending.command { lines.append("    \(visible(shellLine(command)))") }
     }
-    if let before = machine.plan.beforeRun, machine.pendingWork.contains(where: { $0.command != nil }) {
-      lines.append("  each of these commands begins with:")
-      lines += before.split(separator: "\n").map { "    \(visible(String($0)))" }
+    if machine.plan.beforeRun != nil, machine.pendingWork.contains(where: { $0.command != nil }) {
+      lines.append("  to type one of these commands yourself, first type `before_run` of system.yaml")
     }
     lines.append("  settle it with: \(pendingCommand)")
     return lines.joined(separator: "\n")

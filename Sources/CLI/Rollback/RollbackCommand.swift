@@ -85,6 +85,7 @@ extension Workspace {
     let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseUnsafeUndos(of: replay.machine)
+    try plan.refuseToStopForGood()
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
@@ -161,11 +162,15 @@ extension Workspace {
     }
   }
 
+  func otherFiles(than plan: Plan) -> [String] {
+    let now = planner.sources
+    return Set(plan.sources.keys).union(now.keys).filter { plan.sources[$0] != now[$0] }.sorted()
+  }
+
   /// Warns about changed files. The rollback uses the undos of the saved plan,
   /// but the questions to the cluster come from the new files.
   func warnOfOtherFiles(than plan: Plan) {
-    let now = planner.sources
-    let others = Set(plan.sources.keys).union(now.keys).filter { plan.sources[$0] != now[$0] }.sorted()
+    let others = otherFiles(than: plan)
     guard !others.isEmpty else { return }
     let changed = "changed since the run was planned: \(others.commaList)"
     session.warn("\(changed); belay uses the steps of the original plan", as: "note")
@@ -210,6 +215,14 @@ extension RollbackPlan {
     throw Stop(
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
       help: "repair the cluster first, or reverse the change with a new run")
+  }
+
+  fileprivate func refuseToStopForGood() throws {
+    guard let undo = obstacleToAStart, let node = undo.node else { return }
+    throw Stop(
+      .refused,
+      "this rollback would stop \(node), and could not undo \(undo.task.step) then: \(undo.obstacle ?? ""); nothing was changed",
+      help: "repair that, or keep this act: belay rollback \(run) \(settling([undo]))")
   }
 
   /// The undos on a spare have no effects, so no guard judges them. But an operator may have finished the join by hand.

@@ -69,6 +69,19 @@ package struct RollbackPlan: Sendable {
     undos.compactMap(\.membership).last ?? observation?.membership
   }
 
+  /// The undo that cannot be done between the stop of a healthy member and its start.
+  package var obstacleToAStart: Undo? {
+    for (index, stop) in undos.enumerated() where stop.effect?.kind == .stop && stop.obstacle == nil {
+      guard let node = stop.effect?.node, observation?.membership?.member(of: node)?.health == .healthy,
+        let end = undos[index...].firstIndex(where: { $0.effect == PlannedEffect(kind: .start, node: node) }),
+        undos[end].obstacle != nil,
+        let cause = undos[index..<end].first(where: { $0.node == node && $0.obstacle != nil })
+      else { continue }
+      return cause
+    }
+    return nil
+  }
+
   /// Why the run needs no rollback; nil if it may need one.
   package static func reasonForNoRollback(of machine: RunMachine) -> String? {
     if case .ended(exit: 5) = machine.phase {

@@ -24,6 +24,12 @@ struct UndoPreparation {
     if machine.reopening != nil, machine.hasRecovered(scope.now) {
       return .blocked(why: "the cluster serves again since this recovery")
     }
+    if step.undo.effect == nil, step.tasks[key.index].act?.undoStartsAUnit == true,
+      let node = machine.sentTo[key],
+      machine.hasRemovedForGood(node, before: step)
+    {
+      return .nothing(why: "\(node) has been removed for good, so it stays stopped")
+    }
     guard let membership = scope.now?.membership else { return .due }
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
     // member.
@@ -137,6 +143,16 @@ extension RunMachine {
       case .stop, .start, .restart, .wipe: return !listsDead
       }
     }
+  }
+
+  func hasRemovedForGood(_ node: NodeName, before step: PlannedStep) -> Bool {
+    let earlier = plan.steps.prefix(places[step.id, default: 0])
+    guard
+      let last = earlier.last(where: {
+        $0.effect?.node == node && $0.effect?.kind.changesMembers == true && isDoneAct($0)
+      })
+    else { return false }
+    return last.effect?.kind == .remove && last.isIrreversible
   }
 
   /// Whether this rollback has stopped the node's member.

@@ -42,14 +42,24 @@ package struct Expectation: Sendable {
     return members.outages(since: before).first
   }
 
-  /// Why a member that the run has added cannot take the place of an old one.
-  package func troubleOfANewMember(in now: Membership) -> String? {
+  /// Why a member that the run has added cannot take the place of this one. A dead member must stay removable.
+  package func troubleOfANewMember(replacing node: NodeName, in now: Membership) -> String? {
     let old = before?.members.compactMap { $0.record["trouble"]?.stringValue } ?? []
-    return effects.filter(\.kind.addsAMember).compactMap { effect in
-      now.member(of: effect.node)?.record["trouble"]?.stringValue.flatMap {
-        old.contains($0) ? nil : "\(effect.node): \($0)"
+    return added.filter { $0 != node }.compactMap { name in
+      let new = now.member(of: name)
+      if new?.health != .healthy, now.member(of: node)?.health == .healthy {
+        return "\(name): \(new?.why ?? "it is not a healthy member")"
       }
+      return new?.record["trouble"]?.stringValue.flatMap { old.contains($0) ? nil : "\(name): \($0)" }
     }.first
+  }
+
+  /// The nodes that the run has added and started, and has left running.
+  private var added: [NodeName] {
+    effects.filter(\.kind.addsAMember).map(\.node).filter { node in
+      let own = effects.filter { $0.node == node && $0.kind != .transferLeadership }.map(\.kind)
+      return own.contains(where: \.startsAServer) && ![.stop, .wipe, .remove].contains(own.last)
+    }
   }
 
   /// A member that the run has started, and that serves as a cluster of its own while the others go on without it.
@@ -102,24 +112,27 @@ package struct Expectation: Sendable {
       member.health == .unhealthy
         && (member.record["leads"] == true || effects.contains { $0.node == member.node })
     }
-    return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(\.failure)
+    return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(failure)
       + now.outages(since: before)
   }
 
-  /// Members that were healthy, and are not now, although the run has not stopped them.
-  package func failures(in now: Membership) -> [String] { failed(in: now).map(\.failure) }
+  /// Members that were healthy or have been started, and are not healthy now, although the run has not stopped them.
+  package func failures(in now: Membership) -> [String] { failed(in: now).map(failure) }
 
   private func failed(in now: Membership) -> [Member] {
     now.members.filter { member in
       let last = effects.last { $0.node == member.node && $0.kind != .transferLeadership }?.kind
       return member.health != .healthy && ![.stop, .wipe, .remove].contains(last)
-        && before?.members.contains { $0.id == member.id && $0.health == .healthy } == true
+        && (wasHealthy(member) || last?.startsAServer == true || member.node.map(added.contains) == true)
     }
   }
-}
 
-extension Member {
-  fileprivate var failure: String {
-    "\(label) was healthy, and is \(health.rawValue) now" + (why.map { ": \($0)" } ?? "")
+  private func wasHealthy(_ member: Member) -> Bool {
+    before?.members.contains { $0.id == member.id && $0.health == .healthy } == true
+  }
+
+  private func failure(of member: Member) -> String {
+    "\(member.label) \(wasHealthy(member) ? "was healthy" : "has been started"), and is \(member.health.rawValue) now"
+      + (member.why.map { ": \($0)" } ?? "")
   }
 }

@@ -49,7 +49,10 @@ extension Plan {
     let undone = Set(order)
     let finished = finishedTurns(before: failing.id)
     let line = acts.first { $0.isFinal == true }
-    let stays = acts.filter { line == nil && $0.stays(whenUndoing: undone) && !$0.isKept(after: finished) }
+    let stale = staleStarts(after: Set(acts.map(\.id)), undoing: undone).map(\.start)
+    let stays = acts.filter {
+      line == nil && ($0.stays(whenUndoing: undone) || stale.contains($0.id)) && !$0.isKept(after: finished)
+    }
     return PlanReview.Rollback(
       failing: [failing.id], membership: start.map { TimelineEntry($0, after: failing.id) },
       undos: undos,

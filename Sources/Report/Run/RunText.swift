@@ -135,7 +135,7 @@ extension RunEvent {
       task.step
     case .decided(let step, _), .awaiting(let step), .answered(let step, _, _, _): step
     case .observed, .rollingBack, .interrupted, .signed, .confirmed, .resumed, .reopened, .paused, .skipped,
-      .moved, .locked, .takenOver, .compared, .ended, .outdated, .strayed:
+      .moved, .locked, .takenOver, .compared, .ended, .outdated, .strayed, .escaped, .keeping:
       nil
     }
   }

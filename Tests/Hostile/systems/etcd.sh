@@ -1072,3 +1072,91 @@ case_member_whose_restart_has_only_begun() {
   belay 4 restart-node "$other" --yes
   says 'about to shut down'
 }
+
+# rolling NAME STEP…: a runbook that changes n3 while it is stopped.
+rolling() {
+  printf '%s\n' "runbook: etcd/$1" 'summary: Change n3.' 'rolling:' '  service: etcd' '  nodes: n3' '  steps:' >"runbooks/etcd/$1.yaml"
+  printf '    %s\n' "${@:2}" >>"runbooks/etcd/$1.yaml"
+}
+# shellcheck disable=SC2016 # the node expands it
+process_file() { on n3 'tr "\0" "\n" < /proc/$(systemctl show -P MainPID etcd)/'"$1"; }
+
+case_member_that_starts_during_a_pause() {
+  start 0
+  rolling count 'wait: { act: Wait, run: sleep 3, rollback: "true" }' \
+    'count: { act: Set it, file: { path: /etc/default/etcd, format: env, set: { ETCD_SNAPSHOT_COUNT: 6000 } } }'
+  killed_after 'ok .*rolling.n3.stop' run etcd/count --yes
+  on n3 'systemctl start etcd'
+  belay 0 resume last
+  says 'n3 runs again'
+  process_file environ | grep -x ETCD_SNAPSHOT_COUNT=6000
+}
+
+case_unit_that_a_run_changes() {
+  start 0
+  rolling files 'files: { act: Set it, file: { path: /lib/systemd/system/etcd.service, set: { Service.LimitNOFILE: 900 } } }'
+  local before
+  before=$(process_file limits)
+  belay 0 run etcd/files --yes
+  process_file limits | grep -E 'open files +900 '
+  belay 0 rollback last --yes
+  prints "$before" process_file limits
+}
+
+case_late_rollback_to_a_quota_that_is_too_small() {
+  start 0
+  on n3 'echo ETCD_QUOTA_BACKEND_BYTES=3000000 >> /etc/default/etcd && systemctl restart etcd'
+  rolling quota 'quota: { act: Set it, file: { path: /etc/default/etcd, format: env, set: { ETCD_QUOTA_BACKEND_BYTES: 400000000 } } }'
+  eventually 60 "$program" status
+  belay 0 run etcd/quota --yes
+  on n3 'cp /etc/default/etcd /root/etcd && echo "# a note" >> /etc/default/etcd'
+  belay 4 rollback last --yes
+  says 'this rollback would stop n3'
+  on n3 'cp /root/etcd /etc/default/etcd'
+  for key in 1 2 3 4 5; do head -c 900000 /dev/zero | tr '\0' x | etcd n1 put "large/$key"; done
+  belay 6 rollback last --yes
+  says 'belay has done it again'
+  process_file environ | grep -x ETCD_QUOTA_BACKEND_BYTES=400000000
+  prints 3 member_count
+}
+
+case_failed_join_while_the_old_machine_is_off() {
+  start 2
+  write_data
+  local dead run
+  dead=$(follower)
+  fault "$dead" stop-host
+  belay 7 replace-node "$dead" --with n4 --yes --rehearse-failure join.start:after
+  says 'For another spare'
+  prints 2 eval 'any member list | wc -l'
+  run=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  belay 7 resume "$run" --skip n4 --because 'its disk is broken'
+  belay 0 add-node n5 --yes
+  prints 3 voters
+}
+
+# setting VALUE STEP…: a runbook that changes the file of each member, and then has these steps.
+setting() {
+  printf '%s\n' 'runbook: etcd/setting' 'summary: Change a setting.' 'steps:' \
+    "  file: { act: Set it, at: members, file: { path: /etc/default/etcd, format: env, set: { ETCD_SNAPSHOT_COUNT: $1 } } }" \
+    "${@:2}" >runbooks/etcd/setting.yaml
+}
+
+case_member_that_has_read_a_file_of_the_run() {
+  start 0
+  setting 30000
+  belay 0 run etcd/setting --yes
+  on n3 'systemctl restart etcd'
+  belay 6 rollback last --yes
+  says 'n3 has started with the file'
+  never_says 'n2 has started'
+  on n3 'systemctl restart etcd'
+  belay 0 rollback last --yes
+}
+
+case_member_that_cannot_start_until_its_file_is_back() {
+  start 0
+  setting 10k '  restart: { use: etcd/rolling-restart, with: { patience: 10s } }'
+  belay 5 run etcd/setting --yes
+  prints 3 member_count
+}

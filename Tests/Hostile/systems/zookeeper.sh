@@ -795,5 +795,30 @@ case_inventory_with_the_old_machine_of_a_member() {
   sed -i "/^ *n4: /d; s/$(address "$node")/$(address n4)/" "$BELAY_INVENTORY"
   belay 4 remove-node "$node" --yes
   says "serves at $(address "$node")"
+  on "$node" 'iptables -I INPUT ! -i lo -p tcp --dport 2181 -j DROP'
+  belay 4 remove-node "$node" --yes
+  says 'The leader has 2 followers'
+  prints 3 member_count
+}
+
+case_rollback_of_a_removal() {
+  start 0
+  local old
+  old=$(follower)
+  belay 0 remove-node "$old" --yes
+  belay 6 rollback last --yes --confirm 'roll back across remove'
+  says 'it stays stopped'
+  prints disabled on "$old" 'systemctl is-enabled zookeeper 2>/dev/null || true'
+}
+
+case_new_member_that_fails_before_the_old_one_leaves() {
+  start 1
+  local old
+  old=$(follower)
+  # shellcheck disable=SC2016 # belay expands it
+  printf '%s\n' '' '  # belay: allow stop-without-effect because it stands for a crash' \
+    '  crash: { act: Crash, at: "${node}", run: systemctl stop zookeeper, rollback: "true" }' >>runbooks/zookeeper/add-node.yaml
+  belay 5,6 replace-node "$old" --with n4 --yes
+  says "belay keeps $old"
   prints 3 member_count
 }

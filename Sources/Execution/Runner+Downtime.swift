@@ -1,0 +1,107 @@
+import Acts
+import Model
+import Planning
+
+/// A stop is evidence only for its moment: a reboot, a timer or an operator may start the member again.
+extension Runner {
+  /// Whether the member runs, although this act or its undo needs it stopped. Returns its downtime then.
+  func brokenDowntime(neededBy key: TaskKey) async -> Downtime? {
+    guard let observer, let downtime = machine.downtime(neededBy: key),
+      machine.downtimes.stale[downtime.node] == nil
+    else { return nil }
+    let node = downtime.node
+    let unit = observer.liveness.service(on: node) ?? ""
+    func acts(of steps: [PlannedStep]) -> [any PlannedAct] { steps.flatMap(\.tasks).compactMap(\.act) }
+    guard unit.isEmpty || !acts(of: downtime.acts).contains(where: { $0.starts(unit) }) else { return nil }
+    // A member that is just starting does not serve yet. But some stops leave the unit active.
+    let stopsTheUnit = !unit.isEmpty && acts(of: [downtime.stop]).contains { $0.stops(unit) }
+    let runs = stopsTheUnit ? await observer.liveness.isActive(on: node) : await observer.serves(node)
+    // Another task may have found that out meanwhile.
+    return runs ? machine.downtime(neededBy: key) : nil
+  }
+
+  /// Makes the stop due again, or refuses the act. False if the member is still stopped.
+  func stopsAgain(before key: TaskKey) async -> Bool {
+    guard let downtime = await brokenDowntime(neededBy: key) else { return !isStillToStart(key) }
+    guard isStillToStart(key) else { return true }
+    if machine.repeatableStop(in: downtime) != nil {
+      record(.escaped(stop: downtime.stop.id))
+    } else {
+      refuse(
+        key,
+        "\(downtime.node) runs again, although \(downtime.stop.id) has stopped it. Find out what starts it")
+    }
+    return true
+  }
+
+  /// Why this stop would be in vain: a file that the run changes during the downtime is no longer that of the plan.
+  func reasonNotToStop(_ step: PlannedStep) async -> String? {
+    guard let node = step.effect?.node, step.effect?.kind == .stop,
+      let downtime = machine.downtime(of: node, around: step.id)
+    else { return nil }
+    var seen: Set<Probe> = []
+    for task in downtime.acts.flatMap(\.tasks) where task.place.name == node {
+      guard case .file(let file) = task.kind, let probe = file.probeBeforeUndo, seen.insert(probe).inserted,
+        file.reasonToNeedBackup == nil, machine.downtimes.escapes[step.id] == nil
+      else { continue }
+      let now = await world.transport.look(at: NodeProbe(probe, on: node), for: task.become)
+      guard now.failure == nil, file.changeSinceTheRun(now) != nil else { continue }
+      return "\(file.path) on \(node) has changed since the plan was made. Only a new plan can change it"
+    }
+    return nil
+  }
+
+  /// Which start of the member has read the file that this undo puts back; nil if the node cannot tell.
+  func reader(of key: TaskKey, _ step: PlannedStep, on node: NodeName) async -> String? {
+    guard let path = step.tasks[key.index].replacedFile, plan.before?.report(of: node)?.state == .serves
+    else { return nil }
+    return await observer?.liveness.start(on: node, after: path)
+  }
+
+  /// One sentence for each member that may run with a change that is undone. If its node cannot tell, the order of the
+  /// steps decides.
+  func staleMembers() async -> [String] {
+    let inferred = plan.staleStarts(
+      after: Set(machine.attempts.keys.map(\.step)), undoing: Set(machine.undone.map(\.step)))
+    var found = machine.downtimes.stale.keys.sorted().map {
+      "\($0) ran while belay undid the acts on it, and may still use their settings. Restart it"
+    }
+    for key in machine.undone {
+      guard let node = machine.sentTo[key] else { continue }
+      if let reader = machine.downtimes.readers[key] {
+        guard reader != LivenessProbe.noStart, await observer?.liveness.start(on: node) ?? reader == reader
+        else { continue }
+      } else if !inferred.contains(where: { $0.node == node && $0.file == key.step }) {
+        continue
+      }
+      found.append(
+        "\(node) has started with the file of \(key.step), and may still use its settings. Restart it")
+    }
+    return found
+  }
+
+  /// If this undo would start a member, belay tries to start it as the run has left it.
+  func cannotUndo(_ key: TaskKey, _ reason: String) {
+    guard machine.downtime(toKeepFor: key) != nil else { return leavePending(key, reason) }
+    if machine.actions.contains(.undo(key)) { record(.keeping(stop: key, reason: reason)) }
+  }
+
+  /// Does an undone act again.
+  func redo(_ key: TaskKey, _ step: PlannedStep) async {
+    let task = step.tasks[key.index]
+    guard let node = machine.sentTo[key] else { return leavePending(key, "belay does not know its node") }
+    let failure = "belay could not do it again, although \(node) needs it to start"
+    do {
+      let prepared = try prepare(for: task, key, in: scope.inside(step.locals).at(node, loop: task.loop))
+      guard let (outcome, _) = await journalAndSendUndo(prepared, to: node, step, key, unobserved) else {
+        return
+      }
+      guard case .stillToUndo(let why) = outcome else {
+        return leavePending(key, machine.downtimes.reasonToRedo)
+      }
+      leavePending(key, "\(failure): \(why)")
+    } catch {
+      leavePending(key, "\(failure): \(error)")
+    }
+  }
+}

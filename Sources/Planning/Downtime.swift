@@ -1,0 +1,87 @@
+import Acts
+package import Model
+
+/// The acts that a plan does on a member between its stop and its start. They rely on the stop: a member that starts
+/// earlier does not read the changed files.
+package struct Downtime: Sendable {
+  package var node: NodeName
+  package var stop: PlannedStep
+  package var acts: [PlannedStep]
+  package var start: PlannedStep
+
+  /// The downtime of this node that the step belongs to; nil if there is none, or if it has no acts.
+  /// `steps`: those of the plan that are not skipped.
+  package init?(of node: NodeName, around id: StepID, in steps: [PlannedStep]) {
+    let changes = steps.indices.filter { steps[$0].effect?.node == node && steps[$0].effect?.kind != .wipe }
+    guard let place = steps.firstIndex(where: { $0.id == id }),
+      let (first, last) = zip(changes, changes.dropFirst()).first(where: { first, last in
+        (first...last).contains(place) && steps[first].effect?.kind == .stop
+          && steps[last].effect?.kind.startsAServer == true
+      })
+    else { return nil }
+    (self.node, stop, start) = (node, steps[first], steps[last])
+    acts = steps[first + 1..<last].filter { $0.role == .act && $0.tasks.contains { $0.place.name == node } }
+    if acts.isEmpty { return nil }
+  }
+}
+
+extension Plan {
+  /// The members that start with the file of a step, and not again after its undo. `begun`: the acts that have run.
+  package func staleStarts(after begun: Set<StepID>, undoing undone: Set<StepID>) -> [(
+    node: NodeName, file: StepID, start: StepID
+  )] {
+    steps.indices.filter { undone.contains(steps[$0].id) }.flatMap { place in
+      steps[place].tasks.compactMap { task in
+        guard let node = task.place.name, before?.report(of: node)?.state == .serves,
+          task.undoChangesSettings(of: nodes.first { $0.name == node })
+        else { return nil }
+        func starts(_ effect: PlannedEffect?) -> Bool {
+          effect?.node == node && effect?.kind.startsAServer == true
+        }
+        // Some systems restart a member to move leadership.
+        let move = PlannedEffect(kind: .transferLeadership, node: node)
+        guard let start = steps[(place + 1)...].first(where: { starts($0.effect) && begun.contains($0.id) }),
+          !steps[..<place].contains(where: {
+            (starts($0.undo.effect) || $0.undo.effect == move) && undone.contains($0.id)
+          })
+        else { return nil }
+        return (node, steps[place].id, start.id)
+      }
+    }
+  }
+}
+
+extension PlannedStep {
+  /// Whether a second run of this act does no harm.
+  package var isRepeatable: Bool { isIdempotent || tasks.allSatisfy(\.isRepeatable) }
+}
+
+extension PlannedTask {
+  fileprivate var isRepeatable: Bool {
+    switch kind {
+    case .file, .copy, .service: true
+    case .command, .moveAside, .wipe, .query: false
+    }
+  }
+
+  /// The file that the act and its undo replace as a whole.
+  package var replacedFile: String? {
+    switch kind {
+    case .file(let act): act.path
+    case .copy(let act): act.path
+    case .command, .service, .moveAside, .wipe, .query: nil
+    }
+  }
+
+  /// Whether its undo changes a file that a server may read when it starts. Of a command, belay sees only the paths.
+  package func undoChangesSettings(of node: PlannedNode?) -> Bool {
+    switch kind {
+    case .file, .copy: return true
+    case .service, .moveAside, .wipe, .query: return false
+    case .command:
+      let files = (node?.variables.entries ?? []).filter { $0.key.hasSuffix("_file") }.compactMap(
+        \.value.stringValue)
+      return (files + ["/etc/"]).contains { !$0.isEmpty && act?.undoDisplay.contains($0) == true }
+    }
+  }
+}
