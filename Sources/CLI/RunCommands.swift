@@ -102,7 +102,7 @@ extension Command {
         ) { runner in
           for turn in skipped { await runner.skip(turn.id, by: Host.userName, because: arguments.because) }
           let person = session.assignment == nil ? Host.userName : "the worker on \(Host.name)"
-          await runner.resumed(by: person, lost: Set(workspace.lostMembers))
+          await runner.resumed(by: person)
         }
       }
     }

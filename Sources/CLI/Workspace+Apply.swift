@@ -107,6 +107,7 @@ extension Workspace {
     world.atOnce = try arguments.forks()
     world.secrets = secrets.values
     world.rulings = rulings?.byTask ?? [:]
+    world.lost = Set(lostMembers)
     world.lock = hold.locks
     world.lockedAfter = hold.after
     world.approve = { question, isStopping in

@@ -1,3 +1,4 @@
+import Acts
 import Model
 import Planning
 
@@ -51,6 +52,26 @@ extension Runner {
     }
     let steps = resumption.outdatedChecks
     if !steps.isEmpty { record(.outdated(steps: steps)) }
+  }
+
+  /// Why a recovery must not go on with this act. The lost nodes may return at any time, so belay looks for them before
+  /// the first act, each stop and each final act, until the new cluster serves.
+  func reasonToEndRecovery(before step: PlannedStep) async -> String? {
+    guard let observer, !world.lost.isEmpty, plan.isRecovery, !machine.deferred.isCatchingUp,
+      let before = plan.before
+    else { return nil }
+    func hasBegunAnew(_ now: Observation?) -> Bool {
+      machine.firstFinalAct != nil
+        && now?.reports.contains { $0.state == .serves && !world.lost.contains($0.node) } == true
+    }
+    let stops = step.tasks.contains { task in
+      task.place.name.flatMap(observer.liveness.service).map { task.act?.stops($0) == true } ?? false
+    }
+    guard !machine.hasActed || stops || step.isFinal == true, !hasBegunAnew(scope.now) else { return nil }
+    let now = await observer.observe()
+    let back = now.works && !hasBegunAnew(now) ? now.returned(since: before).filter(world.lost.contains) : []
+    return back.isEmpty
+      ? nil : "the cluster works again, with \(back.map(\.rawValue).joined(separator: ", "))"
   }
 
   private func reasonAgainstRecovery(_ resumption: Resumption) async -> String? {

@@ -40,7 +40,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
   case outdated(steps: [StepID])
   /// This member has started as a cluster of its own. The run stops it, and never starts it again.
   case strayed(node: NodeName)
-  /// The member of this stop runs again, although the next act or undo needs it stopped. belay repeats the stop if it can.
+  /// The member of this stop runs again, although the next act or undo needs it stopped. belay repeats the stop.
   case escaped(stop: StepID)
   /// The undo of this stop cannot start its member. belay does the undone acts on it again, and then starts it.
   case keeping(stop: TaskKey, reason: String)

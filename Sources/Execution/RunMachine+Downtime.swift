@@ -5,8 +5,6 @@ import Planning
 struct DowntimeState: Sendable {
   /// How often the member of each stop was found running again.
   var escapes: [StepID: Int] = [:]
-  /// Members that ran while their acts were undone. Only a restart makes them read their old files.
-  var stale: [NodeName: StepID] = [:]
   /// The undone acts that belay is about to do again, in order, because their member cannot start without them.
   var toRedo: [TaskKey] = []
   var reasonToRedo = ""
@@ -51,9 +49,13 @@ extension RunMachine {
       let downtime = downtime(of: node, around: key.step), isPassed(downtime.stop),
       downtime.acts.contains(where: { $0.id == key.step })
         || phase == .forward && key.step == downtime.start.id,
-      !downtime.start.taskKeys.contains(where: mayBeUndone), !downtime.stop.taskKeys.contains(where: isUndone)
+      !downtime.start.taskKeys.contains(where: mayBeUndone)
     else { return nil }
-    return downtime
+    // The run has started the member, and leaves it to another undo to stop it.
+    let isOwnStart =
+      phase != .forward && downtime.start.undo.effect?.kind != .stop
+      && downtime.start.taskKeys.contains { attempts[$0] != nil }
+    return isOwnStart ? nil : downtime
   }
 
   /// The step whose act or undo would stop the member again; nil if belay may not repeat it.
@@ -68,19 +70,18 @@ extension RunMachine {
   /// The member runs, although this step has stopped it. The stop is due again, with its guards.
   mutating func noteEscape(from id: StepID) throws(IllegalEvent) {
     guard let node = step(id)?.effect?.node, let downtime = downtime(of: node, around: id),
-      downtime.stop.id == id
-    else { throw IllegalEvent(reason: "\(id) does not keep a member stopped") }
-    let stop = repeatableStop(in: downtime)
+      downtime.stop.id == id,
+      let stop = repeatableStop(in: downtime)
+    else { throw IllegalEvent(reason: "\(id) cannot stop its member again") }
     downtimes.escapes[id, default: 0] += 1
-    guard phase != .forward else {
-      for task in stop?.taskKeys ?? [] {
+    for task in stop.taskKeys {
+      if phase == .forward {
         tasks[task] = .pending
         if attempts[task] != nil { restarts[task, default: 0] += 1 }
+      } else {
+        (undos[task], earlierUndos[task]) = (.pending, undoAttempts[task])
       }
-      return
     }
-    if stop == nil { downtimes.stale[node] = id }
-    for task in stop?.taskKeys ?? [] { (undos[task], earlierUndos[task]) = (.pending, undoAttempts[task]) }
   }
 
   /// The downtime whose acts belay would keep if the undo of this stop cannot start the member. It has served with them,
@@ -116,15 +117,17 @@ extension RunMachine {
     }
   }
 
-  /// A member that could not start with the file of the run may start with the old one.
-  mutating func retryStarts(after task: TaskKey) {
-    guard let node = sentTo[task], let step = step(task.step),
-      step.tasks[task.index].undoChangesSettings(of: plan.nodes.first { $0.name == node })
+  /// A member that could not start with the file of the run may start with the old one. It waits for the whole step.
+  mutating func retryStarts(after id: StepID) {
+    guard let step = step(id),
+      !step.taskKeys.contains(where: { undos[$0] == .pending || undos[$0] == .running })
     else { return }
-    for (start, _) in stillToUndo where places[start.step, default: 0] > places[task.step, default: 0] {
+    let failed = stillToUndo.map(\.task).filter { places[$0.step, default: 0] > places[id, default: 0] }
+    for start in failed {
       guard let other = self.step(start.step), let effect = other.effectOfUndo(other.tasks[start.index]),
-        effect.node == node,
-        [.start, .restart].contains(effect.kind)
+        [.start, .restart].contains(effect.kind),
+        let file = step.taskKeys.first(where: { sentTo[$0] == effect.node && isUndone($0) }),
+        !step.tasks[file.index].settingsFiles(on: plan.nodes.first { $0.name == effect.node }).isEmpty
       else { continue }
       (undos[start], earlierUndos[start]) = (.pending, undoAttempts[start])
     }

@@ -122,7 +122,6 @@ extension RunMachine {
     ineffective.remove(task)
     downtimes.escapes[task.step] = nil
     downtimes.served.remove(task.step)
-    downtimes.stale = downtimes.stale.filter { $0.value != task.step }
     tasks[task] = .pending
     undos[task] = nil
     if attempts[task] != nil { restarts[task, default: 0] += 1 + (retries[task] ?? 0) }

@@ -39,6 +39,7 @@ extension RunMachine {
     try require(
       wasSent || isNeededAgain || dueActions.contains(.undo(task)),
       "the undo of \(task) was not started and is not due")
+    defer { retryStarts(after: task.step) }
     if case .stillToUndo(let reason) = outcome {
       undos[task] = .stillToUndo(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
@@ -47,7 +48,6 @@ extension RunMachine {
       return
     }
     undos[task] = .undone
-    if outcome == .undone { retryStarts(after: task) }
     // The membership has changed, so a guard may now allow an undo that it refused before.
     guard outcome == .undone, step(task.step)?.undo.effect != nil else { return }
     for refused in refusedUndos { undos[refused] = .pending }

@@ -19,7 +19,9 @@ extension Runner {
       return refuse(key, reason)
     }
     if machine.downtime(neededBy: key) != nil, await stopsAgain(before: key) { return }
-    if let reason = await reasonNotToStop(step) {
+    var obstacle = await reasonNotToStop(step)
+    if obstacle == nil { obstacle = await reasonToEndRecovery(before: step) }
+    if let reason = obstacle {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }

@@ -5,9 +5,8 @@ import Planning
 /// A stop is evidence only for its moment: a reboot, a timer or an operator may start the member again.
 extension Runner {
   /// Whether the member runs, although this act or its undo needs it stopped. Returns its downtime then.
-  func brokenDowntime(neededBy key: TaskKey) async -> Downtime? {
-    guard let observer, let downtime = machine.downtime(neededBy: key),
-      machine.downtimes.stale[downtime.node] == nil
+  private func brokenDowntime(neededBy key: TaskKey) async -> Downtime? {
+    guard let observer, let downtime = machine.downtime(neededBy: key)
     else { return nil }
     let node = downtime.node
     let unit = observer.liveness.service(on: node) ?? ""
@@ -34,6 +33,24 @@ extension Runner {
     return true
   }
 
+  /// The same for an undo. A file can be put back under a running member, because belay asks which start has read it.
+  func stopsAgain(beforeUndoing key: TaskKey, _ step: PlannedStep) async -> Bool {
+    guard machine.phase != .forward, let downtime = await brokenDowntime(neededBy: key) else { return false }
+    guard machine.actions.contains(.undo(key)) else { return true }
+    if machine.repeatableStop(in: downtime) != nil {
+      record(.escaped(stop: downtime.stop.id))
+      return true
+    }
+    if step.tasks[key.index].replacedFile != nil, observer?.liveness.service(on: downtime.node) != nil {
+      return false
+    }
+    leavePending(
+      key,
+      "\(downtime.node) runs again, although \(downtime.stop.id) has stopped it. Stop it when the cluster can spare it"
+    )
+    return true
+  }
+
   /// Why this stop would be in vain: a file that the run changes during the downtime is no longer that of the plan.
   func reasonNotToStop(_ step: PlannedStep) async -> String? {
     guard let node = step.effect?.node, step.effect?.kind == .stop,
@@ -51,11 +68,26 @@ extension Runner {
     return nil
   }
 
-  /// Which start of the member has read the file that this undo puts back; nil if the node cannot tell.
-  func reader(of key: TaskKey, _ step: PlannedStep, on node: NodeName) async -> String? {
-    guard let path = step.tasks[key.index].replacedFile, plan.before?.report(of: node)?.state == .serves
-    else { return nil }
-    return await observer?.liveness.start(on: node, after: path)
+  /// For each file that this undo may change, the start of the member that has read it; nil if the node cannot tell.
+  func readers(of key: TaskKey, _ step: PlannedStep, on node: NodeName) async -> [String: String?] {
+    guard let liveness = observer?.liveness, step.undo.effect == nil,
+      plan.before?.report(of: node)?.state == .serves
+    else { return [:] }
+    let files = step.tasks[key.index].settingsFiles(on: plan.nodes.first { $0.name == node })
+    return Dictionary(
+      uniqueKeysWithValues: await inParallel(files) { ($0, await liveness.start(on: node, after: $0)) })
+  }
+
+  /// The start of the member that has read a file which the undo has changed; nil if the node cannot tell.
+  func reader(among readers: [String: String?], of task: PlannedTask, on node: NodeName) async -> String? {
+    if let file = task.replacedFile { return readers[file] ?? nil }
+    var isKnown = !readers.isEmpty
+    for (file, start) in readers where start != LivenessProbe.noStart {
+      let now = await observer?.liveness.start(on: node, after: file)
+      if let start, now == LivenessProbe.noStart { return start }
+      if start == nil || now == nil { isKnown = false }
+    }
+    return isKnown ? LivenessProbe.noStart : nil
   }
 
   /// One sentence for each member that may run with a change that is undone. If its node cannot tell, the order of the
@@ -63,9 +95,7 @@ extension Runner {
   func staleMembers() async -> [String] {
     let inferred = plan.staleStarts(
       after: Set(machine.attempts.keys.map(\.step)), undoing: Set(machine.undone.map(\.step)))
-    var found = machine.downtimes.stale.keys.sorted().map {
-      "\($0) ran while belay undid the acts on it, and may still use their settings. Restart it"
-    }
+    var found: [String] = []
     for key in machine.undone {
       guard let node = machine.sentTo[key] else { continue }
       if let reader = machine.downtimes.readers[key] {

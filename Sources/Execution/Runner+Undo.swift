@@ -39,9 +39,7 @@ extension Runner {
     if let first {
       return cannotUndo(key, "the undo of \(first.step) must succeed first")
     }
-    if let downtime = await brokenDowntime(neededBy: key), machine.phase != .forward {
-      record(.escaped(stop: downtime.stop.id))
-    }
+    if await stopsAgain(beforeUndoing: key, step) { return }
     guard machine.actions.contains(.undo(key)) else { return }
     var context = unobserved
     if let outcome = await outcomeWithoutUndo(key, step, &context) {
@@ -66,12 +64,14 @@ extension Runner {
       let again = UndoOutcome.stillToUndo(reason: "it must run again after the undo of \(step.id)")
       record(.undoFinished(task: start, outcome: again, output: TaskOutput()))
     }
-    let reader = await reader(of: key, step, on: node)
+    let readers = await readers(of: key, step, on: node)
     guard case (let outcome, var output)? = await journalAndSendUndo(prepared, to: node, step, key, context)
     else {
       return
     }
-    if let reader { output.out[DowntimeState.reader] = .string(reader) }
+    if let reader = await reader(among: readers, of: step.tasks[key.index], on: node) {
+      output.out[DowntimeState.reader] = .string(reader)
+    }
     await finishUndo(key, step, outcome, output)
   }
 

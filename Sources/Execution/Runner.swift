@@ -35,6 +35,8 @@ package actor Runner {
     package var lockedAfter: String?
     /// Takes the journal's records for other machines; nil if no store is set.
     package var store: (any SharedJournal)?
+    /// The nodes that a recovery gives up.
+    package var lost: Set<NodeName> = []
     /// How long an act waits for a store that fails.
     package var delivering = Duration.seconds(60)
 
@@ -74,7 +76,7 @@ package actor Runner {
   /// How many actions have a task but have not started yet.
   private(set) var unstartedActions = 0
   /// Set from a resume until belay has reviewed the run's evidence.
-  private var lostAtResume: Set<NodeName>?
+  private var mustReview = false
   /// The nodes on which the guards have allowed an effect since this process began.
   var clearedNodes: Set<NodeName> = []
 
@@ -113,9 +115,9 @@ package actor Runner {
       var inFlight: Set<RunAction> = []
       var running = 0
       rounds: while canAct {
-        let resumption = lostAtResume.map { Resumption(machine: machine, lost: $0) }
+        let resumption = mustReview ? Resumption(machine: machine, lost: world.lost) : nil
         if let resumption, resumption.isDue, inFlight.isEmpty {
-          lostAtResume = nil
+          mustReview = false
           await review(resumption)
           continue
         }
@@ -170,10 +172,9 @@ package actor Runner {
     for phrase in phrases { record(.confirmed(phrase: phrase, by: operatorName)) }
   }
 
-  /// `lost`: the nodes that a recovery gives up.
-  package func resumed(by operatorName: String, lost: Set<NodeName> = []) {
+  package func resumed(by operatorName: String) {
     record(.resumed(by: operatorName))
-    lostAtResume = lost
+    mustReview = true
   }
 
   /// Call this after `resumed` or `reopen`, if belay ran on another machine before.

@@ -33,7 +33,7 @@ active) case $(systemctl is-active "$2" 2>/dev/null) in active | activating | re
 start)
   case $(systemctl is-active "$2" 2>/dev/null) in inactive | failed) echo none; exit ;; active | activating | reloading) ;; *) exit 0 ;; esac
   if [ -n "${3-}" ]; then
-    since=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp "$2") && [ -n "$since" ] && newer=$(find "$3" -newermt "$since") || exit 0
+    since=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp "$2") && [ -n "$since" ] && newer=$(find "$3" -newerct "$since") || exit 0
     [ -z "$newer" ] || { echo none; exit; }
   fi
   systemctl show -P InvocationID "$2" ;;

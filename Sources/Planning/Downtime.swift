@@ -30,10 +30,14 @@ extension Plan {
   package func staleStarts(after begun: Set<StepID>, undoing undone: Set<StepID>) -> [(
     node: NodeName, file: StepID, start: StepID
   )] {
-    steps.indices.filter { undone.contains(steps[$0].id) }.flatMap { place in
+    // An undo with an effect stops or starts the member itself.
+    steps.indices.filter { undone.contains(steps[$0].id) && steps[$0].undo.effect == nil }.flatMap { place in
       steps[place].tasks.compactMap { task in
+        // For these acts, only the node can tell.
+        if case .command = task.kind { return nil }
+        if case .copy = task.kind { return nil }
         guard let node = task.place.name, before?.report(of: node)?.state == .serves,
-          task.undoChangesSettings(of: nodes.first { $0.name == node })
+          !task.settingsFiles(on: nodes.first { $0.name == node }).isEmpty
         else { return nil }
         func starts(_ effect: PlannedEffect?) -> Bool {
           effect?.node == node && effect?.kind.startsAServer == true
@@ -73,15 +77,13 @@ extension PlannedTask {
     }
   }
 
-  /// Whether its undo changes a file that a server may read when it starts. Of a command, belay sees only the paths.
-  package func undoChangesSettings(of node: PlannedNode?) -> Bool {
-    switch kind {
-    case .file, .copy: return true
-    case .service, .moveAside, .wipe, .query: return false
-    case .command:
-      let files = (node?.variables.entries ?? []).filter { $0.key.hasSuffix("_file") }.compactMap(
-        \.value.stringValue)
-      return (files + ["/etc/"]).contains { !$0.isEmpty && act?.undoDisplay.contains($0) == true }
-    }
+  /// The files that its undo may change, and that a server may read when it starts. Of other acts than `file:` and `copy:`, belay sees only the paths.
+  package func settingsFiles(on node: PlannedNode?) -> [String] {
+    if let replacedFile { return [replacedFile] }
+    guard let text = act?.undoDisplay else { return [] }
+    let named = (node?.variables.entries ?? []).filter { $0.key.hasSuffix("_file") }.compactMap(
+      \.value.stringValue)
+    let paths = text.matches(of: /\/etc\/[\w.\/@+-]+/).map { String($0.output) }
+    return (named.filter { !$0.isEmpty && text.contains($0) } + paths).withoutRepetitions
   }
 }

@@ -73,7 +73,7 @@ package struct ProgressText: Sendable {
     case .strayed(let node): return "\(node) serves as a cluster of its own, so belay stops it"
     case .escaped(let stop):
       let node = plan.step(stop)?.effect?.node.rawValue ?? "the member"
-      return paint("\(node) runs again", .warning) + ", although \(stop) has stopped it"
+      return paint("\(node) runs again", .warning) + ", although \(stop) has stopped it. belay stops it again"
     case .keeping(_, let reason):
       return paint("belay keeps the change on this member", .warning) + ", because " + lines(reason)
     case .outdated: return "belay repeats the checks that the next act relies on"

@@ -74,12 +74,13 @@ import Testing
     #expect(bench.acts(on: "n2") == ["stop", "start old", "stop", "start new"])
   }
 
-  @Test func belayGivesUpAndSaysThatTheMemberMayHaveTheNewFiles() async throws {
+  @Test func belayGivesUpAndRunsNoUndoUnderTheMember() async throws {
     let bench = try await bench(
       Self.stop, Self.change, Self.meddle("a"), Self.meddle("b"), Self.meddle("c"), Self.start)
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts(on: "n2").count { $0 == "stop" } == 3)
-    #expect(try "\(bench.events())".contains("n2 ran while belay undid the acts on it"))
+    #expect(try bench.stillToUndo()["change"]?.contains("n2 runs again") == true)
+    #expect(bench.machines[NodeName("n2")]?.text("conf")?.contains("new") == true)
   }
 
   @Test func aStopThatMayNotRunTwiceIsNotRepeated() async throws {

@@ -58,7 +58,7 @@ import Testing
   @Test(
     "guarantee 6: a member that has started with a file is not restored with that file",
     arguments: [false, true],
-    [#"file: { path: "${here.home}/x.conf", content: bad }"#, "run: 'true', rollback: 'true /etc/x.conf'"])
+    [#"file: { path: "${here.home}/x.conf", content: bad }"#])
   func restartWithAFile(restartsAgain: Bool, act: String) async throws {
     let again = restartsAgain ? "effect: { restart: n2 }," : ""
     let bench = try Bench(

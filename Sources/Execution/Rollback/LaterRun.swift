@@ -17,9 +17,12 @@ extension RollbackPlan {
   /// Finds the newest of these runs that has changed a node on which this rollback would undo something.
   package mutating func note(laterRuns: [RunLog.Replay]) {
     let nodes = Set(undos.filter { $0.obstacle == nil }.compactMap { $0.effect?.node ?? $0.node })
+    // Each change of the members was judged with those before it.
+    let changesMembers = undos.contains { $0.obstacle == nil && $0.effect?.kind.changesMembers == true }
     overtaken =
       laterRuns.reversed().lazy.compactMap { later in
-        later.machine.changedNodes.intersection(nodes).min().map {
+        let members = changesMembers ? later.machine.changes.joined.union(later.machine.changes.gone) : []
+        return later.machine.changedNodes.intersection(nodes.union(members)).min().map {
           LaterRun(run: later.start.run, runbook: "\(later.machine.plan.runbook)", node: $0)
         }
       }.first

@@ -1160,3 +1160,48 @@ case_member_that_cannot_start_until_its_file_is_back() {
   belay 5 run etcd/setting --yes
   prints 3 member_count
 }
+
+case_lost_nodes_that_return_during_a_recovery() {
+  start 0
+  write_data
+  local node
+  for node in n2 n3; do fault $node link-down; done
+  sed -i 's/^  copy:/  wait: { verify: x, at: controller, run: "touch waiting; test -e go", within: 2m }\n&/' runbooks/etcd/recover.yaml
+  recover_all
+  {
+    eventually 120 test -e waiting
+    for node in n2 n3; do fault $node link-up; done
+    eventually 60 etcd n2 put late 1
+    touch go
+  } &
+  belay 5,6 "${words[@]}" --yes
+  says 'the cluster works again'
+  prints 1 etcd n1 get late --print-value-only
+  is_whole 3
+}
+
+case_rollback_behind_another_change_of_the_members() {
+  start 1
+  belay 0 add-node n4 --yes
+  local run
+  run=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  inventory_says n4 member
+  belay 0 remove-node "$(running | grep -vx -e n4 -e "$(leader)" | head -n 1)" --yes
+  belay 4 rollback "$run" --yes
+  says 'roll back behind'
+  prints 3 voters
+}
+
+case_member_that_has_read_the_edit_of_a_command() {
+  start 0
+  printf '%s\n' 'runbook: etcd/edit' 'summary: Edit a file.' 'steps:' '  edit:' '    act: Edit it' '    at: members' \
+    '    run: cp -p /etc/default/etcd /root/old && echo ETCD_SNAPSHOT_COUNT=9000 >> /etc/default/etcd' \
+    '    rollback: cp -p /root/old /etc/default/etcd' >runbooks/etcd/edit.yaml
+  belay 0 run etcd/edit --yes
+  on n3 'systemctl restart etcd'
+  belay 6 rollback last --yes
+  says 'n3 has started with the file'
+  never_says 'n2 has started'
+  on n3 'systemctl restart etcd'
+  belay 0 rollback last --yes
+}

@@ -1097,3 +1097,21 @@ case_options_that_a_repair_has_left() {
   belay 4 add-node n4 --yes
   says 'old files in /srv/undo'
 }
+
+case_lost_nodes_that_still_serve_and_return() {
+  start 0
+  local node
+  for node in n2 n3; do fault n1 drop-from $node; on $node 'systemctl stop ssh'; done
+  eventually 90 prints non-Primary wsrep n1 cluster_status
+  sed -i 's/^  # Lost nodes that return together/  wait: { verify: x, at: controller, run: "touch waiting; test -e go", within: 3m }\n&/' runbooks/galera/recover.yaml
+  {
+    eventually 180 test -e waiting
+    for node in n2 n3; do on $node 'systemctl start ssh'; done
+    eventually 120 write_data n2
+    touch go
+  } &
+  belay 7 recover n1 n2,n3 --yes --confirm 'start from the newest of n1 and lose what only other nodes have'
+  says 'the cluster works again'
+  prints $'n2\nn3' serving
+  data_is_whole
+}

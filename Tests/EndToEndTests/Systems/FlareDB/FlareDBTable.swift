@@ -184,8 +184,8 @@ enum FlareDBTable {
           what: "the directory cannot be made", more: ["--set", "certs=/proc/certs"], exit: 5,
           says: ["FAILED authority"]),
         ProcedureFault(
-          what: "the CA's key is invalid", more: ["--set", "certs={broken}"], exit: 5,
-          says: ["FAILED each.n1.sign"]),
+          what: "the CA's key has no certificate", more: ["--set", "certs={broken}"], exit: 4,
+          says: ["ca.key has no certificate"]),
       ]),
   ]
 
