@@ -1,7 +1,7 @@
 import Model
 import Planning
 
-/// What a run has found out about the members that it stops and starts again.
+/// The state of a run's downtimes: repeated stops, kept acts and undone files.
 struct DowntimeState: Sendable {
   /// How often the member of each stop was found running again.
   var escapes: [StepID: Int] = [:]

@@ -221,7 +221,7 @@ extension RollbackPlan {
     guard let undo = obstacleToAStart, let node = undo.node else { return }
     throw Stop(
       .refused,
-      "this rollback would stop \(node), and could not undo \(undo.task.step) then: \(undo.obstacle ?? ""); nothing was changed",
+      "this rollback would stop \(node), but cannot undo \(undo.task.step): \(undo.obstacle ?? ""); nothing was changed",
       help: "repair that, or keep this act: belay rollback \(run) \(settling([undo]))")
   }
 
