@@ -130,7 +130,8 @@ extension EndToEndTests.OnOneLab {
       #expect(wrong.exit == 10 && wrong.err.contains("check the password"), "\(wrong)")
       var failures = 0
       for node in lab.nodes {
-        let log = try await lab.output(node.name, "journalctl -q --no-pager -t sudo")
+        // sudo logs the whole text of each command, which is more than `output` keeps.
+        let log = try await lab.output(node.name, "journalctl -q --no-pager -t sudo | sed -n /pam_unix/p")
         failures += log.ranges(of: /sudo:auth\): authentication failure.*ruser=ops/).count
       }
       #expect(failures == 2, "a login may be locked after three")

@@ -58,6 +58,7 @@ extension LabDescription {
       ]
     ).run()
     #expect(result.isSuccess, "\(name): \(command): \(result.stderr.text)")
+    #expect(!result.stdout.isTruncated, "\(name): \(command): the output was cut")
     return result.stdout.text
   }
 
