@@ -253,6 +253,8 @@ observe:
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif [$self.slots | scan("-<-([0-9a-f]+)")[0]] - [$masters[].id] != []
             then "clients do not find the keys that it has imported, because their master has changed. On the new one, run CLUSTER SETSLOT … MIGRATING \($self.id)"
+            elif [$self.slots | scan("->-([0-9a-f]+)")[0]] - [$nodes[] | select(shard == .id).id] != []
+            then "it sends the clients of a half-moved slot to a node that is no longer a master. Run redis-cli --cluster fix"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
@@ -261,6 +263,7 @@ observe:
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
+          rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | contains("fail?")) | .id],
           as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
@@ -329,6 +332,10 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove]
     require: $target.member.cannot_exit != true
     because: ${target} cannot save its data, so Redis would refuse to exit. Repair its disk and run BGSAVE, or run CONFIG SET save "" there
+  log_written:                # after a full copy, or CONFIG SET appendonly yes. INFO does not tell this from a usual rewrite
+    on: [stop, remove]
+    require: $target.member.rewrites_aof != true
+    because: ${target} is writing a new append-only file, and may refuse to exit. Wait until INFO shows aof_rewrite_in_progress:0
   saved:
     on: stop
     require: ($target.member.unsaved // "") == ""

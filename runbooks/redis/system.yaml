@@ -58,7 +58,29 @@ before_run: |                 # passwords stay on the node
     esac
   )
   at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
-  redis() { at ${here.address}:${here.port} "$@"; }
+  has_reserve=
+  redis() (
+    [ -n "$has_reserve" ] || { at ${here.address}:${here.port} "$@"; exit; }
+    said=$(at ${here.address}:${here.port} "$@" 2>&1) && { printf '%s\n' "$said"; exit 0; }
+    case $said in *'max number of clients'* | *'reset by peer'* | *'closed the connection'*) over_reserve "$@" ;; *) fail "$said" ;; esac
+  )
+  reserve() {                 # keeps a connection open on descriptors 4 and 5: clients that wait during a pause can use up maxclients
+    secret=$(password) && pipes=$(mktemp -d) && mkfifo "$pipes/in" "$pipes/out" || exit
+    client 600 ${here.user} "$secret" ${here.address}:${here.port} < "$pipes/in" > "$pipes/out" 2>&1 &
+    exec 4> "$pipes/in" 5< "$pipes/out"
+    # belay: allow write-in-check because only acts call this function
+    rm "$pipes/in" "$pipes/out" && rmdir "$pipes" && over_reserve ping >/dev/null || exit
+    has_reserve=1
+  }
+  over_reserve() (            # WORDS…. The marks tell their answer from one that came too late
+    mark=belay-$(date +%s%N)
+    (printf '%s\n' "ping $mark" "$*" "ping $mark-end" >&4) 2>/dev/null
+    said=$(timeout --foreground 5 sed "/^$mark-end/q" <&5)
+    case $?,$said in
+      0,*"$mark-end") printf '%s\n' "$said" | sed -n "s/\r\$//; /^$mark\$/,\$ { /^$mark/!p; }" ;;
+      *) fail ${here.address}:${here.port}": no answer" ;;
+    esac
+  )
   is_running() {              # a server that loads or has lost its master may refuse PING
     said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
   }
@@ -92,6 +114,10 @@ before_run: |                 # passwords stay on the node
       [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
+    # An operator bars a replica from leading, or asks for more copies, and forgets the file.
+    [ "$(field slave_priority "$1")" != 0 ] || [ "$(setting ${here.config_file} '[a-z]+-priority')" = 0 ] || echo replica-priority
+    now=$(redis config get min-replicas-to-write 2>/dev/null | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
+    [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
@@ -262,7 +288,7 @@ before_run: |                 # passwords stay on the node
       [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit
       case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
     done
-    await_sentinel "$1" && hurry && caught_up 10 $electable || exit
+    await_sentinel "$1" && hurry && caught_up 10 $electable && reserve || exit
     # The pause also blocks the sentinels. It must be short, or they start a failover of their own.
     redis client pause 30000 write >/dev/null || exit
     # From here on it must outlast a stall of this server, which would wake up as a second master.
@@ -444,6 +470,7 @@ observe:
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
+          rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
@@ -553,6 +580,10 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove]
     require: $target.member.cannot_exit != true
     because: ${target} cannot save its data, so Redis would refuse to exit. Repair its disk and run BGSAVE, or run CONFIG SET save "" there
+  log_written:                # after a full copy, or CONFIG SET appendonly yes. INFO does not tell this from a usual rewrite
+    on: [stop, remove]
+    require: $target.member.rewrites_aof != true
+    because: ${target} is writing a new append-only file, and may refuse to exit. Wait until INFO shows aof_rewrite_in_progress:0
   saved:
     on: stop
     require: ($target.member.unsaved // "") == ""

@@ -720,3 +720,12 @@ case_master_that_fails_after_it_has_taken_slots() {
   belay 6 reshard n1 n2 --set slots=1 --yes
   says 'Copy its files before it starts'
 }
+
+case_half_moved_slot_whose_new_master_is_replaced() {
+  start 0
+  redis n1 cluster setslot 7 migrating "$(redis n2 cluster myid)"
+  redis n5 cluster failover
+  eventually 30 knows_a_replica n1 n2
+  belay 4 status
+  says 'no longer a master'
+}

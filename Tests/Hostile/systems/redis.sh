@@ -1140,3 +1140,39 @@ case_new_sentinel_that_the_others_do_not_reach() {
   says 'does not reach the one on n4'
   is_whole 3
 }
+
+# Each request has its own connection, so the pause of belay uses up all that the master allows.
+case_waiting_clients_use_up_the_connections() {
+  start 0
+  local node most
+  most=$(($(redis n1 info clients | sed -n 's/^connected_clients://p') + 10))
+  for node in n1 n2 n3; do redis "$node" config set maxclients "$most"; done
+  on n1 "for one in \$(seq 16); do sleep 0.03; for i in \$(seq 600); do [ ! -e /tmp/enough ] || break; sleep 0.5
+    REDISCLI_AUTH=lab redis-cli -e sadd crowd \$one-\$i >/dev/null 2>&1 && echo \$one-\$i; done & done > /tmp/written; wait" &
+  local crowd=$!
+  belay 0 move-leader --to n2 --yes
+  on n1 'touch /tmp/enough'
+  wait "$crowd"
+  prints slave role n1
+  redis n1 info stats | grep '^rejected_connections:[1-9]'
+  prints "$(on n1 'wc -l < /tmp/written')" redis n2 scard crowd
+}
+
+case_restart_that_would_drop_a_precaution() {
+  start 0
+  redis n2 config set replica-priority 0 min-replicas-to-write 1
+  belay 4 restart-node n2 --yes
+  says 'replica-priority min-replicas-to-write'
+  redis n2 config rewrite
+  belay 0 restart-node n2 --yes
+  prints $'replica-priority\n0' redis n2 config get replica-priority
+}
+
+case_server_that_writes_its_first_log() {
+  start 0
+  write_data
+  redis n3 config set appendonly no
+  redis n3 config set rdb-key-save-delay 100000000 appendonly yes
+  belay 4 remove-node n3 --yes
+  says log_written
+}
