@@ -139,8 +139,12 @@ steps:
           orelse throw("it has no room above its disk_free_limit for the mirrored queues. Its alarm would block all publishers"),
         case {lists:member(binary_to_atom(_2, utf8), Members()), Members(), Now()} of
           {true, _, _} -> io:put_chars(["not needed: it has joined", 10]);
-          {_, [_], []} -> rabbit_vhost:list_names() == [<<"belay-joining">>] orelse
-            throw("it ignores RABBITMQ_DEFAULT_VHOST, so clients could send messages that the join deletes. Let its unit pass that variable on"), ok;
+          {_, [_], []} -> Hosts = rabbit_vhost:list_names(),
+            lists:member(<<"belay-joining">>, Hosts) orelse
+              throw("it ignores RABBITMQ_DEFAULT_VHOST, so clients could send messages that the join deletes. Let its unit pass that variable on"),
+            Open = [H || H <- Hosts -- [<<"belay-joining">>], rabbit_auth_backend_internal:list_vhost_permissions(H) /= []
+              orelse application:get_env(rabbit, auth_backends) /= {ok, [rabbit_auth_backend_internal]}],
+            Open == [] orelse throw("a plugin or a setting has made another virtual host, where clients could send messages that the join deletes. Switch that off for the join"), ok;
           _ -> throw("it has queues, or is a member of another cluster")
         end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.disk.mirrored}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit

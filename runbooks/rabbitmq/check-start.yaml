@@ -25,6 +25,19 @@ steps:
     expect: . == "yes"
     otherwise: '"\($inputs.node.name) has no data where it would look, so it could start a cluster of its own. Mount its disk, correct MNESIA_BASE, or replace it"'
 
+  side:                                     # the others forget a partition when this node stops
+    diagnose: If it is down, it has not stopped during a partition
+    when: $before.members | any(.healthy) and all(.name != $inputs.node.name or (.answered | not))
+    at: ${node}
+    run: |
+      settings >/dev/null || exit
+      log=$(place LOG_BASE /var/log/rabbitmq)/${node.rabbit_name}.log
+      { if [ -s "$log" ]; then cat -- "$log"; else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
+        awk '/running_partitioned_network/ { split_off = 1 } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { split_off = 0 } END { print split_off ? "partition" : "no" }'
+    expect: . == "no"
+    otherwise: |
+      "\($inputs.node.name) has stopped during a partition. A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
+
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 
   tls:                                      # a node that is stopped already loses no client

@@ -247,6 +247,10 @@ observe:
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
             crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
               true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
+            hangs => [Name(Q) || {value, Q} <- [lists:search(fun(Q) -> true == (catch rabbit_amqqueue:is_unresponsive(Q, 5000)) end,
+              lists:sublist([Q || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
+                [{_, Waiting}, {_, Stack}] <- [catch process_info(amqqueue:get_pid(Q), [message_queue_len, current_stacktrace])],
+                Waiting > 0, not lists:keymember(rabbit_mirror_queue_sync, 1, Stack)], 50))]],
             read_only => [H || H <- rabbit_vhost:list_names(), Part <- ["", "queues"],
               {ok, File} <- [file:read_file_info(filename:join(rabbit_vhost:msg_store_dir_path(H), Part))], element(4, File) /= read_write],
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
@@ -265,7 +269,7 @@ observe:
       parse: json
   view: |
     .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
-      ([(.alarms[] | "it has a \(.) alarm"), (.partitions[] | "it is partitioned from \(.)"),
+      ([(.alarms[] | "it has a \(.) alarm"), (select((.partitions | length) * 2 >= (.members | length)) | "it is partitioned from \(.partitions | join(", "))"),
         (.stopped_hosts[]? | "its virtual host \(.) is stopped. See its log, then run `rabbitmqctl restart_vhost`"),
         (select(.stalled) | "the log of its quorum queues does not answer. Its disk may hang"),
         (select(.deaf and (.drained or .suspended | not)) | "it has no listener for clients")][0]) as $why
@@ -274,10 +278,12 @@ observe:
         members: [.members[] | {id: ., name: (split("@")[1])}],
         groups: [.groups[] | select(.kind != "other")
           | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
-        own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, version, directory, unseen: (.unseen // []),
+        own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, partitions, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
+                 elif .hangs[0] != null then "its \(.hangs[0]) does not answer"
+                 elif .partitions != [] then "it is partitioned from \(.partitions | join(", ")), and each side takes its own messages"
                  elif .read_only[0] != null then "it cannot write the messages of the virtual host \(.read_only[0]). Check the owner and mode of msg_stores"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
                votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
@@ -337,6 +343,11 @@ guards:
     because: RabbitMQ does not keep its data in `mnesia` under the `data_dir` of the inventory
     evidence: '[$cluster.members[] | select(.wrong_directory) | "\(.name) uses \(.directory)"] | join(", ")'
     overridable: false
+  partition:
+    on: [stop, remove, wipe, join]
+    require: $cluster.members | all(.partitions // [] == [])
+    because: the cluster is split, and a restart deletes the messages that only this side has. Save those of the smaller side, then restart its nodes by hand
+    evidence: '[$cluster.members[] | select(.partitions // [] != []) | "\(.name) is partitioned from \(.partitions | join(", "))"] | join("; ")'
   alarms:                                   # consumers end an alarm, and a queue serves none while it waits to fill a mirror
     on: [join, remove]
     require: $cluster.members | all(.name == $target.name or (.alarms // [] | all(IN("memory", "disk") | not))) or all(.kinds // [] | all(. != "mirrored"))

@@ -792,3 +792,39 @@ c.queue_declare('mirrored.jobs', durable=True, arguments={'x-message-ttl': 60000
   belay 4 status
   says 'cannot write the messages'
 }
+
+case_plugin_that_makes_a_virtual_host() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on "$node" 'rabbitmq-plugins -q enable rabbitmq_event_exchange'; done
+  on n4 'rabbitmq-plugins -q enable --offline rabbitmq_event_exchange'
+  belay 0 add-node n4 --yes
+  prints 4 member_count
+}
+
+case_partition_that_has_healed() {
+  start 0
+  on n3 "$ctl eval '[erlang:disconnect_node(N) || N <- nodes()].'"
+  eventually 90 eval "on n1 \"$ctl eval 'rabbit_node_monitor:partitions().'\" | grep n3"
+  client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 5)"
+  belay 4 status
+  says 'partitioned from'
+  never_says '0 of 3'
+  belay 4 restart-node n3 --yes
+  on n3 "systemctl stop $service"
+  belay 4 restart-node n3 --yes
+  says 'has stopped during a partition'
+  on n3 "systemctl start $service"
+  on n1 "systemctl stop $service"
+  belay 0 restart-node n1 --yes
+}
+
+case_queue_that_hangs() {
+  start 0
+  local queue='amqqueue:get_pid(element(2, rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"mirrored">>))))'
+  on n1 "$ctl eval 'sys:suspend($queue), $queue ! emit_stats.'"
+  belay 4 status
+  says 'queue mirrored does not answer'
+  on n1 "$ctl eval 'sys:resume($queue).'"
+  belay 0 status
+}
