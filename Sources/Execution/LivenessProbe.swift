@@ -22,16 +22,41 @@ struct LivenessProbe: Sendable {
       ? "\(unit) is stopped" : nil
   }
 
-  /// Whether the node says that the unit runs, or is starting.
-  func isActive(on node: NodeName) async -> Bool {
-    guard let unit = service(on: node) else { return false }
-    return await ask(node, ["active", unit]) == ["active"]
+  /// Whether the node says that the unit runs, or is starting. Nil if it does not say, or if the unit is still stopping.
+  func isActive(on node: NodeName) async -> Bool? {
+    guard let unit = service(on: node) else { return nil }
+    return [["yes"]: true, ["no"]: false][await ask(node, ["active", unit])]
   }
 
   /// The start of the unit that runs now, if it has begun after this file was written. Nil if the node cannot tell.
   func start(on node: NodeName, after path: String? = nil) async -> String? {
     guard let unit = service(on: node) else { return nil }
     return await ask(node, ["start", unit] + [path].compactMap(\.self)).first.map(String.init)
+  }
+
+  /// A value that a restart changes. Nil if belay does not see the member listen, and so could not see a restart either.
+  func life(on node: NodeName) async -> [Substring]? {
+    let life = await askForLife(node)
+    return life.first == "up" ? life : nil
+  }
+
+  /// Waits until this life of the member has ended. False if it still goes on after the limit.
+  func sees(theEndOf life: [Substring], on node: NodeName, within limit: Duration, _ clock: any RunClock)
+    async -> Bool
+  {
+    var deadline = AwakeDeadline(limit, clock: clock)
+    while true {
+      let now = await askForLife(node)
+      if !now.isEmpty, now != life { return true }
+      // A machine that boots gives no answer. The checks after the act must show that it is back.
+      if deadline.isOver || Task.isCancelled { return now.isEmpty }
+      await deadline.pause(.seconds(1))
+    }
+  }
+
+  private func askForLife(_ node: NodeName) async -> [Substring] {
+    guard let port = port(of: node) else { return [] }
+    return await ask(node, ["life", service(on: node) ?? "", port])
   }
 
   /// The answer of `start` if there is no such start.

@@ -23,10 +23,18 @@ extension RunMachine {
     return removal
   }
 
-  /// Why an undo must not stop or remove a healthy new member, although its own guards allow it.
+  /// Why the undo of this step must not stop or remove a healthy member, although its own guards allow it.
   func reasonToKeepRunning(
-    despite effect: PlannedEffect, on membership: Membership, _ nodes: [NodeName: Value.Object]
+    despite effect: PlannedEffect, undoing step: StepID, on membership: Membership,
+    _ nodes: [NodeName: Value.Object]
   ) -> String? {
+    if effect.kind == .stop, membership.member(of: effect.node)?.health == .healthy,
+      let downtime = downtime(of: effect.node, around: step), downtime.start.id == step,
+      let act = downtime.actWithOldData(on: nodes), act.taskKeys.contains(where: mayBeUndone)
+    {
+      return
+        "belay leaves \(effect.node) running: it is healthy, and the undo of \(act.id) would give it data that is out of date"
+    }
     let removal = removal(after: effect, on: membership)
     if let refusal = removal.flatMap({ plan.refusal(of: $0, on: membership.applying(effect), nodes) }) {
       return "belay leaves \(effect.node) running, because it could not remove it afterwards: \(refusal)"

@@ -108,10 +108,13 @@ package struct Observer: Sendable {
     }
   }
 
-  /// Asks only this node. Its answers may come from other servers, which learn of a stop late.
-  func serves(_ node: NodeName) async -> Bool {
+  /// Asks only this node. Its answers may come from other servers, which learn of a stop late. Nil if the
+  /// node is unreachable.
+  func serves(_ node: NodeName) async -> Bool? {
     guard await liveness.reasonToCallStopped(node) == nil else { return false }
-    return await ask(node).state == .serves
+    let report = await ask(node)
+    if case .unreachable = report.answer { return nil }
+    return report.state == .serves
   }
 
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {

@@ -146,6 +146,15 @@ package struct TaskOutput: Codable, Hashable, Sendable {
   package var out = Value.Object()
 }
 
+extension TaskOutput {
+  /// An act that finds nothing to do says so in its last line: `not needed: REASON`.
+  package var reasonForNoWork: String? {
+    let mark = "not needed: "
+    guard let last = stdout.split(separator: "\n").last, last.hasPrefix(mark) else { return nil }
+    return String(last.dropFirst(mark.count))
+  }
+}
+
 /// The cluster after a rollback, compared with the one before the run.
 package enum Restoration: Codable, Hashable, Sendable {
   case restored

@@ -26,7 +26,7 @@ extension RunMachine {
     let retries = retryable.map(RunAction.retry)
     if let reason = interruption ?? firstFailure {
       if !retries.isEmpty { return retries }
-      guard hasActed else { return [.end(exit: interruption == nil ? 4 : 7)] }
+      guard hasActed else { return [.end(exit: interruption == nil || reopening != nil ? 4 : 7)] }
       let kept = keptTurns.map(\.node.rawValue).joined(separator: ", ")
       return [.rollBack(reason: reason + (kept.isEmpty ? "" : "; what is finished stays: \(kept)"))]
     }

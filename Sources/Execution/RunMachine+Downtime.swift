@@ -127,7 +127,7 @@ extension RunMachine {
       guard let other = self.step(start.step), let effect = other.effectOfUndo(other.tasks[start.index]),
         [.start, .restart].contains(effect.kind),
         let file = step.taskKeys.first(where: { sentTo[$0] == effect.node && isUndone($0) }),
-        !step.tasks[file.index].settingsFiles(on: plan.nodes.first { $0.name == effect.node }).isEmpty
+        !step.tasks[file.index].settingsFiles(on: effect.node, among: plan.nodes).isEmpty
       else { continue }
       (undos[start], earlierUndos[start]) = (.pending, undoAttempts[start])
     }

@@ -248,7 +248,7 @@ package struct RunMachine: Sendable {
     if case .ended(let exit) = phase {
       try require([0, 6].contains(exit), "the run ended with exit code \(exit) and left nothing to undo")
     }
-    try require(hasActed, "the run changed nothing, so there is nothing to undo")
+    try require(hasActed || !hasEnded, "the run changed nothing, so there is nothing to undo")
     if hasEnded {
       membershipAtStop = lastMembership
     } else if !mayBeHalfDone {

@@ -35,6 +35,7 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return finish(key, .unnecessary(why: "the cluster shows the effect of its first attempt"))
     }
+    let restart = await restart(promisedBy: step.effect, task)
     // If the observation gets too old while the members confirm the lock, everything is checked again.
     for round in 0..<3 {
       let context = mustObserve ? await observe(purpose: "before \(step.id)") : unobserved
@@ -53,13 +54,15 @@ extension Runner {
       let prepared: PreparedCommand
       do { prepared = try self.prepare(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
       guard await holdsLock(or: { refuse(key, $0) }) else { return }
-      if isFresh(context) { return await journalAndSend(prepared, to: node, step, key, context) }
+      if isFresh(context) { return await journalAndSend(prepared, to: node, step, key, context, restart) }
     }
     refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
   }
 
   private func journalAndSend(
-    _ prepared: PreparedCommand, to node: NodeName, _ step: PlannedStep, _ key: TaskKey, _ context: ActContext
+    _ prepared: PreparedCommand, to node: NodeName, _ step: PlannedStep, _ key: TaskKey,
+    _ context: ActContext,
+    _ restart: PromisedRestart?
   ) async {
     guard isStillToStart(key) else { return }
     if let reason = diskSpaceProblem() { return refuse(key, reason) }
@@ -74,6 +77,11 @@ extension Runner {
     if let reason = rehearsed(step, .before) { return finish(key, .failed(reason: reason)) }
     do {
       let sent = try await send(prepared, to: node, for: step, under: receipt(key), context: context)
+      if sent.state == .done(exit: 0), sent.output.reasonForNoWork == nil,
+        let reason = await absence(of: restart, within: limit(of: step))
+      {
+        return finish(key, .failed(reason: reason), sent.output)
+      }
       await recordAnswer(key, of: step, with: sent, from: node, context)
     } catch {
       // The transport throws only if the command did not start. But the journal has its intent, so belay checks the

@@ -4,51 +4,91 @@ import Planning
 
 /// A stop is evidence only for its moment: a reboot, a timer or an operator may start the member again.
 extension Runner {
-  /// Whether the member runs, although this act or its undo needs it stopped. Returns its downtime then.
-  private func brokenDowntime(neededBy key: TaskKey) async -> Downtime? {
-    guard let observer, let downtime = machine.downtime(neededBy: key)
-    else { return nil }
+  /// A downtime whose member is not known to be stopped.
+  private struct Breach {
+    var downtime: Downtime
+    /// False if the node gives no answer.
+    var isCertain: Bool
+
+    var text: String {
+      isCertain
+        ? "\(downtime.node) runs again, although \(downtime.stop.id) has stopped it"
+        : "belay cannot tell whether \(downtime.node) is still stopped: the node does not answer that question"
+    }
+  }
+
+  /// Nil if the member is stopped, or if this act or its undo does not need that.
+  private func breach(before key: TaskKey) async -> Breach? {
+    guard let observer, let downtime = machine.downtime(neededBy: key) else { return nil }
     let node = downtime.node
     let unit = observer.liveness.service(on: node) ?? ""
     func acts(of steps: [PlannedStep]) -> [any PlannedAct] { steps.flatMap(\.tasks).compactMap(\.act) }
     guard unit.isEmpty || !acts(of: downtime.acts).contains(where: { $0.starts(unit) }) else { return nil }
     // A member that is just starting does not serve yet. But some stops leave the unit active.
     let stopsTheUnit = !unit.isEmpty && acts(of: [downtime.stop]).contains { $0.stops(unit) }
-    let runs = stopsTheUnit ? await observer.liveness.isActive(on: node) : await observer.serves(node)
-    // Another task may have found that out meanwhile.
-    return runs ? machine.downtime(neededBy: key) : nil
+    var deadline = AwakeDeadline(world.comparing, clock: world.clock)
+    while true {
+      let runs = stopsTheUnit ? await observer.liveness.isActive(on: node) : await observer.serves(node)
+      // Another task may have found that out meanwhile.
+      guard runs != false, machine.downtime(neededBy: key) != nil else { return nil }
+      if runs == true || deadline.isOver || !canAct {
+        return Breach(downtime: downtime, isCertain: runs == true)
+      }
+      await deadline.pause(Self.membershipDelay)
+    }
+  }
+
+  /// Makes the stop due again, if the member runs and belay may repeat the stop.
+  private func repeatsStop(after breach: Breach) -> Bool {
+    guard breach.isCertain, machine.repeatableStop(in: breach.downtime) != nil else { return false }
+    record(.escaped(stop: breach.downtime.stop.id))
+    return true
   }
 
   /// Makes the stop due again, or refuses the act. False if the member is still stopped.
   func stopsAgain(before key: TaskKey) async -> Bool {
-    guard let downtime = await brokenDowntime(neededBy: key) else { return !isStillToStart(key) }
+    let breach = await breach(before: key)
     guard isStillToStart(key) else { return true }
-    if machine.repeatableStop(in: downtime) != nil {
-      record(.escaped(stop: downtime.stop.id))
-    } else {
-      refuse(
-        key,
-        "\(downtime.node) runs again, although \(downtime.stop.id) has stopped it. Find out what starts it")
+    guard let breach else { return false }
+    let begun = Set(machine.attempts.keys.map(\.step))
+    if breach.isCertain, let act = breach.downtime.outdatedAct(among: begun, on: world.nodes) {
+      refuse(key, "\(breach.text). So its data may have changed during or after \(act.id)")
+    } else if !repeatsStop(after: breach) {
+      refuse(key, breach.text + (breach.isCertain ? ". Find out what starts it" : ""))
     }
     return true
   }
 
   /// The same for an undo. A file can be put back under a running member, because belay asks which start has read it.
   func stopsAgain(beforeUndoing key: TaskKey, _ step: PlannedStep) async -> Bool {
-    guard machine.phase != .forward, let downtime = await brokenDowntime(neededBy: key) else { return false }
-    guard machine.actions.contains(.undo(key)) else { return true }
-    if machine.repeatableStop(in: downtime) != nil {
-      record(.escaped(stop: downtime.stop.id))
-      return true
-    }
-    if step.tasks[key.index].replacedFile != nil, observer?.liveness.service(on: downtime.node) != nil {
-      return false
-    }
-    leavePending(
-      key,
-      "\(downtime.node) runs again, although \(downtime.stop.id) has stopped it. Stop it when the cluster can spare it"
-    )
+    guard machine.phase != .forward, let breach = await breach(before: key) else { return false }
+    guard machine.actions.contains(.undo(key)), !repeatsStop(after: breach) else { return true }
+    let hasUnit = observer?.liveness.service(on: breach.downtime.node) != nil
+    if step.tasks[key.index].replacedFile != nil, hasUnit { return false }
+    leavePending(key, breach.text + (breach.isCertain ? ". Stop it when the cluster can spare it" : ""))
     return true
+  }
+
+  /// A command may end before the restart that it has scheduled. The member would then pass each check, and go down together
+  /// with the next one.
+  struct PromisedRestart {
+    var node: NodeName
+    var life: [Substring]
+  }
+
+  func restart(promisedBy effect: PlannedEffect?, _ task: PlannedTask) async -> PromisedRestart? {
+    guard let effect, effect.kind == .restart, case .command = task.kind else { return nil }
+    return await observer?.liveness.life(on: effect.node).map { PromisedRestart(node: effect.node, life: $0) }
+  }
+
+  /// Waits for the restart, and says so if there is none.
+  func absence(of restart: PromisedRestart?, within seconds: Int) async -> String? {
+    guard let restart,
+      await observer?.liveness.sees(
+        theEndOf: restart.life, on: restart.node, within: .seconds(seconds), world.clock) == false
+    else { return nil }
+    return
+      "\(restart.node) has not restarted within \(seconds) s after the command. If the command has scheduled a restart, that may still happen"
   }
 
   /// Why this stop would be in vain: a file that the run changes during the downtime is no longer that of the plan.
@@ -73,7 +113,7 @@ extension Runner {
     guard let liveness = observer?.liveness, step.undo.effect == nil,
       plan.before?.report(of: node)?.state == .serves
     else { return [:] }
-    let files = step.tasks[key.index].settingsFiles(on: plan.nodes.first { $0.name == node })
+    let files = step.tasks[key.index].settingsFiles(on: node, among: plan.nodes)
     return Dictionary(
       uniqueKeysWithValues: await inParallel(files) { ($0, await liveness.start(on: node, after: $0)) })
   }

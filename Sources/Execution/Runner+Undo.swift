@@ -90,7 +90,12 @@ extension Runner {
       .undoIntended(
         task: key, node: node, command: prepared.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
     guard canAct else { return nil }
-    let result = await carryOutUndo(prepared, on: node, step: step, key: key, context)
+    let effect = machine.downtimes.toRedo.contains(key) ? nil : step.undo.effect
+    let restart = await restart(promisedBy: effect, step.tasks[key.index])
+    var result = await carryOutUndo(prepared, on: node, step: step, key: key, context)
+    if result.0 == .undone, let reason = await absence(of: restart, within: limit(of: step, isUndo: true)) {
+      result.0 = .stillToUndo(reason: reason)
+    }
     return canAct && machine.takenOver == nil ? result : nil
   }
 
@@ -156,7 +161,7 @@ extension Runner {
       case .due:
         guard let effect = step.undo.effect, let membership,
           let reason = guardReason(effect, on: membership, key: key, isUndo: true)
-            ?? machine.reasonToKeepRunning(despite: effect, on: membership, world.nodes)
+            ?? machine.reasonToKeepRunning(despite: effect, undoing: step.id, on: membership, world.nodes)
         else { return nil }
         let restarted = Set(machine.sentTo.values).union(machine.undoSentTo.values)
           .reduce(membership) { $0.applying(.start, to: $1) }

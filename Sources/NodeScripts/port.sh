@@ -3,9 +3,12 @@
 # usage: port.sh stopped UNIT PORT
 #        port.sh active UNIT
 #        port.sh start UNIT [PATH]
+#        port.sh life UNIT PORT
 #        port.sh reach ADDRESS PORT OWN_ADDRESS OWN_PORT
-# `stopped` and `active` print their name. `reach` prints "open" or "closed", and then the same for the node's own port.
+# `stopped` prints its name, `active` "yes" or "no". `reach` prints "open" or "closed", and then the same for the node's own port.
 # `start` prints the ID of the unit's current start, or "none" if it is stopped or has started before PATH was written.
+# `life` prints "up" or "down", and a number that changes if the machine, the unit or a listening socket starts anew.
+listens() { [ -n "$1" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; }
 connect() {
   if command -v bash >/dev/null; then
     # shellcheck disable=SC2016 # bash expands them
@@ -27,9 +30,12 @@ stopped)
   systemctl show -p LoadState "$2" 2>/dev/null | grep -q not-found && exit 0
   # The database may run without this unit, for example in a container.
   [ -r /proc/net/tcp ] || exit 0
-  [ -n "$3" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$3") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6 ||
-    echo stopped ;;
-active) case $(systemctl is-active "$2" 2>/dev/null) in active | activating | reloading) echo active ;; esac ;;
+  listens "$3" || echo stopped ;;
+active)
+  case $(systemctl is-active "$2" 2>/dev/null) in
+    active | activating | reloading | refreshing) echo yes ;;
+    inactive | failed) echo no ;;
+  esac ;;
 start)
   case $(systemctl is-active "$2" 2>/dev/null) in inactive | failed) echo none; exit ;; active | activating | reloading) ;; *) exit 0 ;; esac
   if [ -n "${3-}" ]; then
@@ -37,5 +43,13 @@ start)
     [ -z "$newer" ] || { echo none; exit; }
   fi
   systemctl show -P InvocationID "$2" ;;
+life)
+  [ -r /proc/net/tcp ] || exit 0
+  if listens "$3"; then echo up; else echo down; fi
+  {
+    cat /proc/sys/kernel/random/boot_id
+    systemctl show -P InvocationID "$2"
+    cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { print $10 }' | sort
+  } 2>/dev/null | cksum ;;
 reach) echo "$(connect "$2" "$3") $(connect "$4" "$5")" ;;
 esac

@@ -23,6 +23,57 @@ package struct Downtime: Sendable {
     acts = steps[first + 1..<last].filter { $0.role == .act && $0.tasks.contains { $0.place.name == node } }
     if acts.isEmpty { return nil }
   }
+
+  /// The act that a second stop would not make good: it has worked on the data, and the member has run since it began.
+  /// A copy of the data is stale then, and an emptied directory is in use again. `begun`: the acts that have run.
+  package func outdatedAct(among begun: Set<StepID>, on nodes: [NodeName: Value.Object]) -> PlannedStep? {
+    let directories = nodes[node]?.texts(endingIn: "data_dir") ?? []
+    return acts.filter { begun.contains($0.id) }.first { act in
+      act.tasks.contains { task in
+        let namesTheData = directories.contains { task.act?.display.contains($0) == true }
+        // `wipe:` and `move-aside:` refuse a directory in use. After the last act, the member is meant to start.
+        return switch task.kind {
+        case .wipe: act.id != acts.last?.id
+        case .moveAside: act.id != acts.last?.id && namesTheData
+        case .command: act.effect?.kind == .wipe || namesTheData
+        case .file, .copy, .service, .query: false
+        }
+      }
+    }
+  }
+
+  /// The act whose undo would give the member its old data back, or lead it to its old directory. Once the member has
+  /// served again, this data lacks what it has acknowledged since, and it may never start with it.
+  package func actWithOldData(on nodes: [NodeName: Value.Object]) -> PlannedStep? {
+    let directories = nodes[node]?.texts(endingIn: "data_dir") ?? []
+    func mentions(in text: String) -> Int {
+      text.split { !$0.isLetter && !$0.isNumber && !"/._-".contains($0) }.count { word in
+        directories.contains { word == $0 || word.hasPrefix($0 + "/") }
+      }
+    }
+    return acts.filter(\.undo.acts).first { act in
+      act.tasks.contains { task in
+        switch task.kind {
+        case .wipe: true
+        case .moveAside, .command: mentions(in: task.act?.undoDisplay ?? "") > 0
+        case .file(let file):
+          if case .present(let old, _, _) = file.previous {
+            mentions(in: old) > 0 && mentions(in: file.content) == 0
+          } else {
+            false
+          }
+        case .copy, .service, .query: false
+        }
+      }
+    }
+  }
+}
+
+extension Value.Object {
+  /// The texts in the variables whose names end like this.
+  fileprivate func texts(endingIn suffix: String) -> [String] {
+    entries.filter { $0.key.hasSuffix(suffix) }.compactMap(\.value.stringValue).filter { !$0.isEmpty }
+  }
 }
 
 extension Plan {
@@ -37,7 +88,7 @@ extension Plan {
         if case .command = task.kind { return nil }
         if case .copy = task.kind { return nil }
         guard let node = task.place.name, before?.report(of: node)?.state == .serves,
-          !task.settingsFiles(on: nodes.first { $0.name == node }).isEmpty
+          !task.settingsFiles(on: node, among: nodes).isEmpty
         else { return nil }
         func starts(_ effect: PlannedEffect?) -> Bool {
           effect?.node == node && effect?.kind.startsAServer == true
@@ -78,12 +129,11 @@ extension PlannedTask {
   }
 
   /// The files that its undo may change, and that a server may read when it starts. Of other acts than `file:` and `copy:`, belay sees only the paths.
-  package func settingsFiles(on node: PlannedNode?) -> [String] {
+  package func settingsFiles(on node: NodeName, among nodes: [PlannedNode]) -> [String] {
     if let replacedFile { return [replacedFile] }
     guard let text = act?.undoDisplay else { return [] }
-    let named = (node?.variables.entries ?? []).filter { $0.key.hasSuffix("_file") }.compactMap(
-      \.value.stringValue)
+    let named = nodes.first { $0.name == node }?.variables.texts(endingIn: "_file") ?? []
     let paths = text.matches(of: /\/etc\/[\w.\/@+-]+/).map { String($0.output) }
-    return (named.filter { !$0.isEmpty && text.contains($0) } + paths).withoutRepetitions
+    return (named.filter { text.contains($0) } + paths).withoutRepetitions
   }
 }

@@ -167,15 +167,6 @@ package struct ProgressText: Sendable {
   private static let indent = 11
 }
 
-extension TaskOutput {
-  /// An act that finds nothing to do says so in its last line: `not needed: REASON`.
-  var reasonForNoWork: String? {
-    let mark = "not needed: "
-    guard let last = stdout.split(separator: "\n").last, last.hasPrefix(mark) else { return nil }
-    return String(last.dropFirst(mark.count))
-  }
-}
-
 extension Settlement {
   var text: String {
     switch self {

@@ -72,7 +72,7 @@ struct Bench {
       nodes: (names + spares).map {
         Node(
           name: $0, address: "127.0.0.1", state: names.contains($0) ? .member : .spare, ssh: SSHSettings(),
-          variables: ["home": .string(homes[$0] ?? "/nowhere")], location: place)
+          variables: ["home": .string(homes[$0] ?? "/nowhere"), "data_dir": "/var/lib/mini"], location: place)
       },
       location: place)
     let system = loadSystem(

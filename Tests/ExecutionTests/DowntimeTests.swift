@@ -50,7 +50,7 @@ import Testing
       script: """
         state=inactive; ! grep -q '"healthy":true' view.json || state=active
         case $1,$state in
-          is-active,*) echo $state; exit ;;
+          is-active,*) [ ! -e mute ] || exit 1; echo $state; exit ;;
           stop,active) up=false; echo stop >> acts ;;
           start,inactive) up=true; echo "start $(cat conf)" >> acts ;;
           *) exit 0 ;;
@@ -81,6 +81,23 @@ import Testing
     #expect(bench.acts(on: "n2").count { $0 == "stop" } == 3)
     #expect(try bench.stillToUndo()["change"]?.contains("n2 runs again") == true)
     #expect(bench.machines[NodeName("n2")]?.text("conf")?.contains("new") == true)
+  }
+
+  @Test("rule 2: a member does not count as stopped if its node cannot tell")
+  func noAnswer() async throws {
+    let bench = try await bench(
+      Self.stop, Self.change, Self.meddle(act: "boot; touch mute"),
+      "more: { act: Go on, at: n2, run: echo more >> acts, rollback: 'true' }", Self.start)
+    #expect(try await bench.start(bench.transport()).rawValue == 6)
+    #expect(bench.acts(on: "n2") == ["stop", "start new"])
+    #expect(try bench.stillToUndo()["change"]?.contains("cannot tell whether n2 is still stopped") == true)
+  }
+
+  @Test func aCopyOfTheDataIsNotUsedIfTheMemberHasRunSince() async throws {
+    let copy = Self.meddle("copy", act: ": cp -a ${here.data_dir} /mnt; boot")
+    let bench = try await bench(Self.stop, copy, Self.change, Self.start)
+    #expect(try await bench.start(bench.transport()).rawValue == 6)
+    #expect(bench.acts(on: "n2") == ["stop", "start old"])
   }
 
   @Test func aStopThatMayNotRunTwiceIsNotRepeated() async throws {
@@ -118,6 +135,17 @@ import Testing
       Self.stop, Self.change, Self.start, "look: { verify: It is well, at: n2, run: touch grown; false }")
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts(on: "n2") == ["stop", "start new", "stop", "start new"])
+  }
+
+  @Test(
+    "rule 1: a healthy member does not get old data back",
+    arguments: [("${here.data_dir}/member", 6, 2), ("${here.data_dir}-backup", 5, 4)])
+  func oldData(path: String, exit: Int, acts: Int) async throws {
+    let bench = try await bench(
+      Self.stop, Self.meddle(act: "true", undo: ": mv /old \(path)"), Self.start,
+      "look: { verify: It is well, at: n2, run: 'false' }")
+    #expect(try await bench.start(bench.transport()).rawValue == exit)
+    #expect(bench.acts(on: "n2").count == acts)
   }
 
   @Test(arguments: [(75, ["stop", "start new"]), (1, ["stop"])])

@@ -191,9 +191,14 @@ extension RunMachine {
     try run.undo(("first", .undone))
   }
 
+  @Test func theRollbackOfARunWithoutAnActEndsIt() throws {
+    var open = try machine()
+    try open.reopen()
+    #expect(open.actions == [.end(exit: 4)])
+  }
+
   @Test func aRunWithNothingToUndoIsNotReopened() throws {
     var fresh = try machine()
-    #expect(throws: IllegalEvent.self) { try fresh.reopen() }
     try fresh.apply(.finished(task: key("first"), outcome: .refused(reason: "no"), output: TaskOutput()))
     try fresh.end(4)
     #expect(throws: IllegalEvent.self) { try fresh.reopen() }

@@ -119,6 +119,7 @@ import Testing
     ("systemctl stop ${node.unit}", ["stop-without-effect: ${node.unit}"]),
     ("systemctl disable --now etcd", ["stop-without-effect: etcd"]),
     ("systemctl stop node_exporter", []),
+    ("systemd-run --on-active=30 systemctl restart etcd", ["stop-without-effect: etcd"]),
     ("pkill etcd", ["stop-without-effect: etcd"]), ("pkill -HUP etcd", []), ("pkill node_exporter", []),
     ("apt-get install -y --reinstall etcd-server", ["stop-without-effect: etcd-server"]),
     ("apt-get -y upgrade", ["stop-without-effect: upgrade"]), ("apt-get install -y etcd-client", []),

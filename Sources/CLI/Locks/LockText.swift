@@ -131,7 +131,13 @@ extension Stop {
   }
 
   private static func takeover(of holding: LockObservation.Holding, _ cluster: ClusterName) -> String {
-    "continue it on \(holding.note.host.isEmpty ? "its machine" : holding.note.host): belay resume \(holding.run)"
+    // A run locks the cluster before it makes its plan, and begins its journal with that plan.
+    if holding.isGone, (try? RunStore().find("\(holding.run)")) == nil {
+      return
+        "belay finds no journal of it here. If it died while it made its plan, it has changed nothing: belay unlock \(cluster) --because \"why\""
+    }
+    return
+      "continue it on \(holding.note.host.isEmpty ? "its machine" : holding.note.host): belay resume \(holding.run)"
       + "; if that is impossible: belay unlock \(cluster) --because \"why\""
   }
 }

@@ -51,8 +51,8 @@ extension Command {
       try session.repairJournal(path)
       return try await workspace.holdingNodes(again: seen) { hold in
         let code = try await workspace.rollBack(path, as: reviewed, rulings, hold)
-        // For this command a rolled-back run is a success.
-        return code == .rolledBack ? .done : code
+        // For this command it is a success if the run is rolled back, or has ended before its first act.
+        return code == .rolledBack || code == .refused && !seen.machine.hasActed ? .done : code
       }
     }
   }
@@ -86,6 +86,7 @@ extension Workspace {
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseUnsafeUndos(of: replay.machine)
     try plan.refuseToStopForGood()
+    try plan.refuseToShrink()
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)
     try plan.refuseToUndoARecovery(of: replay.machine)
@@ -215,6 +216,13 @@ extension RollbackPlan {
     throw Stop(
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
       help: "repair the cluster first, or reverse the change with a new run")
+  }
+
+  fileprivate func refuseToShrink() throws {
+    guard shrinksTheCluster else { return }
+    throw Stop(
+      .refused, "the rollback would leave fewer members than before the run; nothing was changed",
+      details: changes.map { "since the run: \($0)" }, help: "if you want that, use belay remove-node")
   }
 
   fileprivate func refuseToStopForGood() throws {

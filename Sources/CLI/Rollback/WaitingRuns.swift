@@ -26,6 +26,16 @@ extension Plan {
       {
         refuse("\(node) is still leaving the cluster, so the guards cannot count on it: first \(resume)")
       }
+      if machine.isOnlyWaiting, machine.plan.isRecovery {
+        let back = Set(machine.pendingWork.compactMap(\.node)).filter {
+          before?.membership?.member(of: $0)?.health == .healthy
+        }
+        if !back.isEmpty {
+          refuse(
+            "run \(run) has given up \(back.sorted().commaList), but they serve again, perhaps as the old cluster: first \(resume)"
+          )
+        }
+      }
       for pending in machine.isOnlyWaiting || machine.linePause != nil ? machine.pendingWork : []
       where pending.node != machine.linePause?.joining || machine.linePause == nil {
         if machine.isOnlyWaiting {

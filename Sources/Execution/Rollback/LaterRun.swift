@@ -28,6 +28,16 @@ extension RollbackPlan {
       }.first
   }
 
+  /// Whether the rollback would leave fewer voters than there are now, and than there were before the run. Somebody has
+  /// removed one since, in a run that belay does not know.
+  package var shrinksTheCluster: Bool {
+    guard overtaken == nil, line == nil, !changes.isEmpty,
+      let before = plan.before?.membership, let now = observation?.membership, let end = membershipAtTheEnd,
+      now.listsDead == true
+    else { return false }
+    return end.voters.count < min(before.voters.count, now.voters.count)
+  }
+
   /// The nodes that were members when the run ended, and have been removed since. `spares`: those of the inventory.
   package func removedNodes(since machine: RunMachine, laterRuns: [RunLog.Replay], spares: Set<NodeName>)
     -> Set<NodeName>

@@ -90,7 +90,8 @@ package struct RollbackPlan: Sendable {
     if case .ended = machine.phase, machine.hasUndoneAll {
       return "is rolled back already, as far as it can be"
     }
-    return machine.hasActed ? nil : "changed nothing"
+    // A run that has not ended may hold the lock, and `resume` would still carry it out.
+    return machine.hasActed || !machine.hasEnded ? nil : "changed nothing"
   }
 
   /// `files`: the files that the run wrote, as they are now.
@@ -213,7 +214,8 @@ package struct RollbackPlan: Sendable {
       undo.block("\(effect.kind.rawValue) \(effect.node): \(refusal.text)")
     }
     undo.block(
-      preparation.machine.reasonToKeepRunning(despite: effect, on: membership, preparation.scope.nodes))
+      preparation.machine.reasonToKeepRunning(
+        despite: effect, undoing: undo.task.step, on: membership, preparation.scope.nodes))
     guard undo.obstacle == nil else { return }
     let next = membership.applying(effect)
     undo.membership = next

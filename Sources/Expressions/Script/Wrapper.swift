@@ -20,6 +20,8 @@ package struct Wrapper: Sendable {
     "exec": Wrapper(valued: ["-a"], harmless: []),
     "nohup": Wrapper(harmless: []), "command": Wrapper(harmless: []),
     "time": Wrapper(), "setsid": Wrapper(), "busybox": Wrapper(), "builtin": Wrapper(),
+    "systemd-run": Wrapper(valued: ["-u", "--unit", "-p", "--property", "-E", "--on-active", "--on-calendar"]
+    ),
     "doas": Wrapper(valued: ["-u", "-C"]),
     "ionice": Wrapper(valued: ["-c", "-n"]),
     "stdbuf": Wrapper(valued: ["-i", "-o", "-e"]),

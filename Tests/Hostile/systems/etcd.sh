@@ -1205,3 +1205,73 @@ case_member_that_has_read_the_edit_of_a_command() {
   on n3 'systemctl restart etcd'
   belay 0 rollback last --yes
 }
+
+# With its old log, etcd would panic: it has acknowledged entries that this log lacks.
+case_rollback_with_old_data() {
+  start 0
+  # shellcheck disable=SC2016 # belay expands them
+  printf '%s\n' 'runbook: etcd/offline' 'summary: Work on a copy.' 'rolling:' '  service: etcd' '  steps:' \
+    '    keep: { act: Keep the original, move-aside: "${member.data_dir}/member" }' '    work:' '      act: Copy it' \
+    '      run: cp -a ${member.data_dir}/member.set-aside-${run.id} ${member.data_dir}/member' '      rollback: { covered-by: keep }' \
+    '  after:' '    look: { verify: It is better, run: "false" }' >runbooks/etcd/offline.yaml
+  write_data
+  belay 6 run etcd/offline --yes
+  says 'data that is out of date'
+  belay 0 status
+  is_whole 3
+}
+
+case_rollback_of_a_run_without_an_act() {
+  start 0
+  printf '%s\n' 'runbook: etcd/slow' 'summary: Look for long.' 'steps:' '  first: { diagnose: Look, at: n1, run: sleep 5 }' \
+    '  change: { act: Change it, at: n1, run: touch /root/changed, rollback: rm -f /root/changed }' >runbooks/etcd/slow.yaml
+  killed_after '^run .*journal' run etcd/slow --yes
+  belay 0 rollback last --yes
+  belay 2 resume last
+  on n1 'test ! -e /root/changed'
+  belay 0 run etcd/slow --yes
+}
+
+case_restart_that_is_only_scheduled() {
+  start 0
+  local before node
+  node=$(follower)
+  restart_in() {
+    printf '%s\n' 'runbook: etcd/later' 'summary: Restart later.' 'steps:' '  ask:' '    act: Schedule it' "    at: $node" \
+      "    effect: { restart: $node }" "    run: systemd-run --timer-property=AccuracySec=1 --on-active=$1 systemctl restart etcd" "    timeout: $2" \
+      '    rollback: "true"' "  back: { verify: It serves, expect: \$cluster.healthy, within: 1m }" >runbooks/etcd/later.yaml
+  }
+  before=$(on "$node" 'systemctl show -P InvocationID etcd')
+  restart_in 25 1m
+  belay 0 run etcd/later --yes
+  [ "$(on "$node" 'systemctl show -P InvocationID etcd')" != "$before" ]
+  restart_in 3600 5s
+  belay 5 run etcd/later --yes
+  says "$node has not restarted"
+}
+
+case_old_cluster_that_returns_after_a_recovery() {
+  start 1
+  local node
+  for node in n2 n3; do fault "$node" stop-host; done
+  belay 7 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
+  fault n1 stop-host
+  for node in n2 n3; do fault "$node" start-host; done
+  eventually 90 etcd n2 put old cluster
+  belay 4 plan replace-node n1 --with n4
+  says 'has given up n2, n3'
+}
+
+case_late_rollback_after_a_removal_by_a_colleague() {
+  start 1
+  local run old
+  old=$(follower)
+  belay 0 add-node n4 --yes
+  run=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  inventory_says n4 member
+  BELAY_HOME=$scratch/colleague belay 0 remove-node "$old" --yes
+  inventory_says "$old" spare
+  belay 4 rollback "$run" --yes
+  says 'fewer members than before the run'
+  prints 3 voters
+}
