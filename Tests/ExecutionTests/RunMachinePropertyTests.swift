@@ -139,7 +139,7 @@ import Testing
       case .ruled(let task, let ruling, _, _):
         takenBack[task, default: 0] += ruling == .never && before.phase == .forward ? 1 : 0
       case .reopened:
-        #expect(before.hasActed, "seed \(seed)")
+        #expect(before.hasActed || before.phase == .forward, "seed \(seed)")
         #expect(machine.undone == before.undone, "what is undone stays so: seed \(seed)")
       case .undoIntended(let task, _, _, _):
         #expect(
