@@ -79,6 +79,9 @@ extension Command {
       let left = replay.machine.pendingWork.filter { $0.task.map { !settled.contains($0) } ?? false }
       try workspace.refuseOtherNodes(
         than: plan, Set(left.compactMap(\.node)).subtracting(skipped.map(\.node)))
+      if replay.machine.isOnlyWaiting {
+        try store.runs(after: replay).refuseNodesOfARecovery(left.compactMap(\.node))
+      }
       workspace.warnOfOtherFiles(than: plan)
     }
     let changed = workspace.otherFiles(than: plan)

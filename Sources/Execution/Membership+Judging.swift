@@ -28,12 +28,9 @@ extension RunMachine {
     despite effect: PlannedEffect, undoing step: StepID, on membership: Membership,
     _ nodes: [NodeName: Value.Object]
   ) -> String? {
-    if effect.kind == .stop, membership.member(of: effect.node)?.health == .healthy,
-      let downtime = downtime(of: effect.node, around: step), downtime.start.id == step,
-      let act = downtime.actWithOldData(on: nodes), act.taskKeys.contains(where: mayBeUndone)
-    {
+    if let act = actWithOldData(behind: effect, undoing: step, on: membership, nodes) {
       return
-        "belay leaves \(effect.node) running: it is healthy, and the undo of \(act.id) would give it data that is out of date"
+        "belay leaves \(effect.node) running: the undo of \(act.id) would give it data that is out of date"
     }
     let removal = removal(after: effect, on: membership)
     if let refusal = removal.flatMap({ plan.refusal(of: $0, on: membership.applying(effect), nodes) }) {
@@ -44,6 +41,19 @@ extension RunMachine {
     else { return nil }
     return
       "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running until \(lost.label) is back"
+  }
+
+  /// The act whose undo would come after this stop of a member that may serve: see `Downtime.actWithOldData`.
+  func actWithOldData(
+    behind effect: PlannedEffect, undoing step: StepID, on membership: Membership,
+    _ nodes: [NodeName: Value.Object]
+  ) -> PlannedStep? {
+    // A member whose state is unknown may take part in the cluster as well.
+    guard effect.kind == .stop, (membership.member(of: effect.node)?.health ?? .unhealthy) != .unhealthy,
+      let downtime = downtime(of: effect.node, around: step), downtime.start.id == step,
+      let act = downtime.actWithOldData(on: nodes), act.taskKeys.contains(where: mayBeUndone)
+    else { return nil }
+    return act
   }
 
   /// A member that has failed by itself during the run, if this node is healthy and has a copy of its data.

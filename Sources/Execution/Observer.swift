@@ -117,6 +117,8 @@ package struct Observer: Sendable {
     return report.state == .serves
   }
 
+  func view(of node: NodeName) async -> MemberView? { await ask(node).view }
+
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
     observation.flatMap { run?.stray(in: $0, voting: system.voting) }
   }

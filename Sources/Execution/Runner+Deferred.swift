@@ -17,6 +17,23 @@ extension Runner {
     }
     guard machine.deferred.isCatchingUp else { return nil }
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
-    return machine.reasonNotToRunDeferred(key, on: node, now: observation)
+    if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
+    return await observer?.view(of: node).flatMap { plan.stranger(in: $0, now: observation) }.map {
+      "\(node) serves another cluster now, with \($0.name). If that is right, close this act with --settle \(step.id)=done --because \"why\""
+    }
+  }
+}
+
+extension Plan {
+  /// A member that this cluster has never had. A machine may get a new job before its deferred acts run.
+  fileprivate func stranger(in view: MemberView, now: Observation?) -> MemberView.ReportedMember? {
+    guard view.isHealthy else { return nil }
+    let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
+    let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
+    return view.members?.first { other in
+      if other.id == view.selfID || members.contains(where: { $0.name == other.name }) { return false }
+      // Before a recovery, only the inventory may know the members. Otherwise it is no evidence: ids repeat among clusters.
+      return before?.works == true || other.node.map(formerNodes.contains) != true
+    }
   }
 }

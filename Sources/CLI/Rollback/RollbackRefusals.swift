@@ -20,11 +20,15 @@ extension RollbackPlan {
   /// Nor may it begin to take a change apart across its line, if a guard would end that half way.
   func refuseUnsafeUndos(of machine: RunMachine) throws {
     let mustFinish = line != nil && (machine.hasEndedWell || !phrases.allSatisfy(machine.confirmed.contains))
-    let blocked = undos.first { $0.hasHiddenEffect && $0.obstacle != nil || mustFinish && $0.isRefused }
+    let blocked = undos.first {
+      $0.hasHiddenEffect && $0.obstacle != nil || mustFinish && $0.isRefused
+        || machine.hasEndedWell && $0.leadsToOldData
+    }
     guard !hasRecovered, let undo = blocked else { return }
     throw Stop(
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
-      help: "repair the cluster first, or reverse the change with a new run")
+      help: (undo.leadsToOldData ? "" : "repair the cluster first, or ") + "reverse the change with a new run"
+    )
   }
 
   func refuseToShrink() throws {

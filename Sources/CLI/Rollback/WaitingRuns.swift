@@ -81,6 +81,18 @@ extension RunLog.Replay {
 }
 
 extension [RunLog.Replay] {
+  /// A node that one run has given up may be the one from which a later run has rebuilt the cluster.
+  func refuseNodesOfARecovery(_ nodes: [NodeName]) throws {
+    guard let later = last(where: { $0.machine.plan.isRecovery && $0.machine.firstFinalAct != nil }),
+      let node = nodes.first(where: { later.machine.lastMembership?.member(of: $0) != nil })
+    else { return }
+    throw Stop(
+      .changed, "run \(later.start.run) has rebuilt the cluster with \(node) since; nothing was changed",
+      help:
+        "the acts on \(node) must not run. Close each with --settle STEP=done --because \"why\"; `belay runs --pending` lists them"
+    )
+  }
+
   /// In some systems a node keeps its id when it joins again. Then only the later runs show that it is a new member.
   func refuseNodesThatJoinedAgain(since machine: RunMachine, now: Membership?) throws {
     let nodes = machine.changes.joined.union(machine.changes.gone).filter { node in

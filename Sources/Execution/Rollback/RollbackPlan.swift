@@ -21,6 +21,8 @@ package struct RollbackPlan: Sendable {
     package var isRefused = false
     /// Whether the runbook gives this undo no effect, although it stops a member that runs.
     package var hasHiddenEffect = false
+    /// Whether it would stop a member in order to give it old data.
+    package var leadsToOldData = false
     /// Why an earlier rollback did not do it, or what belay asks the node first.
     package var note: String?
 
@@ -205,6 +207,9 @@ package struct RollbackPlan: Sendable {
       if plan.isJudged(effect) { undo.block("the membership is not agreed on") }
       return
     }
+    undo.leadsToOldData =
+      preparation.machine.actWithOldData(
+        behind: effect, undoing: undo.task.step, on: membership, preparation.scope.nodes) != nil
     undo.verdict = membership.verdictOnNoChange(effect) ?? membership.judge(effect)
     undo.declared = plan.declaredVerdicts(of: effect, on: membership, preparation.scope.nodes)
     if let verdict = undo.verdict, verdict.decision != .allow {

@@ -1218,6 +1218,9 @@ case_rollback_with_old_data() {
   belay 6 run etcd/offline --yes
   says 'data that is out of date'
   belay 0 status
+  sed -i 's/"false"/"true"/' runbooks/etcd/offline.yaml
+  belay 0 run etcd/offline --yes
+  belay 4 rollback last --yes
   is_whole 3
 }
 
@@ -1274,4 +1277,18 @@ case_late_rollback_after_a_removal_by_a_colleague() {
   belay 4 rollback "$run" --yes
   says 'fewer members than before the run'
   prints 3 voters
+}
+
+# It replicates, but belay cannot ask it.
+case_rollback_with_old_data_for_an_unknown_member() {
+  start 0
+  # shellcheck disable=SC2016 # belay expands them
+  printf '%s\n' 'runbook: etcd/port' 'summary: Move the port for clients.' 'rolling:' '  service: etcd' '  within: 10s' '  steps:' \
+    '    keep: { act: Copy the data, run: "cp -a ${member.data_dir} /root/cold", rollback: "cp -aT /root/cold ${member.data_dir}" }' \
+    '    port: { act: Change it, run: "sed -i s/:2379/:2479/g /etc/default/etcd", rollback: "sed -i s/:2479/:2379/g /etc/default/etcd" }' \
+    >runbooks/etcd/port.yaml
+  belay 6 run etcd/port --yes
+  says 'data that is out of date'
+  local node
+  for node in n1 n2 n3; do on "$node" 'systemctl is-active etcd'; done
 }

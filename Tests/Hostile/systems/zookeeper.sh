@@ -822,3 +822,43 @@ case_new_member_that_fails_before_the_old_one_leaves() {
   says "belay keeps $old"
   prints 3 member_count
 }
+
+case_resume_of_a_recovery_after_another_one() {
+  start 0
+  local first
+  write_data
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 60 eval '! serves n1'
+  recover_words n1 n2,n3
+  belay 7 "${words[@]}" --yes
+  first=$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)
+  fault n1 stop-host
+  fault n2 start-host
+  recover_words n2 n1,n3
+  belay 7 "${words[@]}" --yes
+  fault n1 start-host
+  eventually 60 serves n1
+  belay 9 resume "$first"
+  says 'has rebuilt the cluster with n2'
+  serves n2
+}
+
+case_removed_machine_that_serves_another_ensemble() {
+  start 1
+  local node id=0
+  fault n3 stop-host
+  eventually 60 takes_writes
+  belay 7 remove-node n3 --yes
+  fault n3 start-host
+  for node in n3 n4; do
+    id=$((id + 1))
+    on "$node" "systemctl stop $service; rm -rf /var/lib/zookeeper/version-2; echo $id > /var/lib/zookeeper/myid
+      sed -i '/^dynamicConfigFile/d; /^server\./d' $config
+      printf 'server.%s:2888:3888;2181\n' 1=$(address n3) 2=$(address n4) >> $config; systemctl start $service"
+  done
+  eventually 60 serves n3
+  belay 7 resume last
+  says 'serves another cluster'
+  serves n3
+}

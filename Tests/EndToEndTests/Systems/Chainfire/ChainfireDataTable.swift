@@ -70,8 +70,8 @@ extension ChainfireTable {
           what: "the disk is full", trouble: [.fullDisk("{follower}")], exit: 4,
           says: ["there is no room for"]),
         ProcedureFault(
-          what: "it does not catch up from there", trouble: [.standIn("learner-stalls {follower}")], exit: 5,
-          says: ["FAILED caught_up"]),
+          what: "it does not catch up from there", trouble: [.standIn("learner-stalls {follower}")], exit: 6,
+          says: ["FAILED caught_up", "belay leaves {follower} running"], unchanged: false),
         ProcedureFault(
           what: "the data has a disk of its own", trouble: [.ownDisk("{follower}")],
           more: ["--set", "patience=1m"], exit: 0, says: ["every verification passed"], unchanged: false),

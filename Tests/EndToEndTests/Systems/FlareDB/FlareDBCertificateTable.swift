@@ -31,8 +31,12 @@ extension FlareDBTable {
     Procedure(
       runbook: "flaredb/rotate-certs",
       command: ["rotate-certs", "--set", "certs={new}", "--set", "authority=new", "--set", "patience=8s"],
-      rollback: .rehearsed("certificates.stores.n3.start.start"),
+      rollback: .rehearsed("trust_both.start_pd"),
       faults: [
+        ProcedureFault(
+          what: "a late failure: the store beside PD starts before PD's file is back",
+          more: ["--rehearse-failure", "certificates.stores.n3.start.start:after"], exit: 6,
+          says: ["n1 has started with the file of", "Restart it"]),
         ProcedureFault(
           what: "wrong CA: the stores do not trust it", more: ["--set", "authority=same"], exit: 4,
           says: ["n1: ", "install its CA first"],
@@ -48,8 +52,12 @@ extension FlareDBTable {
     Procedure(
       runbook: "flaredb/trust",
       command: ["run", "flaredb/trust", "--set", "authorities={new}/ca-bundle.crt", "--set", "patience=8s"],
-      rollback: .rehearsed("stores.n3.start.start"),
+      rollback: .rehearsed("start_pd"),
       faults: [
+        ProcedureFault(
+          what: "a late failure: the store beside PD starts before PD's file is back",
+          more: ["--rehearse-failure", "stores.n3.start.start:after"], exit: 6,
+          says: ["n1 has started with the file of", "Restart it"]),
         ProcedureFault(
           what: "wrong CA: it did not sign the certificates in use",
           more: ["--set", "authorities={new}/ca.crt"],
