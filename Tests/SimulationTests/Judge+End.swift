@@ -152,6 +152,12 @@ extension Judge {
     }
   }
 
+  /// Whether belay has left a member running, because an undo would give it old data.
+  var keepsNewData: Bool {
+    guard case .ended(_, let summary)? = events.last else { return false }
+    return summary.stillToUndo.contains { $0.contains("data that is out of date") }
+  }
+
   /// Whether an undo is pending because a guard refused it.
   var isBlockedByAGuard: Bool {
     guard case .ended(_, let summary)? = events.last else { return false }

@@ -140,7 +140,7 @@ final class SabotagedRuns {
     let mayOwe =
       sabotage?.undoFails == true || sabotage?.moment == .during || sabotage?.moment == .lost
       || hasPointOfNoReturn || simulation.world.judge.isBlockedByAGuard
-      || simulation.hasOtherMembers
+      || simulation.hasOtherMembers || sabotage?.moment == .after && simulation.world.judge.keepsNewData
     let pauses = scenario.book.steps.contains { $0.turn != nil || $0.isFinal }
     let clean =
       sabotage == nil && goesWell ? ["exit 0"] : ["exit 0", "exit 5"] + (pauses ? ["exit 7"] : [])

@@ -14,6 +14,7 @@ steps:
   lock:                                     # each run of Chef waits for it: from cron, a timer, the daemon or an operator
     act: Take Chef's lock
     at: ${node}
+    # belay: allow never-returns because the unit holds the lock after the command has ended
     run: |
       systemctl cat belay-chef-${run.id} >/dev/null 2>&1 ||
         systemd-run --no-block --collect --unit belay-chef-${run.id} -p Type=notify -p NotifyAccess=all -p TimeoutStartSec=infinity \

@@ -13,6 +13,7 @@ steps:
     idempotent: true
     rollback:
       timeout: ${patience}
+      # belay: allow never-returns because the unit holds the lock after the command has ended
       run: |
         systemctl cat belay-chef-${run.id} >/dev/null 2>&1 ||
           systemd-run --collect --unit belay-chef-${run.id} -p Type=notify -p NotifyAccess=all -p TimeoutStartSec=infinity \

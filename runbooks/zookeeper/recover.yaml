@@ -135,6 +135,20 @@ steps:
     at: ${keep}
     service: { name: "${keep.service}", state: stopped }
 
+  # It comes first: after the next step, a reboot would let the node serve.
+  epoch:                                    # under an epoch that it has seen, a lost node would follow and keep its own changes
+    act: Skip the epochs that the others may have used
+    at: ${keep}
+    run: |
+      directories && cd "$snapshots" && old=$(cat acceptedEpoch) && cp -p acceptedEpoch acceptedEpoch.before-${run.id} &&
+        printf %s $((old + 100000)) > acceptedEpoch
+    rollback:
+      run: |
+        directories && cd "$snapshots" || exit
+        [ -e acceptedEpoch.before-${run.id} ] || exit 0
+        [ "$(cat currentEpoch)" -le "$(cat acceptedEpoch.before-${run.id})" ] || fail "ZooKeeper has served in the new epoch, and would not start with the old one"
+        mv acceptedEpoch.before-${run.id} acceptedEpoch
+
   alone:                                    # `standaloneEnabled` would keep other members from joining
     act: Configure it as the only member
     at: ${keep}
@@ -155,19 +169,6 @@ steps:
         [ ! -e ${keep.members_file}.before-${run.id} ] || mv -- ${keep.members_file}.before-${run.id} ${keep.members_file}
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}
-
-  epoch:                                    # under an epoch that it has seen, a lost node would follow and keep its own changes
-    act: Skip the epochs that the others may have used
-    at: ${keep}
-    run: |
-      directories && cd "$snapshots" && old=$(cat acceptedEpoch) && cp -p acceptedEpoch acceptedEpoch.before-${run.id} &&
-        printf %s $((old + 100000)) > acceptedEpoch
-    rollback:
-      run: |
-        directories && cd "$snapshots" || exit
-        [ -e acceptedEpoch.before-${run.id} ] || exit 0
-        [ "$(cat currentEpoch)" -le "$(cat acceptedEpoch.before-${run.id})" ] || fail "ZooKeeper has served in the new epoch, and would not start with the old one"
-        mv acceptedEpoch.before-${run.id} acceptedEpoch
 
   start:
     act: Start it as an ensemble of its own

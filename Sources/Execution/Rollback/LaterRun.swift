@@ -28,8 +28,8 @@ extension RollbackPlan {
       }.first
   }
 
-  /// Whether the rollback would leave fewer voters than there are now, and than there were before the run. Somebody has
-  /// removed one since, in a run that belay does not know.
+  /// Whether the rollback would leave fewer voters than there are now, and than there were before the run. A run that belay
+  /// does not know has removed one since.
   package var shrinksTheCluster: Bool {
     guard overtaken == nil, line == nil, !changes.isEmpty,
       let before = plan.before?.membership, let now = observation?.membership, let end = membershipAtTheEnd,
