@@ -48,12 +48,12 @@ extension RunMachine {
     behind effect: PlannedEffect, undoing step: StepID, on membership: Membership,
     _ nodes: [NodeName: Value.Object]
   ) -> PlannedStep? {
-    // A member whose state is unknown may take part in the cluster as well.
-    guard effect.kind == .stop, (membership.member(of: effect.node)?.health ?? .unhealthy) != .unhealthy,
+    guard effect.kind == .stop, let health = membership.member(of: effect.node)?.health, health != .unhealthy,
       let downtime = downtime(of: effect.node, around: step), downtime.start.id == step,
       let act = downtime.actWithOldData(on: nodes), act.taskKeys.contains(where: mayBeUndone)
     else { return nil }
-    return act
+    // After a successful start, a member whose state is unknown may take part in the cluster as well.
+    return health == .healthy || isPassed(downtime.start) ? act : nil
   }
 
   /// A member that has failed by itself during the run, if this node is healthy and has a copy of its data.
