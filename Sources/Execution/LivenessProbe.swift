@@ -34,29 +34,12 @@ struct LivenessProbe: Sendable {
     return await ask(node, ["start", unit] + [path].compactMap(\.self)).first.map(String.init)
   }
 
-  /// A value that a restart changes. Nil if belay does not see the member listen, and so could not see a restart either.
-  func life(on node: NodeName) async -> [Substring]? {
-    let life = await askForLife(node)
-    return life.first == "up" ? life : nil
-  }
+  func knowsPort(of node: NodeName) -> Bool { port(of: node) != nil }
 
-  /// Waits until this life of the member has ended. False if it still goes on after the limit.
-  func sees(theEndOf life: [Substring], on node: NodeName, within limit: Duration, _ clock: any RunClock)
-    async -> Bool
-  {
-    var deadline = AwakeDeadline(limit, clock: clock)
-    while true {
-      let now = await askForLife(node)
-      if !now.isEmpty, now != life { return true }
-      // A machine that boots gives no answer. The checks after the act must show that it is back.
-      if deadline.isOver || Task.isCancelled { return now.isEmpty }
-      await deadline.pause(.seconds(1))
-    }
-  }
-
-  private func askForLife(_ node: NodeName) async -> [Substring] {
-    guard let port = port(of: node) else { return [] }
-    return await ask(node, ["life", service(on: node) ?? "", port])
+  /// A value that a restart changes. Nil if the node does not say.
+  func life(on node: NodeName) async -> String? {
+    guard let port = port(of: node) else { return nil }
+    return await ask(node, ["life", service(on: node) ?? "", port]).first.map(String.init)
   }
 
   /// The answer of `start` if there is no such start.

@@ -44,6 +44,8 @@ package enum RunEvent: Codable, Hashable, Sendable {
   case escaped(stop: StepID)
   /// The undo of this stop cannot start its member. belay does the undone acts on it again, and then starts it.
   case keeping(stop: TaskKey, reason: String)
+  /// The command of this task, or of its undo, is to restart a member. `life`: a value that the restart will change.
+  case restarting(task: TaskKey, life: String)
   /// belay continues or undoes the run on another machine than before.
   case moved(from: String, to: String)
   /// An operator rolls the run back with `belay rollback`, after it ended or stopped halfway.
@@ -66,7 +68,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
     case decided, observed, guarded, judged, intended, finished, postponed, settled, retried, undoIntended
     case undoFinished, interrupted, signed, confirmed, awaiting, answered, resumed, moved, reopened, paused,
       ruled
-    case skipped, locked, takenOver, compared, ended, outdated, strayed, escaped, keeping
+    case skipped, locked, takenOver, compared, ended, outdated, strayed, escaped, keeping, restarting
     case rollingBack = "unwinding"
   }
 }
@@ -187,4 +189,9 @@ package struct RunSummary: Codable, Hashable, Sendable {
     self.stillToUndo = stillToUndo
     self.next = next
   }
+}
+
+extension RunEvent {
+  /// The only event that may follow the end of a run.
+  var isReopening: Bool { if case .reopened = self { true } else { false } }
 }

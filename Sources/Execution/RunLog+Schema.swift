@@ -10,7 +10,7 @@ extension RunEvent: SchemaCases {
       "decided", "observed", "guarded", "judged", "intended", "finished", "settled", "retried", "unwinding",
       "undoIntended", "undoFinished", "interrupted", "resumed", "compared", "ended", "confirmed",
       "awaiting", "answered", "signed", "reopened", "paused", "ruled", "locked", "takenOver", "postponed",
-      "skipped", "moved", "outdated", "strayed", "escaped", "keeping",
+      "skipped", "moved", "outdated", "strayed", "escaped", "keeping", "restarting",
     ]
   }
 }

@@ -15,6 +15,9 @@ struct DowntimeState: Sendable {
   /// Undos whose command has said that it changed nothing.
   var declined: Set<TaskKey> = []
 
+  /// For each command that restarts a member, the member's life before it: see `LivenessProbe.life`.
+  var lives: [TaskKey: String] = [:]
+
   /// For each undone file, the start of the member that had read it: see `LivenessProbe.start`.
   var readers: [TaskKey: String] = [:]
 

@@ -122,6 +122,7 @@ package struct RunMachine: Sendable {
     try require(!hasEnded || event.isReopening, "the event \(event.kind) comes after the end of the run")
     switch event {
     case .guarded, .judged: break
+    case .restarting(let task, let life): downtimes.lives[task] = life
     case .observed(_, let observation):
       lastMembership = observation.membership ?? lastMembership
       strays = strays.filter { observation.membership?.member(of: $0)?.health != .healthy }
@@ -292,9 +293,4 @@ package struct RunMachine: Sendable {
     else { return }
     undos[task] = .pending
   }
-}
-
-extension RunEvent {
-  /// The only event that may follow the end of a run.
-  fileprivate var isReopening: Bool { if case .reopened = self { true } else { false } }
 }

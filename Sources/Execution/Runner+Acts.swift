@@ -35,7 +35,10 @@ extension Runner {
       guard isStillToStart(key) else { return }
       return finish(key, .unnecessary(why: "the cluster shows the effect of its first attempt"))
     }
-    let restart = await restart(promisedBy: step.effect, task)
+    if let reason = await prepareRestart(by: step.effect, key) {
+      guard isStillToStart(key) else { return }
+      return refuse(key, reason)
+    }
     // If the observation gets too old while the members confirm the lock, everything is checked again.
     for round in 0..<3 {
       let context = mustObserve ? await observe(purpose: "before \(step.id)") : unobserved
@@ -54,15 +57,14 @@ extension Runner {
       let prepared: PreparedCommand
       do { prepared = try self.prepare(for: task, key, in: scope) } catch { return refuse(key, "\(error)") }
       guard await holdsLock(or: { refuse(key, $0) }) else { return }
-      if isFresh(context) { return await journalAndSend(prepared, to: node, step, key, context, restart) }
+      if isFresh(context) { return await journalAndSend(prepared, to: node, step, key, context) }
     }
     refuse(key, "the nodes are too slow: belay could not check the cluster and its lock within 5 s")
   }
 
   private func journalAndSend(
     _ prepared: PreparedCommand, to node: NodeName, _ step: PlannedStep, _ key: TaskKey,
-    _ context: ActContext,
-    _ restart: PromisedRestart?
+    _ context: ActContext
   ) async {
     guard isStillToStart(key) else { return }
     if let reason = diskSpaceProblem() { return refuse(key, reason) }
@@ -77,8 +79,8 @@ extension Runner {
     if let reason = rehearsed(step, .before) { return finish(key, .failed(reason: reason)) }
     do {
       let sent = try await send(prepared, to: node, for: step, under: receipt(key), context: context)
-      if sent.state == .done(exit: 0), sent.output.reasonForNoWork == nil,
-        let reason = await absence(of: restart, within: limit(of: step))
+      if sent.state == .done(exit: 0),
+        let reason = await missingRestart(by: step.effect, key, sent.output, within: limit(of: step))
       {
         return finish(key, .failed(reason: reason), sent.output)
       }
@@ -181,7 +183,7 @@ extension Runner {
     let hasDied = if case .unknown? = answer?.state { true } else { false }
     let landed = await hasLanded(key, step, purpose: "settling \(key)", checkingTwice: hasDied)
     var output: TaskOutput?
-    let settlement: Settlement =
+    var settlement: Settlement =
       switch (answer?.state, landed) {
       case (.done(exit: 0)?, _): judged(answer, step, key, &output)
       case (.done(exit: 124)?, nil) where machine.mustKnowOutcome(of: step):
@@ -204,6 +206,11 @@ extension Runner {
           reason: elsewhere.map { "it ran on \($0), and this is another machine" }
             ?? "\(node?.rawValue ?? "its node") is unreachable")
       }
+    if answer?.state == .done(exit: 0), case .done = settlement,
+      let reason = await missingRestart(by: step.effect, key, output, within: limit(of: step))
+    {
+      settlement = .failed(reason: reason)
+    }
     record(.settled(task: key, as: settlement, output: output))
     applyRuling(on: key)
   }

@@ -69,28 +69,6 @@ extension Runner {
     return true
   }
 
-  /// A command may end before the restart that it has scheduled. The member would then pass each check, and go down together
-  /// with the next one.
-  struct PromisedRestart {
-    var node: NodeName
-    var life: [Substring]
-  }
-
-  func restart(promisedBy effect: PlannedEffect?, _ task: PlannedTask) async -> PromisedRestart? {
-    guard let effect, effect.kind == .restart, case .command = task.kind else { return nil }
-    return await observer?.liveness.life(on: effect.node).map { PromisedRestart(node: effect.node, life: $0) }
-  }
-
-  /// Waits for the restart, and says so if there is none.
-  func absence(of restart: PromisedRestart?, within seconds: Int) async -> String? {
-    guard let restart,
-      await observer?.liveness.sees(
-        theEndOf: restart.life, on: restart.node, within: .seconds(seconds), world.clock) == false
-    else { return nil }
-    return
-      "\(restart.node) has not restarted within \(seconds) s after the command. If the command has scheduled a restart, that may still happen"
-  }
-
   /// Why this stop would be in vain: a file that the run changes during the downtime is no longer that of the plan.
   func reasonNotToStop(_ step: PlannedStep) async -> String? {
     guard let node = step.effect?.node, step.effect?.kind == .stop,

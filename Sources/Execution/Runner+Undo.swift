@@ -28,7 +28,9 @@ extension Runner {
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
     if machine.downtimes.toRedo.contains(key) { return await redo(key, step) }
     if await holdsBackAStray(key, step) { return }
-    if await wasUndone(step, key) { return await finishUndo(key, step, .undone) }
+    if let output = await outputOfInterruptedUndo(step, key) {
+      return await finishUndo(key, step, outcome(ofSuccessfulUndo: key, step, output))
+    }
     var first = machine.undoBefore(key, on: machine.lastMembership)
     // An old observation must not keep a member from starting.
     if first != nil, step.undo.effect?.kind == .start {
@@ -47,6 +49,7 @@ extension Runner {
     }
     var refusal = await refusalOfAHiddenStop(step, key)
     if refusal == nil { refusal = await refusalByRunbooks(step, key, isUndo: true, in: context) }
+    if refusal == nil { refusal = await prepareRestart(by: step.undo.effect, key) }
     if let reason = refusal {
       guard machine.actions.contains(.undo(key)) else { return }
       return cannotUndo(key, reason)
@@ -90,13 +93,16 @@ extension Runner {
       .undoIntended(
         task: key, node: node, command: prepared.display, attempt: (machine.undoAttempts[key] ?? 0) + 1))
     guard canAct else { return nil }
-    let effect = machine.downtimes.toRedo.contains(key) ? nil : step.undo.effect
-    let restart = await restart(promisedBy: effect, step.tasks[key.index])
     var result = await carryOutUndo(prepared, on: node, step: step, key: key, context)
-    if result.0 == .undone, let reason = await absence(of: restart, within: limit(of: step, isUndo: true)) {
-      result.0 = .stillToUndo(reason: reason)
-    }
+    if result.0 == .undone { result.0 = await outcome(ofSuccessfulUndo: key, step, result.1) }
     return canAct && machine.takenOver == nil ? result : nil
+  }
+
+  private func outcome(ofSuccessfulUndo key: TaskKey, _ step: PlannedStep, _ output: TaskOutput) async
+    -> UndoOutcome
+  {
+    await missingRestart(by: step.undo.effect, key, output, within: limit(of: step, isUndo: true))
+      .map { .stillToUndo(reason: $0) } ?? .undone
   }
 
   /// Journals the outcome. An undo with `verify:` is done only when the cluster shows its effect.
@@ -177,13 +183,16 @@ extension Runner {
     UndoPreparation(machine: machine, scope: context.scope, run: world.run, secrets: world.secrets)
   }
 
-  /// Whether an undo that was interrupted has succeeded, according to its receipt.
-  private func wasUndone(_ step: PlannedStep, _ key: TaskKey) async -> Bool {
-    guard let attempt = machine.undoAttempt(of: key) else { return false }
+  /// Nil unless an undo that was interrupted has succeeded, according to its receipt.
+  private func outputOfInterruptedUndo(_ step: PlannedStep, _ key: TaskKey) async -> TaskOutput? {
+    guard let attempt = machine.undoAttempt(of: key) else { return nil }
     // The node answers for all requests up to this number. After the answer, none of them can start.
     var receipt = receipt(key, undoAttempt: attempt)
     receipt.attempt = 99
-    return await ask(receipt, of: step, on: machine.undoSentTo[key])?.state == .done(exit: 0)
+    guard let answer = await ask(receipt, of: step, on: machine.undoSentTo[key]),
+      answer.state == .done(exit: 0)
+    else { return nil }
+    return TaskOutput(stdout: answer.stdout.text)
   }
 
   static func mustBeUndone(on host: String) -> String { "it ran on \(host), and must be undone there" }

@@ -7,7 +7,7 @@
 #        port.sh reach ADDRESS PORT OWN_ADDRESS OWN_PORT
 # `stopped` prints its name, `active` "yes" or "no". `reach` prints "open" or "closed", and then the same for the node's own port.
 # `start` prints the ID of the unit's current start, or "none" if it is stopped or has started before PATH was written.
-# `life` prints "up" or "down", and a number that changes if the machine, the unit or a listening socket starts anew.
+# `life` prints a number that changes if the machine or the unit starts anew, or a listening socket of the user who has PORT.
 listens() { [ -n "$1" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; }
 connect() {
   if command -v bash >/dev/null; then
@@ -45,11 +45,11 @@ start)
   systemctl show -P InvocationID "$2" ;;
 life)
   [ -r /proc/net/tcp ] || exit 0
-  if listens "$3"; then echo up; else echo down; fi
   {
     cat /proc/sys/kernel/random/boot_id
     systemctl show -P InvocationID "$2"
-    cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { print $10 }' | sort
+    cat /proc/net/tcp /proc/net/tcp6 | awk -v port=":$(printf %04X "$3")$" '$4 == "0A" { user[$10] = $8; if ($2 ~ port) owns[$8] = 1 }
+      END { for (socket in user) if (user[socket] in owns) print socket }' | sort
   } 2>/dev/null | cksum ;;
 reach) echo "$(connect "$2" "$3") $(connect "$4" "$5")" ;;
 esac

@@ -76,6 +76,7 @@ package struct ProgressText: Sendable {
       return paint("\(node) runs again", .warning) + ", although \(stop) has stopped it. belay stops it again"
     case .keeping(_, let reason):
       return paint("belay keeps the change on this member", .warning) + ", because " + lines(reason)
+    case .restarting: return nil
     case .outdated: return "belay repeats the checks that the next act relies on"
     case .reopened(let by, let why): return "rollback started by \(visible(by)): \(lines(why))"
     case .paused(let reason):

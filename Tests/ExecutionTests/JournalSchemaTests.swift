@@ -66,7 +66,9 @@ import Transport
       .ended(exit: 6, summary: RunSummary(happened: "x", undone: ["y"], stillToUndo: ["z"], next: nil)),
     ]
     events.append(.strayed(node: NodeName("n1")))
-    events += [.escaped(stop: task.step), .keeping(stop: task, reason: "x")]
+    events += [
+      .escaped(stop: task.step), .keeping(stop: task, reason: "x"), .restarting(task: task, life: "1"),
+    ]
     events.append(.outdated(steps: [task.step]))
     events.append(.postponed(task: task, node: NodeName("n1"), why: "x"))
     events.append(.moved(from: "x", to: "y"))

@@ -131,7 +131,7 @@ extension RunEvent {
     case .guarded(let task, _, _), .judged(let task, _, _), .intended(let task, _, _, _),
       .finished(let task, _, _), .postponed(let task, _, _), .settled(let task, _, _),
       .retried(let task, _, _), .undoIntended(let task, _, _, _), .undoFinished(let task, _, _),
-      .ruled(let task, _, _, _):
+      .ruled(let task, _, _, _), .restarting(let task, _):
       task.step
     case .decided(let step, _), .awaiting(let step), .answered(let step, _, _, _): step
     case .observed, .rollingBack, .interrupted, .signed, .confirmed, .resumed, .reopened, .paused, .skipped,

@@ -1248,6 +1248,24 @@ case_restart_that_is_only_scheduled() {
   restart_in 25 1m
   belay 0 run etcd/later --yes
   [ "$(on "$node" 'systemctl show -P InvocationID etcd')" != "$before" ]
+  # Neither a crash of belay nor somebody else's socket ends the wait.
+  before=$(on "$node" 'systemctl show -P InvocationID etcd')
+  restart_in 40 1m
+  killed_after 'ask @' run etcd/later --yes
+  on "$node" 'systemd-run --unit=bystander --socket-property=ListenStream=7999 true'
+  belay 0 resume last
+  [ "$(on "$node" 'systemctl show -P InvocationID etcd')" != "$before" ]
+  # An undo waits too, unless it has decided against the restart.
+  before=$(on "$node" 'systemctl show -P InvocationID etcd')
+  undo_with() {
+    printf '%s\n' 'runbook: etcd/undo' 'summary: Restart in an undo.' 'steps:' '  ask:' '    act: Change it' "    at: $node" '    run: touch /root/changed' \
+      '    timeout: 40s' "    rollback: { run: '$1', effect: { restart: $node } }" '  never: { verify: It fails, expect: "false" }' >runbooks/etcd/undo.yaml
+  }
+  undo_with 'echo "not needed: nothing has changed"'
+  belay 5 run etcd/undo --yes
+  undo_with 'systemd-run --timer-property=AccuracySec=1 --on-active=15 systemctl restart etcd'
+  belay 5 run etcd/undo --yes
+  [ "$(on "$node" 'systemctl show -P InvocationID etcd')" != "$before" ]
   restart_in 3600 5s
   belay 5 run etcd/later --yes
   says "$node has not restarted"
