@@ -27,15 +27,14 @@ package struct Downtime: Sendable {
   /// The act that a second stop would not make good: it has worked on the data, and the member has run since it began.
   /// A copy of the data is stale then, and an emptied directory is in use again. `begun`: the acts that have run.
   package func outdatedAct(among begun: Set<StepID>, on nodes: [NodeName: Value.Object]) -> PlannedStep? {
-    let directories = nodes[node]?.texts(endingIn: "data_dir") ?? []
-    return acts.filter { begun.contains($0.id) }.first { act in
+    acts.filter { begun.contains($0.id) }.first { act in
       act.tasks.contains { task in
-        let namesTheData = directories.contains { task.act?.display.contains($0) == true }
+        let isOnData = namesTheData(task.act?.display, nodes)
         // `wipe:` and `move-aside:` refuse a directory in use. After the last act, the member is meant to start.
         return switch task.kind {
         case .wipe: act.id != acts.last?.id
-        case .moveAside: act.id != acts.last?.id && namesTheData
-        case .command: act.effect?.kind == .wipe || namesTheData
+        case .moveAside: act.id != acts.last?.id && isOnData
+        case .command: act.effect?.kind == .wipe || isOnData
         case .file, .copy, .service, .query: false
         }
       }
@@ -45,26 +44,28 @@ package struct Downtime: Sendable {
   /// The act whose undo would give the member its old data back, or lead it to its old directory. Once the member has
   /// served again, this data lacks what it has acknowledged since, and it may never start with it.
   package func actWithOldData(on nodes: [NodeName: Value.Object]) -> PlannedStep? {
-    let directories = nodes[node]?.texts(endingIn: "data_dir") ?? []
-    func mentions(in text: String) -> Int {
-      text.split { !$0.isLetter && !$0.isNumber && !"/._-".contains($0) }.count { word in
-        directories.contains { word == $0 || word.hasPrefix($0 + "/") }
-      }
-    }
-    return acts.filter(\.undo.acts).first { act in
+    acts.filter(\.undo.acts).first { act in
       act.tasks.contains { task in
         switch task.kind {
         case .wipe: true
-        case .moveAside, .command: mentions(in: task.act?.undoDisplay ?? "") > 0
+        case .moveAside, .command: namesTheData(task.act?.undoDisplay, nodes)
         case .file(let file):
           if case .present(let old, _, _) = file.previous {
-            mentions(in: old) > 0 && mentions(in: file.content) == 0
+            namesTheData(old, nodes) && !namesTheData(file.content, nodes)
           } else {
             false
           }
         case .copy, .service, .query: false
         }
       }
+    }
+  }
+
+  private func namesTheData(_ text: String?, _ nodes: [NodeName: Value.Object]) -> Bool {
+    let directories = nodes[node]?.texts(endingIn: "data_dir") ?? []
+    let words = (text ?? "").split { !$0.isLetter && !$0.isNumber && !"/._-".contains($0) }
+    return words.contains { word in
+      directories.contains { "\(word)/".hasPrefix($0.hasSuffix("/") ? $0 : $0 + "/") }
     }
   }
 }
