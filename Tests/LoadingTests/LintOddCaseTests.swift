@@ -121,6 +121,8 @@ import Testing
     ("systemctl stop node_exporter", []),
     ("systemd-run --on-active=30 systemctl restart etcd", ["stop-without-effect: etcd"]),
     ("pkill etcd", ["stop-without-effect: etcd"]), ("pkill -HUP etcd", []), ("pkill node_exporter", []),
+    ("kill -TERM $(pidof etcd)", ["stop-without-effect: etcd"]), ("kill -HUP $(pidof etcd)", []),
+    ("kill $(pgrep -x etcd)", ["stop-without-effect: etcd"]), ("echo $(pidof etcd)", []),
     ("apt-get install -y --reinstall etcd-server", ["stop-without-effect: etcd-server"]),
     ("apt-get -y upgrade", ["stop-without-effect: upgrade"]), ("apt-get install -y etcd-client", []),
   ])

@@ -198,6 +198,10 @@ extension LintScript {
     case "pkill", "killall":
       let isHarmless = command.arguments.contains { $0.text.contains(/^-(0|(SIG)?(HUP|USR[12]|CONT))$/) }
       return isHarmless ? [] : own
+    case "pidof", "pgrep":
+      let kills = text.text.contains(
+        /\bkill +(?!-(0|(SIG)?(HUP|USR[12]|CONT))\b)(-\w+ +)*"?(\$\(|`) *p(idof|grep)\b/)
+      return kills && command.isSubstituted ? own : []
     case "apt", "apt-get":
       guard system != nil, !text.text.contains("SYSTEMD_OFFLINE"),
         command.option("-s", "-d", "--simulate", "--download-only", "--print-uris") == nil
