@@ -32,11 +32,15 @@ steps:
     run: |
       settings >/dev/null || exit
       log=$(place LOG_BASE /var/log/rabbitmq)/${node.rabbit_name}.log
-      { if [ -s "$log" ]; then cat -- "$log"; else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
-        awk '/running_partitioned_network/ { split_off = 1 } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { split_off = 0 } END { print split_off ? "partition" : "no" }'
+      log=$(settings | sed -n 's/^log\.file *= *\(\/.*\)/\1/p' | grep . || echo "$log")
+      { if [ -s "$log" ] || [ -s "$log.1" ] || [ -s "$log.1.gz" ]; then zcat -f -- "$log.1.gz" "$log.1" "$log" 2>/dev/null
+        else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
+        awk '/running_partitioned_network/ { found = "partition" } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { found = "no" }
+          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { print found }'
     expect: . == "no"
     otherwise: |
-      "\($inputs.node.name) has stopped during a partition. A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
+      if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
+      else "\($inputs.node.name) has stopped during a partition" end + ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 

@@ -815,7 +815,10 @@ case_partition_that_has_healed() {
   belay 4 restart-node n3 --yes
   says 'has stopped during a partition'
   on n3 "systemctl start $service"
-  on n1 "systemctl stop $service"
+  on n1 "systemctl stop $service && mkdir /root/logs && mv /var/log/rabbitmq/*.log /root/logs"
+  belay 4 restart-node n1 --yes
+  says 'finds no log of n1'
+  on n1 'gzip -S .1.gz /root/logs/* && mv /root/logs/* /var/log/rabbitmq'
   belay 0 restart-node n1 --yes
 }
 
