@@ -86,6 +86,11 @@ before_run: |                 # the password stays on the node
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
     nodes=$(redis cluster nodes) || exit
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
+    # An operator bars a replica from leading, or asks for more copies, and forgets the file.
+    ! echo "$nodes" | grep -q 'myself,[^ ]*nofailover' || [ "$(setting ${here.config_file} 'cluster-[a-z]+-no-failover')" = yes ] || echo cluster-replica-no-failover
+    now=$(redis config get min-replicas-to-write) || exit
+    now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
+    [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy

@@ -116,7 +116,8 @@ before_run: |                 # passwords stay on the node
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
     # An operator bars a replica from leading, or asks for more copies, and forgets the file.
     [ "$(field slave_priority "$1")" != 0 ] || [ "$(setting ${here.config_file} '[a-z]+-priority')" = 0 ] || echo replica-priority
-    now=$(redis config get min-replicas-to-write 2>/dev/null | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
+    now=$(redis config get min-replicas-to-write) || exit
+    now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
     [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory

@@ -143,7 +143,7 @@ case_too_little_memory() {
 case_master_refuses_writes() {
   lab 4 1
   local node
-  for node in n1 n4; do redis "$node" config set min-replicas-to-write 1; done
+  for node in n1 n4; do redis "$node" config set min-replicas-to-write 1; redis "$node" config rewrite; done
   belay 4 remove-node n4 --yes
   says min-replicas-to-write
   belay 4 restart-node n1 --yes
@@ -728,4 +728,14 @@ case_half_moved_slot_whose_new_master_is_replaced() {
   eventually 30 knows_a_replica n1 n2
   belay 4 status
   says 'no longer a master'
+}
+
+case_restart_that_drops_a_bar() {
+  start 0
+  redis n4 config set cluster-replica-no-failover yes min-replicas-to-write 1
+  belay 4 restart-node n4 --yes
+  says 'cluster-replica-no-failover min-replicas-to-write'
+  redis n4 config set min-replicas-to-write 0
+  redis n4 config rewrite
+  belay 0 restart-node n4 --yes
 }
