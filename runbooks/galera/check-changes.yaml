@@ -35,7 +35,8 @@ steps:
         table {
           name = key($0); sub(/^[^ ]* */, "")
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
-          if (name !~ /^(wsrep_)?max_|_timeout$/) print name
+          if (name == "innodb_page_size") print name "!"
+          else if (name !~ /^(wsrep_)?max_|_timeout$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
@@ -52,7 +53,7 @@ steps:
       names: |                              # the guard `clients` judges the repair of an address
         ($before.members[] | select(.name == $inputs.node.name)) as $own | split("\n")
         - (if $own.trouble != null then ["port", "bind_address", "skip_networking"] else [] end)
-        - (if $own.events > 0 then [] elif $own.replicates then ["event_scheduler"] else ["event_scheduler", "server_id"] end)
+        - (if ($own.events // []) != [] then [] elif $own.replicates then ["event_scheduler"] else ["event_scheduler", "server_id"] end)
 
   same:
     diagnose: It would start with the settings that it has now

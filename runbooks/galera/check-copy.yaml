@@ -20,7 +20,7 @@ steps:
     when: $steps.position.is_cached != true
     at: ${node}
     run: setting 'server[_-]id'
-    expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // 0) == 0 or .server_id != $id)'
+    expect: '(if . == "" then "1" else . end) as $id | $before.members | all((.events // []) == [] or .server_id != $id)'
     otherwise: '"Scheduled events could run twice: \($inputs.node.name) has the server_id of a member that runs them. Give it its own"'
 
   donor:                                    # only a backup tool copies while the donor goes on

@@ -8,12 +8,7 @@ steps:
   settings:
     diagnose: MariaDB accepts its settings
     at: ${node}
-    run: |
-      said=$(try_settings) ||
-        fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
-      options=$(my_print_defaults --mysqld) || exit
-      repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
-      [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
+    run: check_settings
 
   running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
     diagnose: It would find and read the same tables as now
@@ -106,7 +101,7 @@ steps:
 
   scheduler:
     diagnose: Its scheduled events would go on
-    when: $before.members | any(.name == $inputs.node.name and .events > 0 and .runs_events)
+    when: $before.members | any(.name == $inputs.node.name and (.events // []) != [] and .runs_events)
     at: ${node}
     run: options=$(my_print_defaults --mysqld) && printf '%s\n' "$options" | sed -nE '/^--(loose.)?(skip.)?event.scheduler/p' | tail -n 1
     expect: test("(?i)^--(loose.)?event.scheduler(=(1|on|true))?$")

@@ -37,14 +37,15 @@ steps:
   events:                                   # a full copy of the data can stop them, or run them twice
     verify: Each scheduled event is enabled as often as before
     expect: |
-      ([$cluster.members[].all_events // 0] | max) as $all
-      | $all == 0 or ($cluster.members | all(.events != null or .arbitrator)
-        and ([.[].events // 0] | add | IN(([$before.members[].events // 0] | add), $all)))
+      def copies($members): . as $event | [$members[].events[]? | select(. == $event)] | length;
+      [$cluster.members[].all_events[]?] | unique
+      | . == [] or ($cluster.members | all(.events != null or .arbitrator)) and all(copies($before.members) as $old | copies($cluster.members) | IN($old, 1))
     otherwise: |
-      "Scheduled events: \([$cluster.members[] | select(.arbitrator != true) | "\(.events // "unknown") on \(.name)"] | join(", ")); before, there were \([$before.members[].events // 0] | add) in all. "
+      def listed: [.members[] | select(.arbitrator != true and .events != []) | "\(.events // ["unknown"] | join(", ")) on \(.name)"] | if . == [] then "none" else join("; ") end;
+      "Scheduled events: \($cluster | listed). Before: \($before | listed). "
       + "Give each member its own server_id, and enable each event on one of them"
     within: 10s
     out:
       todo: |
-        if $cluster.members | any(.name == $inputs.node.name and .events > 0 and .runs_events == false)
+        if $cluster.members | any(.name == $inputs.node.name and (.events // []) != [] and .runs_events == false)
         then "The scheduled events of \($inputs.node.name) do not run, because its event_scheduler is off" else "" end

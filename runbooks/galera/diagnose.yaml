@@ -54,21 +54,20 @@ findings:
     mend: belay run galera/write-addresses ${it.name}
   events_twice:
     severity: critical
-    when: ([$cluster.members[].events // 0] | add // 0) > ([$cluster.members[].all_events // 0] | max // 0)
-    means: a scheduled event runs on more than one member. Disable it on all but one, and give each member its own server_id
-    evidence: '[$cluster.members[] | "\(.events // 0) on \(.name)"] | join(", ")'
+    when: '[$cluster.members[].events[]?] | group_by(.) | map(.[1] // empty)'
+    means: the scheduled event ${it} runs on more than one member. Disable it on all but one, and give each member its own server_id
+    evidence: '[$cluster.members[] | select(.events // [] | any(. == $it)).name] | join(", ")'
   events_shared_id:
     when: |
-      [$cluster.members[] | select((.events // 0) > 0) | . as $own | select($cluster.members | any(.name != $own.name and .server_id == $own.server_id))]
+      [$cluster.members[] | select((.events // []) != []) | . as $own | select($cluster.members | any(.name != $own.name and .server_id == $own.server_id))]
     means: ${it.name} has scheduled events, and shares its server_id. After a full copy, they would run twice. Change that of the other members, because a new one here disables the events
   scheduler_off:
-    when: '[$cluster.members[] | select(.events > 0 and .runs_events == false)]'
+    when: '[$cluster.members[] | select((.events // []) != [] and .runs_events == false)]'
     means: the scheduled events of ${it.name} do not run, because its event_scheduler is off
   events_stopped:
     when: |
-      $cluster.members | length > 0 and all(.events != null or .arbitrator)
-      and ([.[].events // 0] | add) < ([.[].all_events // 0] | max)
-    means: some scheduled events run on no member. Enable each on one member with ALTER EVENT … ENABLE
+      if $cluster.members | all(.events != null or .arbitrator) then ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] else [] end
+    means: the scheduled event ${it} runs on no member. Enable it on one member with ALTER EVENT … ENABLE
   local_tables:
     when: '[$cluster.members[] | select(.local_tables // [] | length > 0)]'
     means: ${it.name} has tables of other engines than InnoDB, which Galera does not replicate

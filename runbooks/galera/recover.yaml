@@ -97,9 +97,10 @@ steps:
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
 
   next_start:                               # the guard `clients` compares a node only with members that run
-    diagnose: They would find their tables, and begin no replication from another server
+    diagnose: They would accept their settings, find their tables, and begin no replication from another server
     at: ${nodes}
     run: |
+      check_settings
       source=$(next_source) || exit
       [ -z "$source" ] || fail "it would replicate from" $source", and belay cannot tell whether somebody had stopped that. Set skip-slave-start, and run START SLAVE afterwards"
       names=$(setting lower.case.table.names) && keys=$(setting '.*file.key.management.filename') && cd ${here.data_dir} || exit
@@ -126,7 +127,17 @@ steps:
     run: |                                  # the acts above may take long
       if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
       # A clean stop deletes this evidence of a fork, and a second `recover` needs it.
-      cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop ${here.service} || exit
+      cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop --no-block ${here.service} || exit
+      idle=0
+      for _ in $(seq 540); do
+        process=$(systemctl show -P MainPID ${here.service}) || exit
+        [ "$process" != 0 ] || break
+        if files=$(ls -l "/proc/$process/fd") && ! printf '%s\n' "$files" | grep -qE 'ib_logfile|ibdata|aria_log'; then idle=$((idle + 1)); else idle=0; fi
+        # belay: allow kill-hard because a server that waits for a Primary component ignores SIGTERM, and has not opened its data
+        [ $idle -lt 10 ] || systemctl kill -s KILL ${here.service}
+        sleep 1
+      done
+      systemctl stop ${here.service} || exit
       [ ! -e gvwstate.kept ] || mv gvwstate.kept "$(kept_view)"
     timeout: 10m
     idempotent: true
@@ -145,11 +156,33 @@ steps:
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
+  tables:                                   # a crash may damage a file, and a full copy would spread the damage
+    diagnose: Read which tables each node cannot open
+    at: ${nodes}
+    run: ask_stopped "$damaged_tables"
+    out: { damaged: split("\n") }
+    timeout: 30m
+
   first:
     diagnose: Choose the node with the newest data
-    out: { name: '$steps.position.nodes | max_by(.position) | .node' }
+    out:
+      name: $steps.position.nodes | max_by([.position, (.node as $name | $steps.tables.nodes[] | select(.node == $name) | -(.damaged | length))]) | .node
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+
+  better:
+    diagnose: Find the nodes that can open a table which the newest one cannot
+    out:
+      tables: $steps.tables.nodes[] | select(.node == $steps.first.name).damaged
+      names: '[$steps.tables.nodes[] | select(.node == $steps.first.name).damaged as $lacks | $steps.tables.nodes[] | select(.node != $steps.first.name and ($lacks == ["unknown"] or $lacks - .damaged != [])).node]'
+
+  intact:
+    diagnose: No intact table would be replaced by a damaged one
+    expect: $steps.better.names - [$inputs.overwrite[]?.name] == []
+    otherwise: |
+      ($steps.better.names | join(",")) as $names
+      | "\($steps.first.name) has the highest position, but " + if $steps.better.tables == ["unknown"] then "belay could not check its tables" else "cannot open \($steps.better.tables[:5] | join(", "))" end
+      + ". A full copy would replace the tables of \($names). Save that data, and recover again with --set overwrite=\($names). To keep it instead, move the data of \($steps.first.name) away, and name it as lost"
 
   # After an operator has forced a start, two Primary components may have taken writes. The first node has only those of its own.
   last_members:
@@ -240,6 +273,7 @@ steps:
       # An earlier attempt may have taken too long, and succeeded after all.
       case $(sql -NBe "show status like 'wsrep_cluster_status'" 2>/dev/null) in *[[:space:]]Primary) systemctl enable ${here.service}; exit ;; esac
       all_stopped
+      check_joins
       sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
       # belay: allow stop-without-effect because no cluster is left that a guard could judge
       galera_new_cluster ${here.service} && systemctl enable ${here.service}
@@ -264,6 +298,23 @@ steps:
     otherwise: '"\($steps.first.name) serves, but \($here.name) copies only from \(.). Add a comma at the end of its wsrep_sst_donor, and resume"'
     within: 5s
 
+  keep:                                     # no file proves that a node has nothing of its own
+    act: Copy the data that a full copy will replace, if the disk has room
+    when: $cluster.id != $steps.position.nodes[0].cluster
+    at: ${nodes}
+    # belay: allow text-may-run because only the comparison gets the value
+    run: |
+      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: the others get its data"; exit; }
+      data=$(realpath -- ${here.data_dir}) && kept=$data.set-aside-${run.id} && size=$(du -sk -- "$data") && free=$(df --output=avail -k -- "$${data%/*}/") || exit
+      [ -e "$kept" ] || [ $(($${free##*[!0-9]})) -gt $((2 * $${size%%[!0-9]*})) ] || { echo "not needed: there is no room beside $data"; exit; }
+      [ -e "$kept" ] || { cp -aT --reflink=auto -- "$data" "$kept.part" && mv -T -- "$kept.part" "$kept"; } || exit
+      echo "$kept"
+    out: { todo: 'if startswith("/") then "The old data of each node that got a full copy is in \(.). Delete it when you miss no rows" else "" end' }
+    timeout: ${patience}
+    idempotent: true
+    rollback: none
+    because: it may be the only copy of some rows
+
   others:
     act: Start the others one at a time; they copy the missing data
     at: ${nodes}
@@ -285,17 +336,17 @@ steps:
     steady: 3
     out:
       todo: |
-        if ([$cluster.members[].events // 0] | add // 0) >= ([$cluster.members[].all_events // 0] | max // 0) then ""
-        else "Some scheduled events run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
+        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] | if . == [] then ""
+        else "The scheduled events \(join(", ")) run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
 
   events:                                   # a full copy enables an event on each server with the server_id of its creator
     verify: No scheduled event runs twice
     expect: |
       $cluster.agreed and ([$cluster.members[] | select(.arbitrator != true)]
-        | (map(.all_events) | max) as $all | $all == 0 or (all(.events != null) and (map(.events) | add) <= $all))
+        | [.[].all_events[]?] == [] or (all(.events != null) and ([.[].events[]] | length == (unique | length))))
     within: 10s
     otherwise: |
-      "The cluster serves, but scheduled events may run twice: \([$cluster.members[] | "\(.events // "unknown") on \(.name)"] | join(", ")). "
+      "The cluster serves, but scheduled events may run twice: \([$cluster.members[] | select(.events != []) | "\(.events // ["unknown"] | join(", ")) on \(.name)"] | join("; ")). "
       + "On all members but one, run: SET wsrep_on = OFF; ALTER EVENT … DISABLE ON SLAVE. Give each member its own server_id"
 
   writer:

@@ -43,5 +43,5 @@ steps:
     steady: 3
     out:
       todo: |
-        if ([$cluster.members[].events // 0] | add // 0) >= ([$cluster.members[].all_events // 0] | max // 0) then ""
-        else "Some scheduled events run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
+        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] | if . == [] then ""
+        else "The scheduled events \(join(", ")) run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end

@@ -15,7 +15,7 @@ node:                         # defaults for every node; the inventory can overr
 
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
-  sql() { mariadb --host=localhost --protocol=socket "$@"; }    # ~/.my.cnf may name another server
+  sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
     printf '%s\n' "$options" | sed -n "s/^--loose[_-]/--/; s/^--$1=//Ip" | tail -n 1
@@ -56,12 +56,17 @@ before_run: |
     { sql -NBe 'set session wsrep_on = off; select dl from mysql.plugin' 2>/dev/null || grep -saoE '[a-z0-9_]+[.]so' ${here.data_dir}/mysql/plugin.MAD; } |
       sort -u | sed 's/^/--plugin-load-add=/'
   }
-  last_members() (            # COLUMN, for a server that is stopped. A clean stop deletes gvwstate.dat, but the data has the same list
+  ask_stopped() (             # SELECT, for a server that is stopped
     place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
-    echo "select $1 from mysql.wsrep_cluster_members into outfile '$place/list';" |
+    echo "$1 into outfile '$place/list';" |
       runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
-    runuser -u mysql -- cut -d : -f 1 "$place/list" || echo unknown
+    runuser -u mysql -- cat "$place/list" || echo unknown
   )
+  last_members() {            # COLUMN. A clean stop deletes gvwstate.dat, but the data has the same list
+    rows=$(ask_stopped "select $1 from mysql.wsrep_cluster_members") && printf '%s\n' "$rows" | cut -d : -f 1
+  }
+  damaged_tables="select concat(table_schema, '.', table_name) from information_schema.tables
+    where table_schema <> 'performance_schema' and table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
     answer=$(if_running) || return
     case $answer in *STATE_COMMENT=Inconsistent*) echo "the others have voted it out"; return ;; esac
@@ -70,12 +75,18 @@ before_run: |
   }
   run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
     since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
+    # A later attempt to start with Galera writes that file too. Then only the log and the last view can tell.
+    log=$(setting log.error) || return
+    { if [ -n "$log" ]; then (cd ${here.data_dir} && tail -n 20000 -- "$log"); else journalctl -q -o cat -n 20000 -u ${here.service}; fi; } 2>/dev/null |
+      awk '/Starting MariaDB .* as process/ { has_begun = 1; has_joined = 0 } /WSREP: Shifting/ { has_joined = 1 }
+        /d: ready for connections/ && has_begun { is_alone = !has_joined } END { exit !is_alone }' && { echo "it has last served without Galera"; return; }
     written=$(stat -c %Y ${here.data_dir}/grastate.dat) && began=$(since ExecMainStart) && ready=$(since ActiveEnter) || return
     if [ "$began" = 0 ] || [ "$began" -gt "$ready" ]; then    # after a reboot or a failed start
       starts=$(journalctl -q -n 200 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=start) || return
       began=$(printf '%s\n' "$starts" | awk -F . '/: Starting / { last = $1 } /: Started / { good = last } END { print good }')
     fi
-    if [ "$${began:-0}" -gt "$written" ]; then echo "it has run without Galera since $(date -d "@$began")"; return; fi
+    viewed=$(stat -c %Y ${here.data_dir}/gvwstate.dat 2>/dev/null)
+    if [ "$${began:-0}" -gt "$written" ] || [ "$${began:-0}" -gt "$${viewed:-$written}" ]; then echo "it has run without Galera since $(date -d "@$began")"; return; fi
     ! grep -q ' -1$' ${here.data_dir}/grastate.dat || return 0
     # An operator may have started it without systemd. InnoDB still writes after Galera has stopped, until its unit ends.
     ended=$(since InactiveEnter) && tried=$(since InactiveExit) || return
@@ -117,6 +128,13 @@ before_run: |
     user=$(systemctl show -P User ${here.service}) && cd / || exit
     runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables $(plugins) --help --verbose 2>&1
   )
+  check_settings() {
+    said=$(try_settings) ||
+      fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
+    options=$(my_print_defaults --mysqld) || exit
+    repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
+    [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
+  }
   check_joins() {
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
     [ "$readable" = "$(my_print_defaults --mysqld)" ] ||
@@ -151,8 +169,7 @@ before_run: |
     for file in "$name" "$${name%.*}"-*."$${name##*.}"; do [ ! -e "$file" ] || sed -n 4p -- "$file" || exit; done
   )
   unusable() {                # the tables that it cannot open, and the plugins that it lacks
-    sql -NBe "select concat(table_schema, '.', table_name) from information_schema.tables
-      where table_type not like '%VIEW' and table_rows is null order by 1 limit 1000;
+    sql -NBe "$damaged_tables;
       select concat('the plugin ', name) from (select binary lower(name) name from mysql.plugin union select binary lower(plugin) from mysql.user) used
       where name <> '' and name not in (select binary lower(plugin_name) from information_schema.plugins where plugin_status = 'ACTIVE')"
   }
@@ -192,8 +209,9 @@ observe:
           fail "belay cannot see all tables and events. Give the user in /root/.my.cnf the rights SELECT and EVENT on *.*"
         tables=$(sql -NBe "set session wsrep_on = off; select replace(concat(table_schema, '/', table_name, ':', engine), ' ', '?')
           from information_schema.tables where binary table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
-        sql -NBe "set session wsrep_on = off; select concat('EVENTS=', count(*)) from information_schema.events where status = 'ENABLED'
-          union all select concat('ALL_EVENTS=', count(*)) from information_schema.events where status <> 'DISABLED'" || exit
+        sql -NBe "set session wsrep_on = off; set session group_concat_max_len = 1048576;
+          select concat('EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status = 'ENABLED'
+          union all select concat('ALL_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status <> 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
           and (state like '%certification%' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
@@ -246,7 +264,7 @@ observe:
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
           outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID, unseen: (.UNSEEN // "" | split(" ")),
-          events: (.EVENTS // "0" | tonumber), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "0" | tonumber),
+          events: (.EVENTS // "" | split("//") | sort), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "" | split("//") | sort),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           usable: (.WSREP_READY == "ON" and .WSREP_REJECT_QUERIES == "NONE"),    # also as a donor, or with wsrep_desync
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
@@ -329,7 +347,7 @@ guards:                       # `stop` includes `restart`
     on: stop
     severity: warning
     require: $target.member.unsaved // [] | length == 0
-    because: a restart of ${target} undoes what was changed with SET GLOBAL
+    because: a restart of ${target} undoes what was changed with SET GLOBAL, or gives it the pc.weight of its files
     evidence: '$target.member.unsaved // [] | join(", ")'
   local_tables:               # any start may need a full copy, which replaces these rows
     on: [join, remove, stop]
@@ -347,7 +365,7 @@ guards:                       # `stop` includes `restart`
       [$before.members[]? | select(.name == $target.name)][0] as $old
       | [$cluster.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
       | $old.position == null or ($all | any(.cached_from != null and .cached_from <= $old.position + 1) or all(.position <= $old.position))
-      or ($all | all((.events // 0) == 0 or .server_id != $old.server_id))
+      or ($all | all((.events // []) == [] or .server_id != $old.server_id))
         and ($old.copy_blocks != true or ($writers | length) != 1 or ($all | length) == 1
           or $old.donors != [] and ($old.donors | all(IN("", $writers[0].id, $writers[0].node_name) | not)))
     because: ${target} needs a full copy now, which could run scheduled events twice or block the only member that takes writes. `belay add-node ${target}` says what to change
@@ -359,12 +377,12 @@ guards:                       # `stop` includes `restart`
     evidence: '"see SHOW ALL SLAVES STATUS and SHOW SLAVE HOSTS"'
   events:                     # Galera disables a scheduled event on every member but the one that created it
     on: remove
-    require: ($target.member.events // 0) == 0 or $target.member.joining
+    require: ($target.member.events // []) == [] or $target.member.joining
     because: scheduled events run only on ${target}. Create them again on another member first
-    evidence: '"it has \($target.member.events // 0)"'
+    evidence: '$target.member.events // [] | join(", ")'
   events_twice:               # any start may need a full copy, which enables an event on each server with the server_id of its creator
     on: stop
-    require: $target.member as $own | $own.runs_events != true or ($cluster.members | all(.name == $own.name or (.events // 0) == 0 or .server_id != $own.server_id))
+    require: $target.member as $own | $own.runs_events != true or ($cluster.members | all(.name == $own.name or (.events // []) == [] or .server_id != $own.server_id))
     because: after a full copy, ${target} would also run the scheduled events of another member. Give it its own server_id, in its configuration and with SET GLOBAL
     evidence: '"both have the server_id \($target.member.server_id)"'
   slow_copy:

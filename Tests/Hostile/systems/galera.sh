@@ -1087,9 +1087,10 @@ case_options_that_a_repair_has_left() {
   says 'for a repair: skip-grant-tables'
   on n3 'rm /etc/mysql/mariadb.conf.d/99-repair.cnf'
   belay 0 restart-node n3 --yes
-  on n2 "printf '[mysqld]\nwsrep_max_ws_size=1M\n' > /etc/mysql/mariadb.conf.d/99-limit.cnf"
+  on n2 "printf '[mysqld]\nwsrep_max_ws_size=1M\ninnodb_page_size=32k\n' > /etc/mysql/mariadb.conf.d/99-limit.cnf"
   belay 4 restart-node n2 --yes
   says wsrep_max_ws_size
+  says innodb_page_size
   as_root n1 'create database SYS; create table SYS.own (id int) engine = MyISAM'
   belay 4 remove-node n1 --yes
   says SYS/own
@@ -1114,4 +1115,68 @@ case_lost_nodes_that_still_serve_and_return() {
   says 'the cluster works again'
   prints $'n2\nn3' serving
   data_is_whole
+}
+
+case_recover_with_a_damaged_table() {
+  start 0
+  local node
+  as_root n1 'create table lab.orders (id int primary key); insert into lab.orders select seq from lab.seq_1_to_1000'
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; [ $node != n1 ] || write_data n2; done
+  for node in n2 n3; do on $node 'mv /var/lib/mysql/lab/orders.ibd /root && install -o mysql /dev/null /var/lib/mysql/lab/orders.ibd'; done
+  recover_all
+  on n3 "printf '[mysqld]\nskip-grant-tables\n' > /etc/mysql/mariadb.conf.d/99-repair.cnf"
+  belay 4 "${words[@]}" --yes
+  says 'for a repair: skip-grant-tables'
+  on n3 'rm /etc/mysql/mariadb.conf.d/99-repair.cnf'
+  belay 7 "${words[@]}" --yes
+  says 'cannot open lab.orders. A full copy would replace the tables of n1.'
+  # n2 is as new as n3, which would start first.
+  on n2 'mv /root/orders.ibd /var/lib/mysql/lab/'
+  on n3 'mv /var/lib/mysql /root/ && install -d -o mysql /var/lib/mysql'
+  recover n1,n2 n3
+  belay 0 "${words[@]}" --yes
+  for node in n1 n2; do prints 1000 sql $node 'select count(*) from orders'; done
+  for node in n1 n2; do on $node 'systemctl kill -s STOP mariadb'; done
+  for node in n1 n2; do crash $node; done
+  on n2 'truncate -s 0 /var/lib/mysql/lab/orders.ibd'
+  belay 0 "${words[@]}" --yes
+  for node in n1 n2; do prints 1000 sql $node 'select count(*) from orders'; done
+}
+
+case_one_event_twice_and_another_never() {
+  start 0
+  local node
+  as_root n1 'create event lab.first on schedule every 1 hour do do 1'
+  as_root n3 'create event lab.second on schedule every 1 hour do do 1'
+  as_root n2 'set wsrep_on = off; alter event lab.first enable'
+  as_root n3 'set wsrep_on = off; alter event lab.second disable on slave'
+  belay 4 diagnose lab
+  says 'lab.first runs on more than one member'
+  says 'lab.second runs on no member'
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says 'scheduled events may run twice: lab.first on'
+}
+
+case_recover_of_nodes_that_wait_for_a_lost_one() {
+  start 0
+  local node
+  write_data
+  for node in n1 n2 n3; do on $node 'systemctl kill -s STOP mariadb'; done
+  for node in n1 n2 n3; do crash $node; done
+  fault n3 stop-host
+  # An operator takes writes without Galera, and then tries it with Galera again.
+  on n1 "printf '[mysqld]\nwsrep_on=OFF\n' > /etc/mysql/mariadb.conf.d/99-alone.cnf && systemctl start mariadb"
+  sql n1 'insert into writes values (-1)'
+  on n1 'systemctl stop mariadb && rm /etc/mysql/mariadb.conf.d/99-alone.cnf'
+  for node in n1 n2; do on $node 'systemctl start --no-block mariadb'; done
+  sleep 25
+  recover n1,n2 n3
+  belay 7 "${words[@]}" --yes
+  says 'n1 may have taken writes without it'
+  belay 7 "${words[@]}" --yes --set overwrite=n1
+  prints 2 member_count
+  data_is_whole
+  on n1 'test -s /var/lib/mysql.set-aside-*/lab/writes.ibd'
 }
