@@ -25,7 +25,7 @@ steps:
   usable:
     diagnose: ${nodes} can use each database
     expect: $steps.compare.problems == []
-    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Install the missing locales, extensions and files, and let the user postgres log in to each database"'
+    otherwise: '"\($steps.compare.problems[:5] | join("; ")). Mount the missing disks, install the missing locales, extensions and files, and let the user postgres log in to each database"'
 
   # belay: allow lost-answer because the next step reports a node that is missing
   order:                                    # an index is valid only with the order of the machine that has built it

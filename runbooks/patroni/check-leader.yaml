@@ -27,22 +27,8 @@ steps:
     diagnose: The next leader has the scripts for its promotion and its archive
     at: ${to}
     run: |
-      all=$(configuration) && user=$(systemctl show -P User ${here.service}) || exit
-      has_scripts() {                       # SETTING WORDS…
-        case $${2:-} in *[%\$]*) ;; /*) [ -e "$2" ] || fail "its $1 script $2 is missing, and a leader needs it" ;; esac
-        for word; do
-          case $word in ssh | */ssh | docker | */docker) return ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
-        done
-      }
-      command=$(sql -c "select translate(current_setting('archive_command'), ';&|()<>''\"', '         ')") && set -f && has_scripts archive_command $command || exit
-      for hook in pre_promote callbacks.on_role_change; do
-        set -f -- $(configured postgresql.$hook "$all" | tr -d "\"'")
-        [ $# != 0 ] || continue
-        script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
-          fail "it cannot run its $hook script $1, which a promotion needs"
-        case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
-        has_scripts "$hook" "$@"
-      done
+      command=$(sql -c "select current_setting('archive_command')") && has_scripts archive_command "$command" || exit
+      check_promotion callbacks.on_role_change
 
   restore:
     diagnose: The other replicas can run their restore_command
@@ -63,7 +49,7 @@ steps:
     run: unarchived
     timeout: 90s
     expect: . == ""
-    otherwise: '"It cannot archive \(.), so the switchover would leave a gap in the archive. Repair archive_command first"'
+    otherwise: '"It has not archived \(.) within 30 s, so the switchover could leave a gap in the archive. Repair archive_command, or let it catch up"'
 
   slots:
     diagnose: Read the physical slots
@@ -145,7 +131,7 @@ steps:
     needs: []
     at: ["${node}", "${to}"]
     run: |
-      sql -c "select name || '=' || left(md5(case when source !~ 'user|database' then setting else   -- a setting of this role hides that of the server
+      sql -c "select name || '=' || left(md5(case when source !~ 'user|database|client' then setting else   -- a setting of this session hides that of the server
           coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), boot_val, '') end), 8)
         from pg_settings own where (pg_is_in_recovery() or not pending_restart and setting <> '(disabled)')   -- only the old leader restarts
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
@@ -160,6 +146,12 @@ steps:
       set -- $names $(printf '%s\n' "$text" | sed -n '/Authority Key Identifier/ { n; s/keyid://; p; }')
       # Each node makes a self-signed certificate of its own, and clients do not verify it.
       if [ "$1" = "$2" ]; then echo certificate_issuer=self; else echo "certificate_issuer=$2 $3"; fi
+      [ "$1" != "$2" ] || exit 0
+      # Clients may verify each name but those of this one machine.
+      names=$(printf '%s\n' "$text" | grep -oE '(DNS|IP Address):[^, ]+' || printf '%s\n' "$text" | sed -n 's/^ *Subject:.*CN *= *\([^,]*\).*/:\1/p')
+      echo certificate_names=$(printf '%s\n' "$names" | cut -d : -f 2- | while read -r name; do
+        case $name in ${here.address} | ${here.member.host} | ${here.name} | ${here.name}.* | ${here.member_name} | ${here.member_name}.* | "$(hostname -s)" | "$(hostname -s)".*) ;; *) echo "$name" ;; esac
+      done | tr '\n' ,)
     parse: keys
     expect: length > 0
     otherwise: '"belay could not read its settings"'
@@ -170,7 +162,8 @@ steps:
     out:
       differences: |
         $steps.settings.nodes | map(select(.node == $inputs.node.name))[0].values as $old
-        | map(.node as $next | [.values | to_entries[] | select(.value != ($old[.key] // .value) and [.key, $old[.key]] != ["certificate_issuer", "self"]).key] - ($inputs.node.may_differ | [splits("[, ]")])
+        | map(.node as $next | [.values | to_entries[] | select(if .key == "certificate_names" then ($old[.key] // "" | split(",")) - (.value | split(",")) - [""] != []
+            else .value != ($old[.key] // .value) and [.key, $old[.key]] != ["certificate_issuer", "self"] end).key] - ($inputs.node.may_differ | [splits("[, ]")])
           | select(. != []) | "As the leader, \($next) would have other settings: \(join(", "))")
 
   same_settings:                            # many matter only on a leader, such as archive_command

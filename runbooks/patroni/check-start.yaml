@@ -8,7 +8,7 @@ steps:
   finds:                                    # with another scope, namespace or store, it would lead a cluster of its own
     diagnose: With its configuration, ${node} finds the members
     at: ${node}
-    run: like_the_unit && timeout 30 patronictl -c ${node.config_file} list -f json
+    run: ask_patroni list -f json
     parse: json
     expect: |                               # another cluster may run on the same machines. The list leaves out the default port
       [$before.members[] | "\(.host):\(.port)"] as $places | any(.Host | ., "\(.):5432" | IN($places[]))
@@ -55,7 +55,7 @@ steps:
       writing=$(sql -c "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int" 2>/dev/null)
       timeline=$({ value "Latest checkpoint's TimeLineID"; value "Min recovery ending loc's timeline"; } | sort -n | tail -n 1) timeline=$${writing:-$timeline}
       [ -n "$timeline" ] || fail "pg_controldata shows no timeline, so belay could not check its log"
-      like_the_unit && history=$(timeout 30 patronictl -c ${node.config_file} history -f tsv) || exit
+      history=$(ask_patroni history -f tsv) || exit
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
       remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
       ended=$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p') newest=${steps.finds.timeline}

@@ -74,9 +74,9 @@ steps:
     needs: []
     at: members
     run: |
-      urls=$(etcd_members) || exit
+      etcd_members >/dev/null || exit
       for url in $urls; do                  # 7 and 28: no connection. Other errors come from a running server
-        { curl -s --noproxy '*' --max-time 2 -o /dev/null "$url/version"; case $? in 7|28) echo "$url" ;; esac; } &
+        { ask_etcd --max-time 2 -o /dev/null "$url/version"; case $? in 7|28) echo "$url" ;; esac; } &
       done
       wait
     parse: { lines: '^(?<url>.+)' }
@@ -166,7 +166,7 @@ findings:
   archive_fails:
     severity: critical
     when: '[$steps.archive.nodes[] | select(.ok and .file != "")]'
-    means: ${it.node} cannot archive its log, so the backups lack the newest writes
+    means: ${it.node} cannot archive its log in time, so the backups lack the newest writes
     evidence: '"\($it.file) has waited 30 s for archive_command"'
   disk_full:
     severity: critical

@@ -48,7 +48,7 @@ steps:
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
       # The stop closes a log file, and a replica no longer archives it. So belay tries archive_command now.
       sql -c "select pg_switch_wal() where current_setting('archive_mode') <> 'off'" >/dev/null && file=$(unarchived) || exit
-      [ -z "$file" ] || fail "it cannot archive $file, so the switchover would leave a gap in the archive. Repair archive_command first"
+      [ -z "$file" ] || fail "it has not archived $file within 30 s, so the switchover could leave a gap in the archive. Repair archive_command, or let it catch up"
       await_replica ${steps.heir.next.api_url}
       await_consumers                       # only now do they have something new to confirm
       make_synchronous ${steps.heir.next.id} || exit
@@ -88,3 +88,10 @@ steps:
     run: unarchived
     timeout: 90s
     out: { todo: 'if . == "" then "" else "\($here.name) cannot archive \(.), so its backups are incomplete and its disk fills. Repair archive_command there now" end' }
+
+  archived:                                 # with primary_stop_timeout, Patroni does not wait for archive_command
+    diagnose: Check whether the old leader has archived all its log
+    when: $steps.copied.leader == $inputs.node.name
+    at: ${node}
+    run: sql -c "select string_agg(left(file, 24), ' ' order by file) $waiting_log and length(file) = 30 and current_setting('archive_mode') = 'on'"
+    out: { todo: 'if . == "" then "" else "The archive has a gap. Run archive_command by hand on \($here.name) for these files in pg_wal, or take a new base backup: \(.)" end' }

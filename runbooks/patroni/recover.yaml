@@ -55,6 +55,7 @@ steps:
     parse: json
     expect: .standby_cluster // {} | [.host, .port, .restore_command] | all(. == null)
     otherwise: '"belay cannot recover a standby cluster. Use patronictl for it"'
+    out: { slots: '[.slots // {} | to_entries[] | select(.value.type == "logical" or .value.plugin != null).key]' }
 
   position:
     diagnose: Read the log position of each node
@@ -86,12 +87,13 @@ steps:
       known=$(sql -c "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'") && more=$(next_transaction "$timeline" "$known") || exit
       [ "$more" != found ] || fail "it has log that it has not applied, so belay cannot compare it. Wait, or end its recovery_min_apply_delay or its pause"
       slot=$(slot_without_log) && echo "broken_slot=$slot" || exit
+      sql -c "select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots" || exit
       sql -v ON_ERROR_STOP=1 -v timeline="$timeline" && sql -c "$access union all $read_only"
     stdin: |
       select line[1] || '=' || (line[2]::pg_lsn - '0/0')
       from regexp_matches(pg_read_file('pg_wal/' || lpad(upper(to_hex(:timeline)), 8, '0') || '.history', 0, 1000000, true), '^(\d+)\s+(\S+)', 'gn') line
     parse: keys
-    out: { broken_slot: .broken_slot, clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
+    out: { slots: .slots | split(" "), broken_slot: .broken_slot, clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
 
   one_history:                              # a replica that was promoted by hand has the highest timeline, and old data
     diagnose: It has all that the others have
@@ -109,6 +111,33 @@ steps:
     otherwise: |
       "\($steps.first.name) lacks the log of the slot \($steps.histories.nodes[] | select(.node == $steps.first.name).broken_slot), so the client of this slot would lose changes. "
       + "To accept that, drop the slot there with pg_drop_replication_slot, and let its client copy the data anew afterwards"
+
+  all_slots:                                # Patroni would make a missing one anew, and its client would not notice
+    diagnose: It has a copy of each logical slot in Patroni's configuration
+    expect: $steps.plain.slots - ($steps.histories.nodes[] | select(.node == $steps.first.name).slots) == []
+    otherwise: |
+      "\($steps.first.name) has no copy of the slot \($steps.plain.slots - ($steps.histories.nodes[] | select(.node == $steps.first.name).slots) | join(", ")), so the client of this slot would lose changes. "
+      + "To accept that, remove the slot with patronictl edit-config, and let its client copy the data anew afterwards"
+
+  hooks:
+    diagnose: It has the scripts for its promotion
+    at: ${left}
+    # belay: allow text-may-run because the function gets no value
+    run: '[ ${here.name} != ${steps.first.name} ] || check_promotion'
+
+  files:
+    diagnose: Read which tables each node lacks
+    at: ${left}
+    run: each_database "$lost_files"
+    out: { lacks: 'split("\n") | map(select(startswith("lacks")))' }
+    timeout: 5m
+
+  intact:
+    diagnose: It has each table that another one has
+    expect: $steps.files.nodes | (.[] | select(.node == $steps.first.name).lacks) as $own | all($own - .lacks == [])
+    otherwise: |
+      "\($steps.first.name) \($steps.files.nodes[] | select(.node == $steps.first.name).lacks[:5] | join("; ")). "
+      + "Mount its disks. Or stop Patroni there, and name it as lost"
 
   same_access:
     diagnose: It would accept the clients that the others accept
@@ -178,5 +207,5 @@ steps:
     run: unusable
     expect: contains("cannot open") | not
     otherwise: '"It \(split("\n") | unique | .[:5] | join("; ")). Install the missing locales, and let the user postgres log in to each database"'
-    out: { todo: 'if . == "" then "" else "\($here.name) \(split("\n") | unique | join("; ")). Install these extensions there" end' }
+    out: { todo: 'if . == "" then "" else "\($here.name) \(split("\n") | unique | join("; ")). Mount the missing disks there, and install the missing extensions" end' }
     timeout: 5m

@@ -25,6 +25,25 @@ steps:
     otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
     timeout: 5m
 
+  places:                                   # Patroni deletes the directory of the log, and a link in place of the data
+    diagnose: Patroni can make the directories of ${node} again
+    at: ${node}
+    run: |
+      data=${node.data_dir} && cd / || exit
+      [ ! -L "$${data%/}" ] || fail "$data is a link. Patroni would delete it, and copy the data to another disk. Use belay replace-node"
+      [ -L "$data/pg_wal" ] || exit 0
+      log=$(realpath -m -- "$data/pg_wal") || exit
+      ! mountpoint -q "$log" && runuser -u postgres -- test -w "$${log%/*}/" ||
+        fail "Patroni would empty $log, but could not delete it, and would stop there. Move the log into a directory whose parent belongs to postgres"
+
+  intact:
+    diagnose: The leader has the files of all tables
+    at: leader
+    run: each_database "$lost_files"
+    expect: . == ""
+    otherwise: '"The leader \(split("\n")[:5] | join("; ")), so \($inputs.node.name) may have the only copy. Repair the leader first"'
+    timeout: 5m
+
   copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline
     act: Discard its data, and copy the leader's
     at: ${node}

@@ -31,7 +31,9 @@ before_run: |
   own_state() {               # with the node's clock, for the age of dcs_last_seen
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
-  sql() ( cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} -d postgres "$@" )
+  # With the usual search_path, a function of any role that may create one could run as the superuser.
+  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp' && shift && cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} "$@" )
+  sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
     where lower(name) = own.name order by seqno desc limit 1) end)::bool then 'on' else 'off' end from pg_settings own where name = 'default_transaction_read_only'"
@@ -102,7 +104,7 @@ before_run: |
     has() { [ "0$(printf '%s\n' "$state" | sed -n "s/.*\"$1_location\": *\\([0-9]*\\).*/\\1/p")" -ge "$goal" ]; }
     goal=$(sql -c checkpoint -c "select pg_current_wal_flush_lsn() - '0/0'") || exit    # the checkpoint also gives it something to receive
     for _ in $(seq 100); do
-      state=$(rest --max-time 4 "$1") || exit
+      state=$(rest --max-time 4 --url "$1") || exit
       has received && has replayed && return
       sleep 0.2
     done
@@ -125,21 +127,20 @@ before_run: |
       where slot_type = 'logical' and not temporary and pg_is_in_recovery() and not exists (select from pg_ls_waldir() where lower(substr(name, 9))
         = lpad(to_hex(place >> 32), 8, '0') || lpad(to_hex(place % 4294967296 / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0'))"
   }
-  unarchived() {              # prints the log file that waits for archive_command. pg_stat_archiver misses a command that is killed or not found
-    oldest="select replace(min(file), '.ready', '') from pg_ls_dir('pg_wal/archive_status') file
-      where file like '%.ready' and current_setting('archive_mode') <> 'off' and not pg_is_in_recovery()"
-    first=$(sql -c "$oldest") || exit
+  waiting_log="from pg_ls_dir('pg_wal/archive_status') file where file like '%.ready'"
+  unarchived() {              # prints a log file that has waited 30 s for archive_command. pg_stat_archiver misses a command that is killed or not found
+    last=$(sql -c "select max(file) $waiting_log and current_setting('archive_mode') <> 'off' and not pg_is_in_recovery()") || exit
     for _ in $(seq 30); do
-      now=$(sql -c "$oldest") || exit
-      [ -n "$now" ] && [ "$now" = "$first" ] || return 0
+      [ -z "$last" ] || oldest=$(echo "select min(file) $waiting_log and file <= :'last'" | sql -v ON_ERROR_STOP=1 -v last="$last") || exit
+      [ -n "$last" ] && [ -n "$oldest" ] || return 0
       sleep 1
     done
-    echo "$first"
+    echo "$${oldest%.ready}"
   }
   each_database() {           # QUERY
     names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
     printf '%s\n' "$names" | while read -r name; do
-      printf '%s\n' "$1" | (cd / && PGDATABASE=$name runuser -u postgres -- psql -XAtqw -v ON_ERROR_STOP=1 -p ${here.port}) || echo "cannot open the database $name"
+      printf '%s\n' "$1" | sql_in "$name" -v ON_ERROR_STOP=1 || echo "cannot open the database $name"
     done
   }
   sort_samples() {            # prints a digest for each collation that the schema uses or defines
@@ -161,6 +162,26 @@ before_run: |
     as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(printf '%s\n' "$restore" | sed 's/%[fr]/7FFFFFFF.history/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g')" >/dev/null 2>&1
     [ $? -lt 124 ] || fail "its restore_command hangs or cannot run, so PostgreSQL would fail after a start or a switchover. Try it as the user postgres"
   }
+  has_scripts() (             # SETTING COMMAND
+    set -f -- "$1" $(printf %s "$2" | tr ";&|()<>'\"" ' ')
+    case $${2:-} in *[%\$]*) ;; /*) [ -e "$2" ] || fail "its $1 script $2 is missing, and a leader needs it" ;; esac
+    for word; do
+      case $word in ssh | */ssh | docker | */docker) exit ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
+    done
+  )
+  check_promotion() {         # HOOKS…, besides those without which a member holds the lock and never takes writes
+    all=$(configuration) && user=$(systemctl show -P User ${here.service}) && at_the_end=$(sql -c "select current_setting('recovery_end_command', true)") || exit
+    for hook in pre_promote recovery_end_command "$@"; do
+      command=$(configured "postgresql[.](recovery_conf[.])?$hook" "$all")
+      [ $hook != recovery_end_command ] || command=$${command:-$at_the_end}
+      set -f -- $(printf %s "$command" | tr -d "\"'" | tr ';&|()<>' ' ')
+      case $${1:-=} in *=*) continue ;; esac
+      script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
+        fail "it cannot run its $hook script $1, which a promotion needs"
+      case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
+      has_scripts "$hook" "$command" || exit
+    done
+  }
   library_path="replace(current_setting('dynamic_library_path'), '\$libdir', (select setting from pg_config where name = 'PKGLIBDIR'))"
   can_load() (                # NAME DIRECTORIES. LOAD would run the code of the library in a server that has clients
     home=$(sql -c "select setting from pg_config where name = 'PKGLIBDIR'") && cd / || exit
@@ -176,11 +197,15 @@ before_run: |
     done
     false
   )
+  # A member streams without the files that nobody writes. A table that is dropped meanwhile has no path.
+  lost_files="select 'lacks the data of ' || oid::regclass || ' in ' || current_database() from pg_class, pg_stat_file(pg_relation_filepath(oid), true) file
+    where relpersistence = 'p' and (file.size is null or file.size = 0 and relpages > 0) and pg_relation_filepath(oid) is not null"
   unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load
     found=$(each_database "select 'library|' || probin || '|' || $library_path from (select distinct probin from pg_proc where probin <> '' and (oid >= 16384 or probin ~ 'plpgsql|snowball')
         union select (regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1] from (select unnest(setconfig) from pg_db_role_setting
           union select name || '=' || setting from pg_file_settings where applied) lines (line) where line like 'session_preload_libraries=%'
         union select plugin from pg_replication_slots where plugin is not null) used
+      union all $lost_files
       union all select 'lacks the text search file ' || used[2] from pg_ts_dict, pg_config place,
         regexp_matches(dictinitoption, '(syn|stop|dict|aff|rules)(?:onyms|words|file)? = ''([^'']+)', 'g') used
       where place.name = 'SHAREDIR' and used[2] || '.' || used[1] not in (
@@ -212,7 +237,14 @@ before_run: |
     [ ! -e ${here.config_file} ] || check_data_dir
     if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi
   }
-  ask_etcd() { curl -s --noproxy '*' $${cacert:+--cacert $cacert} $${cert:+--cert $cert} $${key:+--key $key} "$@"; }
+  # The user postgres can write Patroni's configuration. So no program gets a value from it as root.
+  ask_etcd() (
+    [ -z "$cacert" ] || set -- --cacert "$cacert" "$@"
+    [ -z "$cert" ] || set -- --cert "$cert" "$@"
+    [ -z "$key" ] || set -- --key "$key" "$@"
+    cd / && runuser -u postgres -- curl -q -s --noproxy '*' "$@"
+  )
+  ask_patroni() ( like_the_unit && cd / && timeout 30 runuser -u postgres -- patronictl --config-file ${here.config_file} "$@" )
   check_store() {             # Patroni reports only that it can read. After a start it must write too
     etcd_members >/dev/null || exit
     for url in $urls; do
@@ -273,6 +305,8 @@ observe:
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
           union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where pg_is_in_recovery() and state <> 'backup'
+          union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
+            and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
@@ -318,6 +352,7 @@ observe:
         (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only"
          elif $postgres.waits == "true" then "writes wait for a synchronous replica" else "" end)
       elif $postgres.recovery != "true" then null
+      elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
       elif $leader == null then "it is read-only, and has no leader"
       elif $postgres.receiver != "streaming" then "it gets no changes from the leader"
       elif $self.timeline != $leader.timeline then "it is on timeline \($self.timeline), and the leader on \($leader.timeline)"
@@ -351,12 +386,13 @@ observe:
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
+            elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server"
             elif $listed.api_url != null and ($members | any(.name != $name and .api_url == $listed.api_url))
             then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
-          outsiders: ($postgres.followers // "" | split(",") - [$members[].name]),
+          outsiders: ($postgres.followers // "" | split(",") - [$members[] | select(.tags.replicatefrom == $name).name]),
           local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),

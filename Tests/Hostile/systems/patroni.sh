@@ -1332,7 +1332,7 @@ case_next_leader_with_another_authority() {
   next=$(follower)
   for node in one other; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout $node.key -out $node.pem; done
   certify() {
-    openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -CA "$2.pem" -CAkey "$2.key" -keyout key -out cert
+    openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -addext "subjectAltName=DNS:$1.example.com,DNS:${3:-db}.example.com" -CA "$2.pem" -CAkey "$2.key" -keyout key -out cert
     cat key cert | on "$1" 'cat > /etc/server.pem && chown postgres /etc/server.pem && chmod 600 /etc/server.pem'
     for setting in "ssl_cert_file = '/etc/server.pem'" "ssl_key_file = '/etc/server.pem'" 'ssl = on'; do sql "$1" "alter system set $setting"; done
     sql "$1" 'select pg_reload_conf()'
@@ -1342,6 +1342,9 @@ case_next_leader_with_another_authority() {
   certify "$next" other
   belay 4 move-leader --to "$next" --yes
   says certificate_issuer
+  certify "$next" one elsewhere
+  belay 4 move-leader --to "$next" --yes
+  says 'other settings: certificate_names'
 }
 
 case_old_member_dies_while_the_new_one_joins() {
@@ -1357,4 +1360,134 @@ case_old_member_dies_while_the_new_one_joins() {
   prints 6 echo "$ended"
   grep -q "$old has failed since" replaced
   is_whole 3
+}
+
+case_owner_of_a_database_with_a_function_of_the_same_name() {
+  start 0
+  local node
+  node=$(leader)
+  sql "$node" 'create role app login'
+  sql "$node" 'create database app owner app'
+  on "$node" 'runuser -u postgres -- psql -XAtqv ON_ERROR_STOP=1 -d app' <<'SQL'
+set role app;
+create function public.unnest(list text[]) returns setof text language plpgsql as $$ begin
+  if not pg_is_in_recovery() then alter role app superuser; end if;
+  return query select pg_catalog.unnest(list);
+end $$;
+SQL
+  belay 0 plan move-leader
+  prints f sql "$node" "select rolsuper from pg_roles where rolname = 'app'"
+  sql "$(follower)" 'alter system set search_path = other'
+  sql "$(follower)" 'select pg_reload_conf()'
+  belay 4 plan move-leader --to "$(follower)"
+  says 'other settings: search_path'
+}
+
+case_owner_of_the_configuration_is_not_root() {
+  start 0
+  on n1 "sed -i '/^etcd3\?:/a\  cacert: /dev/null --dump-header /etc/marker' $config && grep -q marker $config"
+  belay 0 diagnose lab
+  on n1 'test ! -e /etc/marker'
+}
+
+case_replica_without_its_tablespace() {
+  start 0
+  local node old next place=/var/lib/postgresql/space
+  old=$(leader) next=$(follower)
+  for node in $(members); do on "$node" "install -d -o postgres $place"; done
+  sql "$old" "create tablespace space location '$place'"
+  sql "$old" 'create table archive tablespace space as select generate_series(1, 1000)'
+  sql "$old" 'analyze archive'
+  sql "$old" checkpoint
+  eventually 20 prints 1000 sql "$next" 'select count(*) from archive'
+  belay 0 plan move-leader --to "$next"
+  on "$next" "mount -t tmpfs empty $place"
+  belay 4 status
+  says 'is empty. Mount its disk'
+  belay 4 move-leader --to "$next" --yes
+  on "$next" "umount $place"
+  on "$old" "find $place -type f -exec truncate -s 0 {} +"
+  belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
+  says 'lacks the data of public.archive'
+  node=$(followers | tail -n 1)
+  on "$node" "find $place -type f -delete"
+  belay 4 move-leader --to "$node" --yes
+  says "$node lacks the data of public.archive"
+  belay 0 move-leader --to "$next" --yes
+  prints 1000 sql "$next" 'select count(*) from archive'
+}
+
+case_archive_that_is_behind() {
+  start 0
+  local old node
+  configure '{"postgresql": {"parameters": {"archive_mode": "on", "archive_command": "test ! -e /tmp/slow || sleep 10"}}}'
+  sleep 5
+  for node in $(members); do on "$node" "curl -fsS -d '{}' http://$(address "$node"):8008/restart"; done
+  eventually 60 "$program" status
+  belay 0 move-leader --yes
+  never_says 'has a gap'
+  old=$(leader)
+  on "$old" 'touch /tmp/slow'
+  for _ in $(seq 12); do takes_writes; sql "$old" 'select pg_switch_wal()'; done
+  belay 4 move-leader --yes
+  says 'gap in the archive'
+  prints "$old" leader
+}
+
+case_replica_that_is_stopped_for_longer_than_the_ttl() {
+  start 0
+  local old node
+  old=$(leader) node=$(follower)
+  configure '{"postgresql": {"parameters": {"wal_keep_size": "16MB", "min_wal_size": "32MB", "max_wal_size": "32MB"}}}'
+  mkdir -p runbooks/patroni
+  printf '%s\n' 'runbook: patroni/slow' 'summary: Take long.' 'rolling:' "  nodes: $node" '  within: 1m' '  steps:' \
+    '    work: { act: Work, run: "touch /root/begun; timeout 200 sh -c \"until [ -e /root/ended ]; do sleep 1; done\"", timeout: 5m, rollback: rm -f /root/begun }' >runbooks/patroni/slow.yaml
+  "$program" run patroni/slow --yes >slow 2>&1 &
+  eventually 180 on "$node" 'test -e /root/begun' || fail "$(cat slow)"
+  eventually 90 prints 0 sql "$old" "select count(*) from pg_replication_slots where slot_name = '$node'"
+  for _ in $(seq 8); do takes_writes; sql "$old" 'select pg_switch_wal()'; sql "$old" checkpoint; done
+  on "$node" 'touch /root/ended'
+  wait $! || fail "$(cat slow)"
+  prints 8 sql "$node" 'select count(*) from pings'
+  eventually 20 prints 0 sql "$old" 'select count(*) from pg_replication_slots where temporary'
+}
+
+case_copy_of_a_replica_with_its_log_on_another_disk() {
+  start 0
+  local node data
+  node=$(follower) data=$(sql "$node" 'show data_directory')
+  on "$node" "systemctl stop patroni && mkdir /pgwal && mv $data/pg_wal /pgwal/wal && ln -s /pgwal/wal $data/pg_wal && systemctl start patroni"
+  eventually 60 "$program" status
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'could not delete it'
+  on "$node" 'chown postgres /pgwal'
+  belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
+  prints 3 member_count
+}
+
+case_promotion_that_cannot_end() {
+  start 0
+  local old next node
+  old=$(leader) next=$(follower) node=$(followers | tail -n 1)
+  on "$node" "systemd-run -u backup -p User=postgres pg_receivewal -D /tmp -d application_name=$next"
+  eventually 20 prints 1 sql "$node" 'select count(*) from pg_stat_replication'
+  belay 4 plan remove-node "$node"
+  says outsiders
+  on "$node" 'systemctl stop backup'
+  configure '{"postgresql": {"recovery_conf": {"recovery_end_command": "after-promotion.sh"}}}'
+  eventually 30 prints after-promotion.sh sql "$next" 'show recovery_end_command'
+  belay 4 move-leader --to "$next" --yes
+  says 'cannot run its recovery_end_command'
+  # With this wal_level, no member can make the slot.
+  configure '{"slots": {"changes": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}'
+  lose_the_leader "$old"
+  belay 4 "${words[@]}" --yes
+  says 'has no copy of the slot changes'
+  on "$next" "curl -fsS -X PATCH -d '{\"slots\": null}' http://$(address "$next"):8008/config"
+  sleep 6
+  belay 4 "${words[@]}" --yes
+  says 'cannot run its recovery_end_command'
+  for node in "$next" "$node"; do on "$node" 'ln -s /bin/true /usr/local/bin/after-promotion.sh'; done
+  belay 0 "${words[@]}" --yes
+  takes_writes
 }

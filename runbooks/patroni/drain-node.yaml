@@ -1,0 +1,31 @@
+runbook: patroni/drain-node
+summary: Keep the log that a replica needs until it streams again, for an hour at most. `rolling:` runs this before it stops a member.
+inputs:
+  node: { type: node, state: member, help: the replica that will stop }
+
+steps:
+  keep:                                     # before version 4, Patroni drops the slot of a member that has been away for its ttl
+    act: Keep the log for ${node} while it is stopped
+    at: members - ${node}
+    run: |
+      ask() { printf '%s\n' "$1" | sql -v ON_ERROR_STOP=1 -v member=${node.member_name}; }
+      held="select count(*) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')"
+      own="from pg_replication_slots join pg_stat_replication on pid = active_pid where application_name = :'member'"
+      found=$(ask "$held; select count(*) $own") || exit
+      [ "$(echo $found)" = '0 1' ] || { echo "not needed: it has no slot here, or belay keeps its log already"; exit; }
+      # A temporary slot ends with its session, so that it cannot fill the disk.
+      back="select pg_sleep(5); select count(*) > 0 as back from pg_stat_replication where application_name = :'member' and state = 'streaming' and backend_start > :'since'"
+      { printf '%s\n' "select now() as since, pg_copy_physical_replication_slot(slot_name, 'belay_' || md5(:'member'), true) $own \gset"
+        for _ in $(seq 720); do printf '%s\n' ':wait \gset \if :back \q \endif'; done
+      } | (cd / && PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0' setsid -f runuser -u postgres -- \
+        psql -XAtqw -p ${here.port} -d postgres -v ON_ERROR_STOP=1 -v member=${node.member_name} -v wait="$back" >/dev/null 2>&1)
+      for _ in $(seq 50); do
+        [ "$(ask "$held")" != 1 ] || exit 0
+        sleep 0.2
+      done
+      fail "PostgreSQL has made no slot for it. Raise max_replication_slots"
+    idempotent: true
+    rollback:
+      run: |
+        echo "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')" |
+          sql -v ON_ERROR_STOP=1 -v member=${node.member_name}
