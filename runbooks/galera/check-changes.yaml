@@ -34,6 +34,7 @@ steps:
         }
         table {
           name = key($0); sub(/^[^ ]* */, "")
+          if (name == "ssl" && now["have_ssl"] == "yes" && plain($0) == "off") print name
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
           if (name == "innodb_page_size") print name "!"
           else if (name !~ /^(wsrep_)?max_|_timeout$/) print name

@@ -20,9 +20,13 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: check_data_dir && df -P -- ${here.data_dir}
+    run: |
+      check_data_dir && cd ${here.data_dir} && places=$(other_data_dirs) && log=$(setting 'log.bin') || exit
+      df -P -- . $places "$(dirname -- "$log")"
     parse: table
-    out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
+    out:
+      used: map(.Capacity | rtrimstr("%") | tonumber) | max
+      mount: 'max_by(.Capacity | rtrimstr("%") | tonumber)["Mounted on"]'
     timeout: 10s
 
 findings:

@@ -57,13 +57,17 @@ steps:
     run: |
       data=$(has_data) || exit
       [ "$data" = yes ] || fail "it has no data. Name it as lost"
+      [ ! -e ${here.data_dir}/sst_in_progress ] && [ -z "$(ls -A ${here.data_dir}/.sst 2>/dev/null)" ] ||
+        fail "a full copy to it was interrupted, so it has the position of its donor, but not all its rows. Move its data away, and name it as lost"
       [ -e ${here.data_dir}/grastate.dat ] ||
         fail "it has tables and no grastate.dat, so belay cannot compare its data. Put that file back. To give the data up, move it away, and name the node as lost"
       cat -- ${here.data_dir}/grastate.dat || exit
+      sed -n '1s/^# renewed.*/renewed: yes/p' ${here.data_dir}/grastate.dat
       alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && last_view
     parse: keys
     out:
       cluster: .uuid
+      half_done: (.uuid | test("[1-9a-f]") | not) and .renewed == null    # a full copy, or a change of the schema
       self: .my_uuid
       ran_alone: .alone != ""
       voted_out: .out != ""
@@ -166,7 +170,9 @@ steps:
   first:
     diagnose: Choose the node with the newest data
     out:
-      name: $steps.position.nodes | max_by([.position, (.node as $name | $steps.tables.nodes[] | select(.node == $name) | -(.damaged | length))]) | .node
+      name: |
+        $steps.position.nodes | max_by(.node as $name | [.position, ($steps.tables.nodes[] | select(.node == $name) | -(.damaged | length)),
+          ($steps.check_data.nodes[] | select(.node == $name).half_done | not)]) | .node
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
@@ -214,7 +220,7 @@ steps:
         | [$steps.last_members.nodes[] | select(.node == $first.node).processes[]] as $witnesses    # a node that restarts may join a fork
         | [$steps.last_members.nodes[] | select((.addresses | any(. == $address)) and (.processes | any(IN($witnesses[])))).node] as $together
         | [$steps.check_data.nodes[] | select(.node != $first.node)
-          | select(.was_last or .ran_alone or .voted_out or $first.voted_out
+          | select(.was_last or .ran_alone or .voted_out or $first.voted_out or $first.half_done and (.half_done | not)
             or if .view == [] then .node | IN($together[]) | not
               else .view | all(. != $first.self) and (length < $all or (any(IN($witnesses[])) | not)) end).node]
 
@@ -305,11 +311,18 @@ steps:
     # belay: allow text-may-run because only the comparison gets the value
     run: |
       [ ${here.name} != ${steps.first.name} ] || { echo "not needed: the others get its data"; exit; }
-      data=$(realpath -- ${here.data_dir}) && kept=$data.set-aside-${run.id} && size=$(du -sk -- "$data") && free=$(df --output=avail -k -- "$${data%/*}/") || exit
-      [ -e "$kept" ] || [ $(($${free##*[!0-9]})) -gt $((2 * $${size%%[!0-9]*})) ] || { echo "not needed: there is no room beside $data"; exit; }
-      [ -e "$kept" ] || { cp -aT --reflink=auto -- "$data" "$kept.part" && mv -T -- "$kept.part" "$kept"; } || exit
-      echo "$kept"
-    out: { todo: 'if startswith("/") then "The old data of each node that got a full copy is in \(.). Delete it when you miss no rows" else "" end' }
+      cd ${here.data_dir} && others=$(other_data_dirs) && places=$(realpath --relative-base=. -- . $others) || exit
+      places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
+      for place in $places; do
+        free=$(df --output=avail -k -- "$${place%/*}/") || exit
+        [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] || { echo "not needed: there is no room beside $place"; exit; }
+      done
+      for place in $places; do
+        kept=$place.set-aside-${run.id}
+        [ -e "$kept" ] || { cp -aT --reflink=auto -- "$place" "$kept.part" && mv -T -- "$kept.part" "$kept"; } || exit
+        echo "$kept"
+      done
+    out: { todo: 'if startswith("/") then "The old data of \($here.name) is in \(split("\n") | join(" and ")). Delete it when you miss no rows" else "" end' }
     timeout: ${patience}
     idempotent: true
     rollback: none

@@ -214,7 +214,7 @@ observe:
           union all select concat('ALL_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status <> 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
-          and (state like '%certification%' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
+          and (state rlike 'certification|free space|prior transaction' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
         feeds=$(sql -NBe 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
         echo "FEEDS=$${feeds:+yes}"
         list=$(filters) || exit
@@ -252,7 +252,7 @@ observe:
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members"
-            elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE. See SHOW PROCESSLIST"
+            elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE or on a full disk. See SHOW PROCESSLIST"
             # belay itself comes through the socket, and root has a connection of its own.
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
             elif [.BIND_ADDRESS // "", $node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] == [true, false]
@@ -323,7 +323,7 @@ guards:                       # `stop` includes `restart`
     require: |
       ([$cluster.members[] | select(.healthy and .arbitrator != true and .name != $target.name)] | length) as $others
       | $target.member == null or $others >= 2
-      or $others == 1 and ($target.member.joining or $target.member.health == "unhealthy" or $effect != "remove" and $cluster.missing == [])
+      or $others == 1 and ($target.member.joining or ($target.member | .health == "unhealthy" and .usable != true) or $effect != "remove" and $cluster.missing == [])
     because: fewer than two healthy members would be left with the data
     evidence: '[$cluster.members[] | select(.arbitrator != true) | "\(.name) is \(.health)"] | join(", ")'
   others_synced:              # the member that leaves may be the donor of another one

@@ -1163,6 +1163,8 @@ case_recover_of_nodes_that_wait_for_a_lost_one() {
   start 0
   local node
   write_data
+  on n1 "systemctl stop mariadb && install -d -o mysql /srv/redo && mv /var/lib/mysql/ib_logfile0 /srv/redo"
+  on n1 "printf '[mysqld]\ninnodb_log_group_home_dir=/srv/redo\n' >> $config && systemctl start mariadb"
   for node in n1 n2 n3; do on $node 'systemctl kill -s STOP mariadb'; done
   for node in n1 n2 n3; do crash $node; done
   fault n3 stop-host
@@ -1178,5 +1180,59 @@ case_recover_of_nodes_that_wait_for_a_lost_one() {
   belay 7 "${words[@]}" --yes --set overwrite=n1
   prints 2 member_count
   data_is_whole
-  on n1 'test -s /var/lib/mysql.set-aside-*/lab/writes.ibd'
+  on n1 'test -s /var/lib/mysql.set-aside-*/lab/writes.ibd && test -s /srv/redo.set-aside-*/ib_logfile0'
+  says 'The old data of n1 is in'
+}
+
+case_recover_after_an_interrupted_copy() {
+  start 0
+  local node
+  as_root n1 "create table lab.large (id int primary key, text blob); insert into lab.large select seq, random_bytes(1000) from lab.seq_1_to_20000"
+  on n3 'systemctl stop mariadb && rm /var/lib/mysql/grastate.dat'
+  write_data
+  for node in n1 n2; do on $node "printf '#!/bin/sh\nexec /usr/bin/rsync --bwlimit=500 \"\$@\"\n' > /usr/local/bin/rsync && chmod +x /usr/local/bin/rsync"; done
+  on n3 'systemctl start --no-block mariadb'
+  eventually 60 on n3 'test -e /var/lib/mysql/sst_in_progress'
+  for node in n3 n1 n2; do on $node 'systemctl kill -s STOP mariadb'; done
+  for node in n3 n1 n2; do crash $node; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'a full copy to it was interrupted'
+  # A script that ends in order takes its marker away.
+  on n3 'rm /var/lib/mysql/sst_in_progress'
+  belay 0,4,7 "${words[@]}" --yes
+  for node in $(serving); do prints 20000 sql "$node" 'select count(*) from large'; done
+}
+
+case_full_disk_of_the_binary_log() {
+  start 0
+  on n1 "mkdir /binlog && mount -t tmpfs -o size=8m,uid=mysql small /binlog && printf '[mysqld]\nlog_bin=/binlog/bin\n' >> $config && systemctl restart mariadb"
+  on n1 'cat /dev/zero > /binlog/filler' || true
+  on n1 "systemd-run -u writer mariadb -e 'insert into lab.writes select seq from lab.seq_1_to_3000'"
+  sleep 8
+  belay 4 diagnose lab
+  says '% of /binlog'
+  belay 4 status
+  says 'on a full disk'
+  on n1 'rm /binlog/filler'
+}
+
+case_changes_that_no_variable_shows() {
+  start 0
+  local more=/etc/mysql/mariadb.conf.d/99-more.cnf
+  on n2 "cd /etc/mysql && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout key.pem -out cert.pem && chown mysql key.pem"
+  on n2 "printf '[sst]\nssl-mode=DISABLED\n[mysqld]\nssl_cert=/etc/mysql/cert.pem\nssl_key=/etc/mysql/key.pem\n' > $more && systemctl restart mariadb"
+  belay 0 plan restart-node n2
+  on n2 "echo ssl=0 >> $more"
+  belay 4 restart-node n2 --yes
+  says new_settings
+  on n2 "sed -i /ssl=0/d $more"
+  as_root n3 'create event lab.tick on schedule every 1 hour do do 1'
+  on n3 "systemctl stop mariadb && printf '[mysqld]\nserver_id=33\n' > $more"
+  belay 0 restart-node n3 --yes
+  says 'lab.tick run on no member'
+  on n3 'systemctl stop mariadb'
+  as_root n1 'set global wsrep_desync = on'
+  belay 4 remove-node n1 --yes
+  says two_copies
 }
