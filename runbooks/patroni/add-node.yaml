@@ -61,7 +61,7 @@ steps:
     at: ${node}
     run: |
       echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
-        files=$([ ! -e "$place" ] || ls -A -I lost+found -- "$place") || exit
+        files=$([ ! -e "$place" ] || ls -A -- "$place") || exit
         [ -z "$files" ] || { echo "there is data in the tablespace $place: move it away first" >&2; exit 1; }
       done
 

@@ -22,6 +22,17 @@ steps:
       [ -z "$file" ] || openssl x509 -noout -checkend 0 -in "$file" >/dev/null || fail "its certificate $file has expired, or is missing. Clients that verify it could not connect"
       [ -z "$file" ] || timeout 10 openssl s_client -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
         openssl x509 -noout -checkend 0 >/dev/null 2>&1 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
+      list=$(sql -c "select current_setting('ssl_crl_file') where current_setting('ssl')::bool") || exit
+      [ -z "$list" ] || { end=$(openssl crl -noout -nextupdate -in "$list") && case $end in *NONE) ;; *) [ "$(date -d "$${end#*=}" +%s)" -gt "$(date +%s)" ] ;; esac; } ||
+        fail "its revocation list $list has expired, or is missing. Clients with a certificate could not log in"
+
+  room:                                     # a replica needs no room on a disk to which nobody writes just now
+    diagnose: Each disk of the next leader has room
+    at: ${to}
+    run: cd ${here.data_dir} && df --output=avail,target -m . pg_wal/ $(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ')
+    parse: { lines: '^ *(?<free>[0-9]+) (?<disk>.+)$' }
+    expect: . != [] and all(.free | tonumber >= 32)
+    otherwise: '"\(map("\(.disk) has \(.free) MiB free") | unique | join(", ")), so writes would fail. Make room there"'
 
   hook:
     diagnose: The next leader has the scripts for its promotion and its archive
@@ -147,10 +158,15 @@ steps:
       # Each node makes a self-signed certificate of its own, and clients do not verify it.
       if [ "$1" = "$2" ]; then echo certificate_issuer=self; else echo "certificate_issuer=$2 $3"; fi
       [ "$1" != "$2" ] || exit 0
-      # Clients may verify each name but those of this one machine.
+      echo "certificate_chain=$(grep -c 'BEGIN CERTIFICATE' "$file")"
+      # Clients may verify each name. Those of this one machine count as one.
       names=$(printf '%s\n' "$text" | grep -oE '(DNS|IP Address):[^, ]+' || printf '%s\n' "$text" | sed -n 's/^ *Subject:.*CN *= *\([^,]*\).*/:\1/p')
       echo certificate_names=$(printf '%s\n' "$names" | cut -d : -f 2- | while read -r name; do
-        case $name in ${here.address} | ${here.member.host} | ${here.name} | ${here.name}.* | ${here.member_name} | ${here.member_name}.* | "$(hostname -s)" | "$(hostname -s)".*) ;; *) echo "$name" ;; esac
+        case $name in
+          ${here.address} | ${here.member.host}) echo own-address ;;
+          ${here.name} | ${here.name}.* | ${here.member_name} | ${here.member_name}.* | "$(hostname -s)" | "$(hostname -s)".*) echo own-name ;;
+          *) echo "$name" ;;
+        esac
       done | tr '\n' ,)
     parse: keys
     expect: length > 0
@@ -163,6 +179,7 @@ steps:
       differences: |
         $steps.settings.nodes | map(select(.node == $inputs.node.name))[0].values as $old
         | map(.node as $next | [.values | to_entries[] | select(if .key == "certificate_names" then ($old[.key] // "" | split(",")) - (.value | split(",")) - [""] != []
+            elif .key == "certificate_chain" then .value == "1" and ($old[.key] // "1") != "1"
             else .value != ($old[.key] // .value) and [.key, $old[.key]] != ["certificate_issuer", "self"] end).key] - ($inputs.node.may_differ | [splits("[, ]")])
           | select(. != []) | "As the leader, \($next) would have other settings: \(join(", "))")
 

@@ -1,5 +1,5 @@
 runbook: patroni/drain-node
-summary: Keep the log that a replica needs until it streams again, for an hour at most. `rolling:` runs this before it stops a member.
+summary: Keep the log that a replica needs until it streams again, for an hour at most. `restart-node` and `rolling:` run this first.
 inputs:
   node: { type: node, state: member, help: the replica that will stop }
 

@@ -129,7 +129,7 @@ steps:
     diagnose: Read which tables each node lacks
     at: ${left}
     run: each_database "$lost_files"
-    out: { lacks: 'split("\n") | map(select(startswith("lacks")))' }
+    out: { lacks: 'split("\n") | map(select(startswith("lacks") or ($here.may_differ | contains("collation") | not)))' }
     timeout: 5m
 
   intact:

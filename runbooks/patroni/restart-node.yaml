@@ -10,6 +10,11 @@ steps:
     use: patroni/move-leader
     with: { node: "${node}" }
 
+  drain:
+    use: patroni/drain-node
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    with: { node: "${node}" }
+
   since:
     diagnose: Read the start time of PostgreSQL
     out: { started: '[$cluster.members[] | select(.name == $inputs.node.name) | .started][0] // ""' }

@@ -32,7 +32,7 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   # With the usual search_path, a function of any role that may create one could run as the superuser.
-  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp' && shift && cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} "$@" )
+  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0' && shift && cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} "$@" )
   sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
@@ -307,6 +307,8 @@ observe:
           union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where pg_is_in_recovery() and state <> 'backup'
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
+          union all select 'pending=' || bool_or(pending_restart) from pg_settings
+          union all select 'postpones=' || (current_setting('recovery_min_apply_delay') <> '0' and pg_is_in_recovery())
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
@@ -382,7 +384,7 @@ observe:
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
+          postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
@@ -397,7 +399,7 @@ observe:
           has_standby_names: ($postgres.has_standby_names == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
           scheduled: (.cluster.scheduled_switchover != null),
-          paused: ($self.pause == true), pending_restart: ($self.pending_restart == true),
+          paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
           last_rewind_or_copy: $file.copied, started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
         members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url, host, port}]
@@ -454,12 +456,12 @@ guards:                       # `stop` includes `restart`
     because: no healthy replica can take over
     evidence: '[$cluster.members[] | select(.name != $target.name) | "\(.name) \(.barred // "is \(.health)")"] | join(", ")'
   upstream:
-    on: remove
+    on: [remove, wipe]
     require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
     because: another replica gets its changes from ${target}, and may not reach the leader. Change its tag replicatefrom first
     evidence: '[$cluster.members[] | select(.tags.replicatefrom == $target.member.id).name] | join(", ")'
   outsiders:
-    on: remove
+    on: [remove, wipe]
     require: ($target.member.outsiders // []) == []
     because: a server or a backup program outside the cluster gets its changes from ${target}. Connect it to another member first
     evidence: $target.member.outsiders // [] | join(", ")
@@ -480,6 +482,10 @@ guards:                       # `stop` includes `restart`
     require: $cluster.members | all(.name == $target.name or (.delays and .synchronous_mode and .can_be_synchronous | not))
     because: with remote_apply, each commit would wait for a delayed replica if it becomes synchronous. Give it the tag nosync
     evidence: '[$cluster.members[] | select(.delays and .can_be_synchronous).name] | join(", ")'
+  delayed_start:              # PostgreSQL applies the log on its disk before it asks for more
+    on: stop
+    require: $target.member.postpones != true
+    because: after a start, ${target} would get no changes until its recovery_min_apply_delay has passed. To accept that, override this guard, and give it as much patience
   next_synchronous:           # a switchover restarts PostgreSQL on the old leader
     on: transfer-leadership
     require: |

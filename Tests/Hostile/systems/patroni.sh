@@ -1023,6 +1023,8 @@ case_delayed_replica_with_remote_apply() {
   synchronous=$(listed '.role == "sync_standby"') delayed=$(listed '.role == "replica"')
   on "$delayed" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config; systemctl reload patroni"
   eventually 30 prints 1h sql "$delayed" 'show recovery_min_apply_delay'
+  belay 4 restart-node "$delayed" --yes
+  says delayed_start
   belay 4 restart-node "$synchronous" --yes
   says 'Give it the tag nosync'
   on "$synchronous" 'systemctl stop patroni'
@@ -1345,6 +1347,21 @@ case_next_leader_with_another_authority() {
   certify "$next" one elsewhere
   belay 4 move-leader --to "$next" --yes
   says 'other settings: certificate_names'
+  on "$(leader)" 'cat /etc/server.pem' | on "$next" 'cat > /etc/server.pem'
+  sql "$next" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says 'other settings: certificate_names'
+  certify "$next" one
+  on "$(leader)" 'cat >> /etc/server.pem' <one.pem
+  belay 4 move-leader --to "$next" --yes
+  says 'other settings: certificate_chain'
+  for node in $(members); do
+    on "$node" "install -o postgres -m 600 /etc/server.pem $(sql "$node" 'show data_directory')/server.key"
+    sql "$node" 'alter system reset ssl_key_file'
+    sql "$node" 'select pg_reload_conf()'
+  done
+  belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
+  says 'its own TLS key server.key'
 }
 
 case_old_member_dies_while_the_new_one_joins() {
@@ -1376,6 +1393,8 @@ create function public.unnest(list text[]) returns setof text language plpgsql a
 end $$;
 SQL
   belay 0 plan move-leader
+  sql "$node" 'alter database app set role = app'
+  belay 0 plan move-leader
   prints f sql "$node" "select rolsuper from pg_roles where rolname = 'app'"
   sql "$(follower)" 'alter system set search_path = other'
   sql "$(follower)" 'select pg_reload_conf()'
@@ -1405,6 +1424,9 @@ case_replica_without_its_tablespace() {
   belay 4 status
   says 'is empty. Mount its disk'
   belay 4 move-leader --to "$next" --yes
+  on "$next" "umount $place && cp -a $place /root/space && mount -t tmpfs -o size=1m small $place && cp -aT /root/space $place"
+  belay 4 move-leader --to "$next" --yes
+  says 'MiB free'
   on "$next" "umount $place"
   on "$old" "find $place -type f -exec truncate -s 0 {} +"
   belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
@@ -1460,7 +1482,10 @@ case_copy_of_a_replica_with_its_log_on_another_disk() {
   eventually 60 "$program" status
   belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
   says 'could not delete it'
-  on "$node" 'chown postgres /pgwal'
+  on "$node" "chown postgres /pgwal && mkdir -m 700 $data/lost+found"
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'needs an empty directory'
+  on "$node" "rmdir $data/lost+found"
   belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
   prints 3 member_count
 }
@@ -1490,4 +1515,34 @@ case_promotion_that_cannot_end() {
   for node in "$next" "$node"; do on "$node" 'ln -s /bin/true /usr/local/bin/after-promotion.sh'; done
   belay 0 "${words[@]}" --yes
   takes_writes
+}
+
+case_copy_from_and_for_other_replicas() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  write_data
+  sql "$(leader)" 'vacuum (freeze, analyze) orders'
+  tag "$other" replicatefrom "\"$node\""
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says upstream
+  tag "$other" clonefrom true
+  eventually 60 "$program" plan reinit-node "$node"
+  sql "$(leader)" checkpoint
+  takes_writes
+  eventually 20 prints 1 sql "$other" 'select count(*) from pings'
+  sql "$other" checkpoint
+  on "$other" "truncate -s 0 $(sql "$other" "select current_setting('data_directory') || '/' || pg_relation_filepath('orders')")"
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says "$other may give the copy"
+}
+
+case_setting_that_patroni_does_not_know_of() {
+  start 0
+  local node
+  node=$(follower)
+  sql "$node" 'alter system set max_files_per_process = 900'
+  sql "$node" 'select pg_reload_conf()'
+  belay 0 rolling-restart --set only=pending --yes
+  prints 900 sql "$node" 'show max_files_per_process'
 }

@@ -60,7 +60,8 @@ extension EndToEndTests.Databases {
         try await belay.run("add-node n4 --yes", exits: 0)
         let restarted = try await belay.run("rolling-restart --yes", exits: 0)
         #expect(
-          restarted.says("done           5 acts"), "four restarts, and one leader that moved: \(restarted)")
+          restarted.says("done           9 acts"),
+          "four logs kept, four restarts, one new leader: \(restarted)")
         try await belay.run("reinit-node n4 --yes", exits: 4)
         let copied = try await belay.run("reinit-node", "n4", "--yes", "--confirm", "discard the data on n4")
         #expect(copied.exit == 0, "\(copied)")
