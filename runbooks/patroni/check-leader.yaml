@@ -26,7 +26,7 @@ steps:
       [ -z "$list" ] || { end=$(openssl crl -noout -nextupdate -in "$list") && case $end in *NONE) ;; *) [ "$(date -d "$${end#*=}" +%s)" -gt "$(date +%s)" ] ;; esac; } ||
         fail "its revocation list $list has expired, or is missing. Clients with a certificate could not log in"
 
-  room:                                     # a replica needs no room on a disk to which nobody writes just now
+  room:                                     # a replica with a full disk streams until a client writes there
     diagnose: Each disk of the next leader has room
     at: ${to}
     run: cd ${here.data_dir} && df --output=avail,target -m . pg_wal/ $(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ')

@@ -197,7 +197,7 @@ before_run: |
     done
     false
   )
-  # A member streams without the files that nobody writes. A table that is dropped meanwhile has no path.
+  # A replica streams even if the file of an idle table is missing. A table that is dropped meanwhile has no path.
   lost_files="select 'lacks the data of ' || oid::regclass || ' in ' || current_database() from pg_class, pg_stat_file(pg_relation_filepath(oid), true) file
     where relpersistence = 'p' and (file.size is null or file.size = 0 and relpages > 0) and pg_relation_filepath(oid) is not null"
   unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load

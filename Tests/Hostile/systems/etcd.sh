@@ -1248,7 +1248,7 @@ case_restart_that_is_only_scheduled() {
   restart_in 25 1m
   belay 0 run etcd/later --yes
   [ "$(on "$node" 'systemctl show -P InvocationID etcd')" != "$before" ]
-  # Neither a crash of belay nor somebody else's socket ends the wait.
+  # The wait goes on after a crash of belay, and when another service opens a port.
   before=$(on "$node" 'systemctl show -P InvocationID etcd')
   restart_in 40 1m
   killed_after 'ask @' run etcd/later --yes
