@@ -79,7 +79,7 @@ before_run: |
     log=$(setting log.error) || return
     { if [ -n "$log" ]; then (cd ${here.data_dir} && tail -n 20000 -- "$log"); else journalctl -q -o cat -n 20000 -u ${here.service}; fi; } 2>/dev/null |
       awk '/Starting MariaDB .* as process/ { has_begun = 1; has_joined = 0 } /WSREP: Shifting/ { has_joined = 1 }
-        /d: ready for connections/ && has_begun { is_alone = !has_joined } END { exit !is_alone }' && { echo "it has last served without Galera"; return; }
+        /d: ready for connections/ && has_begun { is_alone = !has_joined } END { exit !is_alone }' && { echo "its log says that it has run without Galera"; return; }
     written=$(stat -c %Y ${here.data_dir}/grastate.dat) && began=$(since ExecMainStart) && ready=$(since ActiveEnter) || return
     if [ "$began" = 0 ] || [ "$began" -gt "$ready" ]; then    # after a reboot or a failed start
       starts=$(journalctl -q -n 200 -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_TYPE=start) || return

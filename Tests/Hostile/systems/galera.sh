@@ -354,7 +354,7 @@ case_event_that_a_recovery_doubles() {
   start 0
   as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
   for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
-  on n2 'rm /var/lib/mysql/grastate.dat'
+  on n2 'mv /var/lib/mysql /root/'
   recover n1,n3 n2
   belay 7 "${words[@]}" --yes
   says 'scheduled events may run twice'
