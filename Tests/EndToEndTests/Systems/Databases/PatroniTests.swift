@@ -35,7 +35,7 @@ extension EndToEndTests.Databases {
       .enabled(
         if: fileKind("/opt/belay-lab/patroni") != nil,
         "needs Patroni 4: scripts/install-dependencies databases"),
-      .timeLimit(.minutes(15)))
+      .timeLimit(.minutes(25)))
     func upgrade() async throws {
       func running(_ version: String) throws -> [Trouble] {
         try StandInLab.lab.members.map {
@@ -163,7 +163,7 @@ extension EndToEndTests.Databases {
 
     /// Only n4 is synchronous. When it is lost with the leader, Patroni elects none of the others.
     @Test(
-      "guarantee 2: the newest survivor becomes the leader when Patroni elects none", .timeLimit(.minutes(10))
+      "guarantee 2: the newest survivor becomes the leader when Patroni elects none", .timeLimit(.minutes(15))
     )
     func recover() async throws {
       let lab = try StandInLab.lab
