@@ -655,6 +655,7 @@ case_stopped_after_a_vote() {
   as_root n2 "change master to master_host = '$(address n4)'"
   belay 4 restart-node n2 --yes
   says 'would resume its replication'
+  as_root n2 'reset slave all'
   as_root n3 'use lab; set wsrep_on = off; insert into writes values (1); set wsrep_on = on; update writes set number = 2'
   eventually 30 prints 2 wsrep n1 cluster_size
   belay 4 restart-node n3 --yes
