@@ -20,7 +20,7 @@ steps:
     run: |
       check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
       [ -z "$file" ] || openssl x509 -noout -checkend 0 -in "$file" >/dev/null || fail "its certificate $file has expired, or is missing. Clients that verify it could not connect"
-      [ -z "$file" ] || timeout 10 openssl s_client -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
+      [ -z "$file" ] || timeout 10 runuser -u postgres -- openssl s_client -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
         openssl x509 -noout -checkend 0 >/dev/null 2>&1 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
       list=$(sql -c "select current_setting('ssl_crl_file') where current_setting('ssl')::bool") || exit
       [ -z "$list" ] || { end=$(openssl crl -noout -nextupdate -in "$list") && case $end in *NONE) ;; *) [ "$(date -d "$${end#*=}" +%s)" -gt "$(date +%s)" ] ;; esac; } ||
@@ -158,7 +158,7 @@ steps:
       # Each node makes a self-signed certificate of its own, and clients do not verify it.
       if [ "$1" = "$2" ]; then echo certificate_issuer=self; else echo "certificate_issuer=$2 $3"; fi
       [ "$1" != "$2" ] || exit 0
-      echo "certificate_chain=$(grep -c 'BEGIN CERTIFICATE' "$file")"
+      echo "certificate_chain=$(as_postgres grep -c 'BEGIN CERTIFICATE' "$file")"
       # Clients may verify each name. Those of this one machine count as one.
       names=$(printf '%s\n' "$text" | grep -oE '(DNS|IP Address):[^, ]+' || printf '%s\n' "$text" | sed -n 's/^ *Subject:.*CN *= *\([^,]*\).*/:\1/p')
       echo certificate_names=$(printf '%s\n' "$names" | cut -d : -f 2- | while read -r name; do

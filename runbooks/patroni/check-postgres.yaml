@@ -15,7 +15,7 @@ steps:
         echo "select coalesce((select setting from pg_file_settings where name = '$1' and (:'own' = '' or sourcefile like '%/postgresql.auto.conf')
           order by seqno desc limit 1), nullif(:'own', ''), current_setting('$1'))$2" | sql -v ON_ERROR_STOP=1 -v own="$(configured "postgresql.parameters.$1" "$all")"
       }
-      readable() { [ -z "$1" ] || runuser -u postgres -- test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
+      readable() { [ -z "$1" ] || as_postgres test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
       for file in $(configured 'restapi.(cert|key|ca)file' "$all" | grep ^/); do readable "$file"; done
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
       for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
@@ -31,8 +31,8 @@ steps:
       case $(stat -Lc %U,%a -- "$key") in postgres,?00 | root,?[04]0) ;; *) fail "PostgreSQL would not start again. It needs $key, with the owner postgres and mode 0600" ;; esac
       phrase=
       [ -z "$locked" ] || ! grep -q ENCRYPTED "$key" || phrase=$(as_the_server "$locked" 2>/dev/null) || fail "PostgreSQL would not start again: its ssl_passphrase_command fails"
-      public=$(runuser -u postgres -- openssl x509 -noout -pubkey -in "$cert") &&
-        [ "$public" = "$(printf '%s\n' "$phrase" | runuser -u postgres -- openssl pkey -pubout -passin stdin -in "$key")" ] ||
+      public=$(openssl x509 -noout -pubkey -in "$cert") &&
+        [ "$public" = "$(printf '%s\n' "$phrase" | openssl pkey -pubout -passin stdin -in "$key")" ] ||
         fail "PostgreSQL would not start again: it cannot read $cert and $key, or they do not belong together"
     stdin: |
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f

@@ -49,7 +49,7 @@ steps:
     # belay: allow text-may-run because the values are a number and a boolean
     run: |
       [ -e ${node.data_dir}/global/pg_control ] || exit 0
-      control=$(LC_ALL=C ${node.bin_dir}/pg_controldata ${node.data_dir}) || exit
+      control=$(cd / && as_postgres env LC_ALL=C ${node.bin_dir}/pg_controldata ${node.data_dir}) || exit
       value() { printf '%s\n' "$control" | sed -n "s/^$1: *//p"; }
       [ "$(sql -c 'select status from pg_stat_wal_receiver' 2>/dev/null)" != streaming ] || exit 0
       writing=$(sql -c "select ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int" 2>/dev/null)

@@ -3,6 +3,7 @@ summary: Copy the data of a replica again from the leader, when it cannot follow
 verb: reinit-node
 inputs:
   node: { type: node, state: member, help: the replica whose data is replaced }
+  emptied: { type: bool, default: false, help: "go on although it has data for tables that are empty on the member that gives the copy" }
   patience: { type: duration, default: 1h, max: 2d, help: how long copying the data may take }
 
 steps:
@@ -20,7 +21,7 @@ steps:
   readable:                                 # pg_basebackup fails at the first file that it cannot read
     diagnose: PostgreSQL can read all files on each member that may give the copy
     at: [leader, "healthy - ${node}"]
-    run: cd / && runuser -u postgres -- find -H ${here.data_dir} -ignore_readdir_race -name pg_wal -prune -o ! -type l ! -user postgres ! -readable -print -quit
+    run: cd / && as_postgres find -H ${here.data_dir} -ignore_readdir_race -name pg_wal -prune -o ! -type l ! -user postgres ! -readable -print -quit
     expect: . == "" or ($here.member | .leads or .tags.clonefrom == true | not)
     otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
     timeout: 5m
@@ -37,26 +38,34 @@ steps:
       done
       [ -L "$data/pg_wal" ] || exit 0
       log=$(realpath -m -- "$data/pg_wal") || exit
-      ! mountpoint -q "$log" && runuser -u postgres -- test -w "$${log%/*}/" ||
+      ! mountpoint -q "$log" && as_postgres test -w "$${log%/*}/" ||
         fail "Patroni would empty $log, but could not delete it, and would stop there. Move the log into a directory whose parent belongs to postgres"
 
   key:
-    diagnose: Read the TLS key in the data directory of the leader
-    at: leader
+    diagnose: Read the TLS key in the data directory of each
+    at: [leader, "healthy - ${node}"]
     run: |
       file=$(sql -c "select current_setting('ssl_key_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
       [ -z "$file" ] || file=$(realpath --relative-base=. -- "$file") || exit
-      case $file in '' | /*) ;; *) sha256sum -- "$file" ;; esac
-    out: { sum: '.[:64]', file: '.[66:]' }
+      case $file in '' | /*) ;; *) as_postgres sha256sum -- "$file" ;; esac
+    out: { sum: 'if $here.member | .leads or .tags.clonefrom == true then . else "" end' }
+
+  keys:
+    diagnose: List them
+    out: { sums: '[$steps.key.nodes[].sum | select(. != "")] | unique | join("\n")' }
 
   own_key:
     diagnose: The copy would not replace a key of ${node}
-    when: $steps.key.file != ""
+    when: $steps.keys.sums != ""
     at: ${node}
-    run: '[ ! -e ${node.data_dir}/${steps.key.file} ] || sha256sum < ${node.data_dir}/${steps.key.file}'
-    expect: . == "" or .[:64] == $steps.key.sum
+    run: |
+      while read -r sum file; do
+        [ ! -e ${node.data_dir}/"$file" ] || [ "$(as_postgres sha256sum -- ${node.data_dir}/"$file" | cut -c -64)" = "$sum" ] || echo "$file"
+      done
+    stdin: "${steps.keys.sums}\n"
+    expect: . == ""
     otherwise: |
-      "The copy would replace its own TLS key \($steps.key.file) with that of the leader. Move its key and certificate out of the data directory, and put them back afterwards"
+      "The copy would replace its own TLS key \(split("\n")[0]) with that of another member. Move its key and certificate out of the data directory, and put them back afterwards"
 
   intact:                                   # Patroni prefers a replica with the tag clonefrom
     diagnose: They have the files of all tables
@@ -64,6 +73,37 @@ steps:
     run: each_database "$lost_files"
     expect: . == "" or ($here.member | .leads or .tags.clonefrom == true | not)
     otherwise: '"\($here.name) may give the copy, but \(split("\n")[:5] | join("; ")). Repair it first"'
+    timeout: 5m
+
+  empty:                                    # after ANALYZE, the statistics agree with a file that has lost its contents
+    diagnose: Read which of their tables end with an empty file
+    when: $inputs.emptied | not
+    at: [leader, "healthy - ${node}"]
+    run: |
+      found=$(each_database "select file || ' ' || current_database() || '.' || coalesce(owner.oid, own.oid)::regclass
+        from pg_class own left join pg_class owner on owner.reltoastrelid = own.oid, pg_size_bytes(current_setting('segment_size')) segment,
+          lateral (select file, size from generate_series(0, own.relpages * current_setting('block_size')::int8 / segment + 1) part,
+            concat(pg_relation_filepath(own.oid), '.' || nullif(part, 0)) file, pg_stat_file(file, true) where coalesce(size, 0) < segment order by part limit 1) last
+        where own.relkind in ('r', 'm', 't') and own.relpersistence = 'p' and pg_relation_filepath(own.oid) is not null and coalesce(size, 0) = 0") || exit
+      [ $${#found} -lt 500000 ] || fail "it has too many empty tables for a comparison. To go on without one, add --set emptied=true"
+      printf '%s\n' "$found"
+    out: { files: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
+    timeout: 5m
+
+  files:
+    diagnose: List them
+    out: { empty: '[$steps.empty.nodes[]?.files[]] | unique | join("\n")' }
+
+  last_copy:
+    diagnose: ${node} has no data in these files either
+    when: $inputs.emptied | not
+    at: ${node}
+    run: while read -r file table; do [ ! -s ${node.data_dir}/"$file" ] || echo "$table"; done
+    stdin: "${steps.files.empty}\n"
+    expect: . == ""
+    otherwise: |
+      "It has data for \(split("\n") | unique | .[:10] | join(", ")) that the copy would lack. If the other member has lost these rows, save them from \($here.name) first. "
+      + "If they were deleted, add --set emptied=true"
     timeout: 5m
 
   copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline

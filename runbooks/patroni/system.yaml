@@ -24,10 +24,13 @@ data_programs: [rest]
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
   rest() {                    # curl's own --fail hides what Patroni says
-    answer=$(curl -sS --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
+    answer=$(curl -sS --proto =http,https --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
       fail "$(printf '%s\n' "$answer" | head -n 1)"
     case $answer in *' '2??) printf '%s\n' "$${answer% *}" ;; *) fail "Patroni answered $${answer##* }: $${answer% *}" ;; esac
   }
+  # The user postgres can write the data and the settings. So root gives no file or name from there to a program.
+  as_postgres() { runuser -u postgres -- "$@"; }
+  openssl() { as_postgres openssl "$@"; }
   own_state() {               # with the node's clock, for the age of dcs_last_seen
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
@@ -64,7 +67,7 @@ before_run: |
   )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
   next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
-    said=$(LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1)
+    said=$(cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1)
     case $said in
       *'rmgr: Transaction'*) echo found ;;
       *'could not find a valid record'* | *'error in WAL record'*) echo none ;;
@@ -429,6 +432,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
   caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }

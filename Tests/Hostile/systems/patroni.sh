@@ -1537,6 +1537,23 @@ case_copy_from_and_for_other_replicas() {
   says "$other may give the copy"
 }
 
+case_copy_over_the_last_rows_of_a_table() {
+  start 0
+  local node old
+  node=$(follower) old=$(leader)
+  sql "$old" 'create table ledger as select generate_series(1, 1000)'
+  eventually 20 prints 1000 sql "$node" 'select count(*) from ledger'
+  sql "$old" checkpoint
+  on "$old" "truncate -s 0 $(sql "$old" "select current_setting('data_directory') || '/' || pg_relation_filepath('ledger')")"
+  sql "$old" 'analyze ledger'
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'has data for postgres.public.ledger'
+  prints 1000 sql "$node" 'select count(*) from ledger'
+  belay 0 plan reinit-node "$(followers | tail -n 1)" --set emptied=true
+  sql "$old" 'drop table ledger'
+  belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
+}
+
 case_setting_that_patroni_does_not_know_of() {
   start 0
   local node
