@@ -34,6 +34,12 @@ struct LivenessProbe: Sendable {
     return await ask(node, ["start", unit] + [path].compactMap(\.self)).first.map(String.init)
   }
 
+  /// Whether the node can connect to the port of its own database. Nil if it cannot tell.
+  func listens(on node: NodeName) async -> Bool? {
+    guard let own = endpoint(of: node) else { return nil }
+    return await ask(node, ["reach"] + own + own).first.flatMap { ["open": true, "closed": false][$0] }
+  }
+
   func knowsPort(of node: NodeName) -> Bool { port(of: node) != nil }
 
   /// A value that a restart changes. Nil if the node does not say.

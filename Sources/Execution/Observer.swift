@@ -117,7 +117,17 @@ package struct Observer: Sendable {
     return report.state == .serves
   }
 
-  func view(of node: NodeName) async -> MemberView? { await ask(node).view }
+  /// Asks only this node. A database that listens and does not answer gets a moment: it may be starting or stopping.
+  func report(of node: NodeName) async -> NodeReport {
+    let deadline = clock.now + .seconds(20)
+    while true {
+      var report = await ask(node)
+      guard report.view == nil, report.state == .unknown else { return report }
+      report.listens = await liveness.listens(on: node)
+      if report.listens != true || clock.now >= deadline || Task.isCancelled { return report }
+      await clock.sleep(for: .seconds(1))
+    }
+  }
 
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
     observation.flatMap { run?.stray(in: $0, voting: system.voting) }

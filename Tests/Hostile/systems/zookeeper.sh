@@ -861,4 +861,9 @@ case_removed_machine_that_serves_another_ensemble() {
   belay 7 resume last
   says 'serves another cluster'
   serves n3
+  on n3 "sed -i '/^4lw/d' $config; echo 4lw.commands.whitelist=srvr >> $config; systemctl restart $service"
+  eventually 60 serves n3
+  belay 7 resume last
+  says 'could not check which cluster n3 serves'
+  serves n3
 }
