@@ -50,8 +50,8 @@ import Testing
     #"spoil: { act: Spoil it, at: n2, run: "touch ${here.home}/unfit", rollback: { run: "\#(undo)" } }"#
   }
 
-  private func spoil(_ bench: Bench) throws {
-    let home = try #require(bench.machines[NodeName("n2")]).home
+  private func spoil(_ bench: Bench, on node: String = "n2") throws {
+    let home = try #require(bench.machines[NodeName(node)]).home
     try replaceFile("\(home)/unfit", with: [], mode: 0o644)
   }
 
@@ -61,6 +61,20 @@ import Testing
     try spoil(bench)
     let refusals = try await bench.survey(bench.transport()).refusals
     #expect(refusals.map(\.reason) == ["stop n2: next_start: n2: exit status 1: it is unfit"])
+  }
+
+  @Test func thePlanAsksAGuardForNewNodes() async throws {
+    let join = act("add-learner", undo: "remove").replacing("n2", with: "n4")
+    let checks = [
+      "mini/check-start": Self.check("node", "node"), "mini/check-leader": Self.check("to", "nodes"),
+    ]
+    let bench = try Bench(
+      "join\(join.trimmingPrefix("add-learner"))", library: checks, spare: NodeName("n4"),
+      system: Self.system.replacing("on: start", with: "on: add-learner"))
+    #expect(try await bench.survey(bench.transport()).isApplicable)
+    try spoil(bench, on: "n4")
+    let refusals = try await bench.survey(bench.transport()).refusals
+    #expect(refusals.map(\.reason) == ["add-learner n4: next_start: n4: exit status 1: it is unfit"])
   }
 
   @Test func aMemberThatCouldNotStartAgainIsNotStopped() async throws {
@@ -94,6 +108,32 @@ import Testing
     let bench = try bench(stop, spoil(undo: "true"), start)
     #expect(try await bench.start(bench.transport()).rawValue == 6)
     #expect(bench.acts(on: "n2") == ["stop"])
+  }
+
+  @Test(arguments: [true, false]) func anUndoStopsAMemberThatTheNewFilesHaveHarmed(isHarmed: Bool)
+    async throws
+  {
+    let harm = #"sed -i 's/"healthy":true/&,"own":{"trouble":"no peers"}/' view.json"#
+    let last = """
+      harm:
+        act: Show the fault
+        at: n2
+        run: |
+          \(isHarmed ? harm : "true"); touch ${here.home}/unfit
+        rollback: { covered-by: spoil }
+      fails: { verify: It works, at: n2, run: "false", within: 1s }
+      """
+    let change = spoil().replacing("touch ${here.home}/unfit", with: "echo")
+    func real(_ act: String) -> String {
+      let (down, up) = (
+        "sed -i 's/healthy..true/&X/; s/trueX/false/'", "sed -i 's/healthy..false/&X/; s/falseX/true/'"
+      )
+      return act.replacing(/echo (stop|undo-start)/) { "\(down) view.json; \($0.output.0)" }
+        .replacing(/echo (start|undo-stop)/) { "\(up) view.json; \($0.output.0)" }
+    }
+    let bench = try bench(real(stop), change, real(start), last)
+    _ = try await bench.start(bench.transport())
+    #expect(bench.acts(on: "n2") == ["stop", "start"] + (isHarmed ? ["undo-start", "undo-stop"] : []))
   }
 
   /// An act without an effect. Its command never runs: the nodes of this test are this machine.

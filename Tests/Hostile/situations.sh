@@ -143,6 +143,13 @@ case_service_that_stops_with_it() {
   on "$node" 'systemctl is-active pooler'
 }
 
+case_spare_without_its_disk() {
+  start 1
+  on "${spares[0]}" "printf '/dev/absent %s ext4 nofail 0 0\n' /var/lib /data >> /etc/fstab"
+  belay 4 replace-node "$(follower)" --with "${spares[0]}" --yes
+  says "is not mounted on ${spares[0]}"
+}
+
 # upgrade_that_does_not_start PACKAGE: for the systems that come as packages.
 upgrade_that_does_not_start() {
   start 0

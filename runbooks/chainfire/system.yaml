@@ -110,6 +110,7 @@ guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
   readable: { on: start, use: common/check-toml, except: [chainfire/fix-certs, chainfire/install-certs] }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

@@ -17,8 +17,6 @@ steps:
 
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
-  replay: { use: etcd/check-replay, with: { node: "${node}" } }   # the guard comes only after the removal of a dead member
-
   start:                                    # in an environment file, the last line wins. A local client would use 127.0.0.1
     act: Start etcd on ${node} for a trial, and stop it again
     at: ${node}

@@ -122,6 +122,7 @@ guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
   readable: { on: start, use: common/check-toml, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   connected: { on: stop, use: flaredb/check-paths }
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.

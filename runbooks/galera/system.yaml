@@ -305,6 +305,7 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   starts_alone: { on: start, use: galera/check-joins, overridable: false, except: galera/recover }
   next_start: { on: start, use: galera/check-start, except: galera/recover }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   clients: { on: start, use: galera/check-clients }
   new_settings: { on: start, use: galera/check-changes }
 

@@ -331,6 +331,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }

@@ -136,6 +136,7 @@ guard_runbooks:
   next_start: { on: start, use: stemedb/check-start }
   readable: { on: start, use: common/check-toml }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

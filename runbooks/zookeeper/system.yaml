@@ -248,6 +248,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   election: { on: [stop, join, remove], use: zookeeper/check-election }
 
 guards:

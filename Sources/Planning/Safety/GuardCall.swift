@@ -31,7 +31,10 @@ extension Plan {
   {
     let member = now?.membership?.member(of: effect.node)
     // The undos after this one repair what has kept the member from starting. Its next start is judged then.
-    let endsAFailedStart = isUndo && effect.kind == .stop && member?.health != .healthy
+    let endsAFailedStart =
+      isUndo && effect.kind == .stop
+      && (member?.health != .healthy
+        || now?.membership?.hasNewOutage(at: effect.node, since: before?.membership) == true)
     let hasServed = before?.membership?.member(of: effect.node)?.health == .healthy
     return guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
       // A start must be possible without a quorum, so it is judged by the cluster before the run.
@@ -54,12 +57,20 @@ extension Plan {
     step: StepID, call: GuardCall
   )] {
     var seen: Set<[String]> = []
+    // These judge the new node and not the cluster. A dead member may be removed for good before that node joins.
+    let forNewNodes = guards.filter { $0.effects.allSatisfy(\.addsAMember) }
     return steps.flatMap { step in
       let declared = step.effect.flatMap {
         $0.lateOther == nil && !getsOtherData($0.node, before: step.id) ? $0 : nil
       }
       let starts = step.tasks.map { undeclaredStart(by: $0, of: step, on: $0.place.name, units) }
-      return ([declared] + starts).compactMap(\.self).flatMap { calls(of: guards, before: $0, now: before) }
+      let joins = step.effect.flatMap {
+        $0.kind.addsAMember ? calls(of: forNewNodes, before: $0, now: before) : nil
+      }
+      let others = ([declared] + starts).compactMap(\.self).flatMap {
+        calls(of: guards, before: $0, now: before)
+      }
+      return (others + (joins ?? []))
         .filter { seen.insert([$0.declared.name, $0.effect.node.rawValue]).inserted }.map { (step.id, $0) }
     }
   }

@@ -1,5 +1,7 @@
 import Model
 
+private typealias Outage = (subject: String, text: String)
+
 extension Member {
   /// Why clients cannot write to this member, although it is healthy. For example, it is drained.
   package var closed: String? { record["closed"]?.stringValue }
@@ -9,6 +11,9 @@ extension Member {
   fileprivate var content: String? { record["content"]?.stringValue }
   /// Where it sends clients for each part of the data.
   fileprivate var routes: String? { record["routes"]?.stringValue }
+  fileprivate var trouble: Outage? {
+    record["trouble"]?.stringValue.map { ($0.filter { !$0.isNumber }, "\(label): \($0)") }
+  }
 }
 
 extension Membership {
@@ -30,19 +35,27 @@ extension Membership {
     .map { "\($0.label) has \($0.content ?? "")" }
   }
 
-  private typealias Outage = (subject: String, text: String)
+  /// Whether this member serves, but reports a trouble or a lost link that it did not have before.
+  func hasNewOutage(at node: NodeName, since before: Membership?) -> Bool {
+    func subjects(in members: Membership?) -> Set<String> {
+      guard let members, let own = members.member(of: node) else { return [] }
+      return Set([own.trouble, members.split(at: own)].compactMap { $0?.subject })
+    }
+    return !subjects(in: self).isSubset(of: subjects(in: before))
+  }
+
+  private var servingMembers: [Member] { members.filter { $0.health == .healthy && !$0.isArbitrator } }
+
+  private func split(at member: Member) -> Outage? {
+    let unseen = member.record["unseen"]?.arrayValue ?? []
+    let others = servingMembers.filter { $0.isSilent != true && unseen.contains(.string($0.id.rawValue)) }
+    let text = "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
+    return others.isEmpty ? nil : (text, text)
+  }
 
   private var outagesBySubject: [Outage] {
-    let serving = members.filter { $0.health == .healthy && !$0.isArbitrator }
-    let troubles = serving.compactMap { member -> Outage? in
-      member.record["trouble"]?.stringValue.map { ($0.filter { !$0.isNumber }, "\(member.label): \($0)") }
-    }
-    let splits = serving.compactMap { member -> Outage? in
-      let unseen = member.record["unseen"]?.arrayValue ?? []
-      let others = serving.filter { $0.isSilent != true && unseen.contains(.string($0.id.rawValue)) }
-      let text = "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
-      return others.isEmpty ? nil : (text, text)
-    }
+    let serving = servingMembers
+    let (troubles, splits) = (serving.compactMap(\.trouble), serving.compactMap(split))
     let closed = serving.compactMap { member in member.closed.map { "\(member.label) is \($0)" } }
     // An unknown member may take writes, and may have the missing copy.
     let hopeful = ifUnknownMembersServe
