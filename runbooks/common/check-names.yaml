@@ -5,6 +5,7 @@ inputs:
   old: { type: string, pattern: '/[^\n]+', help: its path on the node }
   new: { type: string, pattern: '/[^\n]+', help: the path of the new one on this machine }
   drop: { type: string, default: "", help: "names that may be missing, with commas" }
+  login: { type: bool, default: false, help: whether the common name must stay too. A database may take it as the name of a user }
   repair: { type: bool, default: false, help: whether the node may have no certificate }
 
 steps:
@@ -16,14 +17,14 @@ steps:
         text=$([ ! -e ${old} ] || cat -- ${old}) || exit
         case $text in *'END CERTIFICATE'*) ;; *) exit 0 ;; esac
       fi
-      openssl x509 -noout -ext subjectAltName -in ${old}
-    out: { names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0]] - ($inputs.drop | split(","))' }
+      openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName -in ${old}
+    out: { names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0], (scan("CN=[^,\\n]+") | select($inputs.login))] - ($inputs.drop | split(","))' }
 
   kept:
     diagnose: The new certificate has them too
     at: controller
-    run: openssl x509 -noout -ext subjectAltName -in ${new}
-    expect: $steps.used.names - [scan(":([^,\\s]+)")[0]] == []
+    run: openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName -in ${new}
+    expect: $steps.used.names - [scan(":([^,\\s]+)")[0], scan("CN=[^,\\n]+")] == []
     otherwise: |
-      ($steps.used.names - [scan(":([^,\\s]+)")[0]] | join(",")) as $names
+      ($steps.used.names - [scan(":([^,\\s]+)")[0], scan("CN=[^,\\n]+")] | join(",")) as $names
       | "The new certificate of \($inputs.node.name) lacks \($names). If no client uses that, add it to --set drop_names=NAMES"

@@ -5,14 +5,11 @@ inputs:
 
 steps:
   commits:                                  # `alarm list` goes through the log. A member can apply one entry before it has written it
-    diagnose: It writes its log
+    diagnose: The others write their logs, so the quorum does not need ${node}
     when: $before.voters | any(.name == $inputs.node.name and .healthy)
     at: healthy - ${node}
     empty: ok
     run: |
       state=$(etcdctl --endpoints=${here.client_url} endpoint status) || exit
       case $state in *', false, true, '*) exit 0 ;; esac
-      for _ in 1 2 3; do
-        said=$(etcdctl --endpoints=${here.client_url} --command-timeout=5s alarm list 2>&1) ||
-          case $said in *'permission denied'* | *'user name is empty'*) ;; *) fail "it does not commit, so the quorum may need" ${node.name}". Check its disk: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
-      done
+      for _ in 1 2 3; do commit 5s; done

@@ -34,14 +34,20 @@ steps:
     diagnose: Each certificate serves for both ends of a connection between members
     at: controller
     each: { peer: members }
-    run: openssl x509 -noout -purpose -in ${certs}/${peer.name}.crt
-    expect: 'contains("SSL server : Yes") and (contains("SSL client : Yes") or ([$steps.used.nodes[].for_peers, $steps.before.nodes[].for_clients] | any | not))'
-    otherwise: '"\($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader, or serve clients over HTTP"'
+    run: |
+      openssl x509 -noout -purpose -in ${certs}/${peer.name}.crt || exit
+      for line in $(grep -n 'BEGIN CERTIFICATE' ${certs}/${peer.name}.crt | sed '1d; s/:.*//'); do
+        tail -n +"$line" ${certs}/${peer.name}.crt | openssl x509 -noout -purpose | sed -n 's/^SSL .* CA :/chain: &/p'
+      done
+    expect: |
+      def serves($side): contains("SSL \($side) : Yes") and (contains("chain: SSL \($side) CA : No") | not);
+      serves("server") and (serves("client") or ([$steps.used.nodes[].for_peers, $steps.before.nodes[].for_clients] | any | not))
+    otherwise: '"Each certificate in \($each.name).crt needs the extended key usages serverAuth and clientAuth. Otherwise the members could not elect a leader, or serve clients over HTTP"'
 
   names:
     for: { peer: members }
     steps:
-      one: { use: common/check-names, with: { node: "${peer}", old: "${path}.crt", new: "${certs}/${peer.name}.crt", drop: "${drop_names}" } }
+      one: { use: common/check-names, with: { node: "${peer}", old: "${path}.crt", new: "${certs}/${peer.name}.crt", drop: "${drop_names}", login: true } }
 
 rolling:                                    # open connections keep the old certificate
   service: etcd

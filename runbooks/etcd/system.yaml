@@ -133,6 +133,10 @@ before_run: |
     alarms=$(etcdctl --endpoints="$1" alarm list) || return 0    # the last observation reports an alarm that is left
     [ "$(echo $alarms)" != "memberID:$(printf %u "0x$2") alarm:NOSPACE" ] || etcdctl --endpoints="$1" alarm disarm
   }
+  commit() {                  # TIMEOUT
+    said=$(etcdctl --endpoints=${here.client_url} --command-timeout="$1" alarm list 2>&1) ||
+      case $said in *'permission denied'* | *'user name is empty'*) ;; *) fail "it does not commit. Check the disks: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
+  }
   check_spare() {
     type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
     ! systemctl is-active --quiet etcd || fail "etcd is already running"
@@ -145,6 +149,7 @@ before_run: |
     check_env_file
     check_log_dir
     [ ! -e ${here.data_dir}/member ] || fail "there is data of another membership in" ${here.data_dir}
+    [ "$(is_member)" = no ] || fail "its settings name a directory with the data of another membership. See ETCD_DATA_DIR there"
   }
 
 wipe:
@@ -180,6 +185,8 @@ observe:
         case $s in *', false, true, '*) exit 0 ;; esac
         said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint health 2>&1) ||
           case $said in *'Active Alarm'*) ;; *) fail "$said" ;; esac     # it looks for alarms only after a good answer
+        # An idle cluster answers reads even while its disks hang. `alarm list` goes through the log.
+        case $s in *', true, false, '*) commit 3s ;; esac
   view: |                   # a learner answers for itself but may not list the members
     # `facts` has decimal IDs, and other commands of etcdctl use hexadecimal ones. Arithmetic is exact for 32 bits at a time.
     def hex:
@@ -220,6 +227,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove], use: etcd/check-commit }

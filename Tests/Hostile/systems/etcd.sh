@@ -536,11 +536,17 @@ case_what_a_new_node_or_certificate_lacks() {
   says 'Only n4 has ETCD_MAX_REQUEST_BYTES=1000'
   mkdir certs
   for node in n1 n2 n3; do
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext "subjectAltName=IP:$(address $node)" -keyout certs/$node.key -out certs/$node.crt
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -addext "subjectAltName=IP:$(address $node)" -keyout certs/$node.key -out certs/$node.crt
   done
   belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
-  says 'lacks 127.0.0.1.'
+  says 'lacks 127.0.0.1'
   belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1
+  openssl req -x509 -key certs/n1.key -subj /CN=other -addext "subjectAltName=IP:$(address n1)" -out certs/n1.crt
+  belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1
+  says 'lacks CN=server.'
+  openssl req -x509 -key certs/n1.key -subj /CN=issuer -addext extendedKeyUsage=serverAuth >>certs/n1.crt
+  belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1,CN=server
+  says 'serverAuth and clientAuth'
   on n3 'echo "ETCD_FORCE_NEW_CLUSTER= true" >> /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'would remove all other members'
@@ -998,9 +1004,24 @@ case_idle_follower_whose_disk_hangs() {
   on "$hung" 'systemd-run -u hang strace -f -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p $(systemctl show -P MainPID etcd)'
   sleep 1
   belay 4 remove-node "$other" --yes
-  says 'does not commit'
+  grep -qE 'does not commit|1 healthy of 2 voters' <<<"$said"
   takes_writes
   prints 3 voters
+}
+
+case_idle_majority_whose_disks_hang() {
+  start 1
+  local node
+  on n4 'mkdir -p /var/lib/etcd/other/member && echo ETCD_DATA_DIR=/var/lib/etcd/other >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'the data of another membership'
+  for node in $(running | grep -vx "$(leader)"); do
+    # shellcheck disable=SC2016 # the node expands it
+    on "$node" 'systemd-run -u hang strace -f -o /dev/null -e trace=fdatasync -e inject=fdatasync:delay_enter=100s -p $(systemctl show -P MainPID etcd)'
+  done
+  sleep 1
+  belay 4,10 status
+  says 'does not commit'
 }
 
 # raise_alarm NODE: as if the quota of this member were reached.

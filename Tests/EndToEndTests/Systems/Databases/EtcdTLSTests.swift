@@ -74,7 +74,7 @@ extension EndToEndTests.Databases {
     func certificates() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
-      let command = "run etcd/rotate-certs --yes --set certs=\(lab.files.shared)"
+      let command = "run etcd/rotate-certs --yes --set certs=\(lab.files.shared) --set drop_names=CN=server"
       _ = try await lab.whileWriting {
         for (authority, exit, served) in [("stranger", 5, "server"), ("ca", 0, "renewed")] {
           for node in lab.members { _ = try await lab.output(node.name, "standin renew \(authority)") }
