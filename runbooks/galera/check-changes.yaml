@@ -48,8 +48,16 @@ steps:
       defaults='gmcast.segment=0;gmcast.mcast_addr=;cert.optimistic_pa=yes;pc.recovery=yes;pc.wait_prim=yes;pc.npvo=no;gcs.sync_donor=no;repl.commit_order=3;repl.key_format=FLAT8'
       printf '%s\n' "$options" | grep -q '^--ssl.key=' || defaults="$defaults;socket.ssl_key="
       { echo "$defaults"; setting 'wsrep[_-]provider[_-]options'; echo running; printf '%s\n' "$now" | sed -n 's/^now\tWSREP_PROVIDER_OPTIONS\t[A-Z-]*\t//p'; } | tr ';A-Z' '\na-z' | tr -d ' ' |
-        sed -E 's/=(yes|true|on)$/=1/; s/=(no|false|off)$/=0/' | awk -F = '$0 == "running" { runs = 1 } !runs { saved[$1] = $2; next } { now[$1] = $2 }
-          END { for (name in saved) if (name !~ /^(gcache[.].*size|gcs[.]fc_.*|pc[.]weight|evs[.].*)$/ && saved[name] != now[name]) print name }'
+        sed -E 's/=(yes|true|on)$/=1/; s/=(no|false|off)$/=0/' | awk -F = '
+          function seconds(text, sum) {     # Galera shows PT60S as PT1M
+            for (; match(text, /[0-9.]+[dhms]/); text = substr(text, RSTART + RLENGTH))
+              sum += substr(text, RSTART, RLENGTH - 1) * unit[substr(text, RSTART + RLENGTH - 1, 1)]
+            return sum + 0
+          }
+          BEGIN { unit["d"] = 86400; unit["h"] = 3600; unit["m"] = 60; unit["s"] = 1 }
+          { value = $2 ~ /^p[0-9t][0-9.dthms]+$/ ? seconds($2) : $2 }
+          $0 == "running" { runs = 1 } !runs { saved[$1] = value; next } { now[$1] = value }
+          END { for (name in saved) if (name !~ /^(gcache[.].*size|gcs[.]fc_.*|pc[.]weight|evs[.].*(window|mask))$/ && saved[name] != now[name]) print name }'
     out:
       names: |                              # the guard `clients` judges the repair of an address
         ($before.members[] | select(.name == $inputs.node.name)) as $own | split("\n")

@@ -315,14 +315,17 @@ steps:
       places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
       for place in $places; do
         free=$(df --output=avail -k -- "$${place%/*}/") || exit
-        [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] || { echo "not needed: there is no room beside $place"; exit; }
+        [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] || { echo "not needed: there is no room beside $place, so belay keeps no copy"; exit; }
       done
       for place in $places; do
         kept=$place.set-aside-${run.id}
         [ -e "$kept" ] || { cp -aT --reflink=auto -- "$place" "$kept.part" && mv -T -- "$kept.part" "$kept"; } || exit
         echo "$kept"
       done
-    out: { todo: 'if startswith("/") then "The old data of \($here.name) is in \(split("\n") | join(" and ")). Delete it when you miss no rows" else "" end' }
+    out:
+      todo: |
+        if startswith("/") then "The old data of \($here.name) is in \(split("\n") | join(" and ")). Delete it when you miss no rows"
+        elif contains("no room") then "\($here.name) had no room for a copy of its old data, so the full copy has replaced it" else "" end
     timeout: ${patience}
     idempotent: true
     rollback: none

@@ -1048,6 +1048,11 @@ case_changes_that_are_not_tuning() {
   write n1 wsrep_provider_options=gmcast.segment=3
   belay 4 restart-node n1 --yes
   says 'Its files give gmcast.segment'
+  write n1 wsrep_provider_options=evs.suspect_timeout=PT1M
+  belay 4 restart-node n1 --yes
+  says 'Its files give evs.suspect_timeout'
+  write n1 wsrep_provider_options=evs.view_forget_timeout=PT1440M
+  belay 0 plan restart-node n1
   write n2 server_id=12
   as_root n2 "set global wsrep_provider_options = 'gcs.fc_limit=500'"
   belay 0 plan restart-node n2
