@@ -26,6 +26,9 @@ steps:
         port=$(setting ${file} "$key") || exit
         case $port in '' | 0 | ${node.port}) ;; *) fail "it would announce port $port, but its port is" ${node.port}". Correct $key in" ${file} ;; esac
       done
+      bus=$(setting ${file} cluster-port) && port=$(setting ${file} cluster-announce-bus-port) || exit
+      [ "$${bus:-0}" != 0 ] || bus=$(expr ${node.port} + 10000)
+      case $port in '' | 0 | "$bus") ;; *) fail "it would announce the bus port $port, but listens on $bus. Correct cluster-announce-bus-port in" ${file} ;; esac
       host=$(setting ${file} cluster-announce-hostname) || exit
       is_own || echo "$host"
       said=$(redis config get replica-announce-ip 2>&1) || case $said in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$said" ;; esac

@@ -110,7 +110,7 @@ steps:
     diagnose: No other shard would lose a replica that min-replicas-to-write needs
     expect: |
       $before.members | group_by(.shard) | all(length > 1 or .[0].shard != $inputs.to.member.shard)
-      or all((length - 1) as $replicas | $replicas < 2 or all((.needs_replicas // 0) < $replicas))
+      or all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1))
     otherwise: '"Redis would move a replica to \($inputs.to.name), and its old shard would refuse writes. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
   reach:                                    # a master answers no client while it waits for the other one

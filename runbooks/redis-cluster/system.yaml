@@ -66,6 +66,8 @@ before_run: |                 # the password stays on the node
       case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)" ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      # A password that an operator has revoked must not come back.
+      [ "$line" = " " ] || for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
@@ -75,6 +77,9 @@ before_run: |                 # the password stays on the node
         on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
+    done
+    [ -z "$users" ] || for user in $(printf '%s\n' "$saved" | awk '/ on( |$)/ { print $1 }'); do
+      printf '%s\n' "$users" | cut -d ' ' -f 2 | grep -qxF -- "$user" || echo "deleted-user=$user"
     done
     modules=$(redis module list 2>/dev/null) || {
       modules=$(redis info modules) || exit
@@ -126,8 +131,11 @@ before_run: |                 # the password stays on the node
       words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
         case $theirs in *"user $user "*) echo "$user $word" ;; esac
       done)
-    [ -n "$missing" ] || return 0
-    fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
+    names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
+    [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
+    logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
+    more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
+    [ -z "$more" ] || fail "$server accepts logins that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
   }
   check_data_dir() {
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
@@ -215,7 +223,8 @@ observe:
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
-        lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname 2>&1) ||
+        lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
+          cluster-allow-replica-migration cluster-migration-barrier 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
@@ -264,12 +273,15 @@ observe:
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
           has_skipped: $has_skipped, run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
-          routes: (if $self.slots | contains("[") then null else [$masters[] | owned] | sort | join(", ") end),
+          routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          # Redis moves a replica to a master that has none.
+          migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"
+            and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
-          unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | contains("fail?")) | .id],
+          unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],
           as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
@@ -290,6 +302,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }
 
@@ -364,6 +377,14 @@ guards:                       # `stop` includes `restart`
       | $needed == 0 or $own.healthy != true or $own.shard_slots == ""
       or ([$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .shard == $own.shard))] | length) > $needed
     because: without ${target}, its shard would have fewer replicas than min-replicas-to-write, and refuse writes. Add one first (belay add-node SPARE --set beside=${target})
+  replica_stays:
+    on: [stop, remove, wipe]
+    require: |
+      $target.member as $own | [$cluster.members[] | select(.healthy and .name != $target.name)] as $left
+      | $own.healthy != true or $own.shard_slots == "" or ([$left[] | select(.joining or .shard == $own.shard)] | length) > 1
+      or ($left | map(select(.shard != $own.shard)) | group_by(.shard) | all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1)))
+    because: Redis would replace ${target} with a replica of another shard, which min-replicas-to-write needs there. Set cluster-allow-replica-migration to no on those replicas, or add a node first (belay add-node SPARE --set beside=${target})
+    evidence: '[$cluster.members[] | select(.migrates == true and .shard != $target.member.shard).name] | join(", ")'
   no_followers:               # a replica cannot forget its own master
     on: remove
     require: $target.member.slots != "" or ($cluster.members | all(.shard != $target.member.id or .name == $target.name))

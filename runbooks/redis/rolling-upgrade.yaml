@@ -15,9 +15,20 @@ steps:
 
 rolling:
   nodes: members - ${skip}
-  service: ["${member.service}", "${member.sentinel_service}"]
   within: ${patience}
   steps:
+    stop_sentinel:
+      act: Stop its sentinel
+      when: $before.members | any(.name == $inputs.member.name and .sentinel == "running")
+      run: systemctl stop ${member.sentinel_service}
+      idempotent: true
+      rollback: systemctl start ${member.sentinel_service}
     upgrade:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
+    start_sentinel:
+      act: Start its sentinel
+      when: $before.members | any(.name == $inputs.member.name and .sentinel == "running")
+      run: systemctl start ${member.sentinel_service}
+      idempotent: true
+      rollback: systemctl stop ${member.sentinel_service}

@@ -96,6 +96,8 @@ before_run: |                 # passwords stay on the node
       case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)" ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
+      # A password that an operator has revoked must not come back.
+      [ "$line" = " " ] || for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
@@ -105,6 +107,9 @@ before_run: |                 # passwords stay on the node
         on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
+    done
+    [ -z "$users" ] || for user in $(printf '%s\n' "$saved" | awk '/ on( |$)/ { print $1 }'); do
+      printf '%s\n' "$users" | cut -d ' ' -f 2 | grep -qxF -- "$user" || echo "deleted-user=$user"
     done
     modules=$(redis module list 2>/dev/null) || {
       modules=$(redis info modules) || exit
@@ -154,8 +159,11 @@ before_run: |                 # passwords stay on the node
       words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
         case $theirs in *"user $user "*) echo "$user $word" ;; esac
       done)
-    [ -n "$missing" ] || return 0
-    fail "$server lacks ACL users of $1, or their passwords or rights:" $(printf '%s\n' "$missing" | cut -d ' ' -f 1 | sort -u)
+    names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
+    [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
+    logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
+    more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
+    [ -z "$more" ] || fail "$server accepts logins that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
   }
   is_member() {
     state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
@@ -512,6 +520,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  disks: { on: [add-learner, add-voter], use: common/check-disks }
   promotable: { on: remove, use: redis/check-heirs }
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 

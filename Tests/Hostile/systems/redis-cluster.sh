@@ -306,6 +306,34 @@ case_new_replica_would_migrate() {
   says 'Repair or replace n6 first'
 }
 
+case_replica_that_announces_another_bus_port() {
+  start 0
+  on n6 'echo cluster-announce-bus-port 16380 >> /etc/redis/redis.conf'
+  belay 4 restart-node n6 --yes
+  says 'Correct cluster-announce-bus-port'
+  on n6 'systemctl stop redis-server'
+  eventually 40 eval "redis n1 cluster nodes | grep 'slave,fail '"
+  on n6 'systemctl start redis-server'
+  eventually 40 eval 'redis n6 info replication | grep master_link_status:up'
+  belay 4 status
+  says 'does not reach n6'
+}
+
+case_stop_that_would_make_a_replica_migrate() {
+  start 1
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  redis n1 config set min-replicas-to-write 2
+  belay 4 restart-node n6 --yes
+  says replica_stays
+  redis n4 config set cluster-allow-replica-migration no
+  belay 4 plan remove-node n6
+  redis n7 config set cluster-migration-barrier 2
+  belay 0 remove-node n6 --yes
+  sleep 10
+  takes_writes
+}
+
 case_recover_with_a_replica_that_missed_a_move() {
   start 0
   local node

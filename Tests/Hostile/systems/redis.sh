@@ -509,6 +509,36 @@ case_rights_and_logins_that_are_not_saved() {
   says 'could not follow'
 }
 
+case_revoked_login_that_would_come_back() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    redis $node "acl setuser gone on '>pw' +@all"; redis $node "acl setuser app on '>pw' '>old' +@all"; redis $node config rewrite
+    redis $node acl deluser gone
+  done
+  redis n2 "acl setuser app '<old'"
+  belay 4 restart-node n2 --yes
+  says 'user=app deleted-user=gone'
+  redis n2 "acl setuser app '>old'"
+  redis n1 acl setuser app off
+  belay 4 move-leader --to n3 --yes
+  says 'accepts logins that'
+  prints n1 leader
+}
+
+case_upgrade_of_a_member_without_a_sentinel() {
+  start 1
+  local old
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n4 'systemctl disable --now redis-sentinel'
+  for node in n1 n2 n3; do sentinel $node reset orders; sleep 6; done
+  for node in n3 n4; do old=$(on $node 'standin offer redis-server'); done
+  belay 0 rolling-upgrade --set "version=$old+lab" --set skip=n1,n2 --yes
+  prints inactive on n4 'systemctl is-active redis-sentinel || true'
+  prints active on n3 'systemctl is-active redis-sentinel'
+}
+
 case_dead_server_of_a_second_master() {
   start 0
   local node server='redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes'
