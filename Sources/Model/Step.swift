@@ -47,6 +47,15 @@ package struct Step: Sendable {
   package var command: ScalarText? { if case .run(let command) = kind { command } else { nil } }
   package var undoCommand: UndoCommand? { if case .command(let undo)? = rollback { undo } else { nil } }
 
+  /// Also the steps inside a loop or a call.
+  package var onlyDiagnoses: Bool {
+    switch kind {
+    case .loop(let loop): loop.steps.allSatisfy(\.onlyDiagnoses)
+    case .call(let call): call.runbook.steps.allSatisfy(\.onlyDiagnoses)
+    case .run, .builtIn, .query: role == .diagnose
+    }
+  }
+
   package init(id: StepID, role: Role, title: ScalarText, location: SourceLocation) {
     self.id = id
     self.role = role

@@ -40,13 +40,3 @@ extension Runbook {
     return unknown.map { "belay has no value for its input \($0.name)" }
   }
 }
-
-extension Step {
-  fileprivate var onlyDiagnoses: Bool {
-    switch kind {
-    case .loop(let loop): loop.steps.allSatisfy(\.onlyDiagnoses)
-    case .call(let call): call.runbook.steps.allSatisfy(\.onlyDiagnoses)
-    case .run, .builtIn, .query: role == .diagnose
-    }
-  }
-}

@@ -72,7 +72,7 @@ extension StepPlanner {
     var inventory: [NodeName] { basis.planner.cluster?.nodes.map(\.name) ?? [] }
     switch selector {
     // A recovery must be able to look at them: one may be a member by now.
-    case .spares where step.role == .diagnose && (try? membership()) == nil:
+    case .spares where step.onlyDiagnoses && (try? membership()) == nil:
       return basis.planner.cluster?.nodes.filter { $0.state == .spare }.map(\.name) ?? []
     case .members, .spares:
       _ = try membership()
