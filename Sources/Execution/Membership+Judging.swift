@@ -1,3 +1,4 @@
+import Acts
 import Model
 import Planning
 
@@ -41,6 +42,19 @@ extension RunMachine {
     else { return nil }
     return
       "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running until \(lost.label) is back"
+  }
+
+  /// Whether the undo of this start only stops a member that its own node reports as down. That needs no quorum, and the
+  /// next undos may bring the quorum back. Without one, no member may get old data.
+  func stopsOnlyADeadMember(
+    undoing step: PlannedStep, seeing now: Observation?, _ nodes: [NodeName: Value.Object]
+  ) -> Bool {
+    guard let effect = step.undo.effect, effect.kind == .stop, step.landed == nil,
+      !step.tasks.contains(where: { $0.undo?.dependsOnTheCluster == true }),
+      now?.isStopped(effect.node) == true,
+      let downtime = downtime(of: effect.node, around: step.id), downtime.start.id == step.id
+    else { return false }
+    return downtime.actWithOldData(on: nodes) == nil
   }
 
   /// The act whose undo would come after this stop of a member that may serve: see `Downtime.actWithOldData`.

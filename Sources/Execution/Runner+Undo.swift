@@ -155,8 +155,13 @@ extension Runner {
     while true {
       context = await observe(purpose: "before undoing \(step.id)")
       let membership = context.membership
-      if membership == nil, mustObserve { return .stillToUndo(reason: context.reasonForNoMembership) }
-      switch preparation(in: context).standing(of: key, step) {
+      let standing = preparation(in: context).standing(of: key, step)
+      if membership == nil, mustObserve, standing == .due,
+        !machine.stopsOnlyADeadMember(undoing: step, seeing: context.observation, world.nodes)
+      {
+        return .stillToUndo(reason: context.reasonForNoMembership)
+      }
+      switch standing {
       case .blocked(let why): return .stillToUndo(reason: why)
       case .notYet where canAct && !deadline.isOver: await deadline.pause(Self.membershipDelay)
       case .nothing(let why), .notYet(let why):

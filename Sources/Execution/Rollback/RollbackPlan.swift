@@ -204,7 +204,10 @@ package struct RollbackPlan: Sendable {
     let isPossible = undo.obstacle == nil
     defer { undo.isRefused = isPossible && undo.obstacle != nil }
     guard let membership = preparation.scope.now?.membership else {
-      if plan.isJudged(effect) { undo.block("the membership is not agreed on") }
+      let isHarmless = plan.step(undo.task.step).map {
+        preparation.machine.stopsOnlyADeadMember(undoing: $0, seeing: observation, preparation.scope.nodes)
+      }
+      if plan.isJudged(effect), isHarmless != true { undo.block("the membership is not agreed on") }
       return
     }
     undo.leadsToOldData =

@@ -30,7 +30,12 @@ struct UndoPreparation {
     {
       return .nothing(why: "\(node) has been removed for good, so it stays stopped")
     }
-    guard let membership = scope.now?.membership else { return .due }
+    guard let membership = scope.now?.membership else {
+      guard let effect = step.undo.effect, effect.kind == .transferLeadership, step.undoCheck != nil,
+        scope.now?.isStopped(effect.node) == true
+      else { return .due }
+      return .nothing(why: "\(effect.node) is down, so it does not lead")
+    }
     // The list of members alone proves nothing: another undo may have changed it, and an act may leave more than a
     // member.
     if machine.hasNotLanded(key, scope.hasLanded(step, step.tasks[key.index])),

@@ -86,6 +86,9 @@ package struct Observation: Codable, Hashable, Sendable {
     report(of: node).map { $0.view != nil || $0.state == .unknown } ?? false
   }
 
+  /// Whether the node itself says that its database is down, and gives no view.
+  package func isStopped(_ node: NodeName) -> Bool { wasReached(node) && !mayRun(node) }
+
   /// The members whose state belay could not find out.
   package var unchecked: [NodeReport] {
     reports.filter { !$0.state.isKnown && ($0.isSpare != true || membership?.member(of: $0.node) != nil) }
