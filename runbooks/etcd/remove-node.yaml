@@ -15,6 +15,12 @@ steps:
       check_log_dir
       [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
 
+  unit:
+    diagnose: etcd on ${node} is no pod
+    at: ${node}
+    unreachable: skip
+    run: no_pod
+
   heir:
     diagnose: Choose a healthy voter as the next leader
     needs: []
@@ -27,7 +33,7 @@ steps:
 
   transfer:
     act: Move leadership away from it
-    needs: [data, heir]
+    needs: [unit, heir]
     when: $before.leader == $inputs.node.name
     at: leader
     effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
@@ -53,6 +59,7 @@ steps:
       id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
         grep '^"ClusterID"')
       [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.heir.cluster} ] || fail "etcd there serves another cluster"
+      no_pod
       systemctl disable --now etcd
     rollback: none
     because: a removed member does not start again

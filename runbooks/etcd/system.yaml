@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail, hash_at, end_alarm_of]
+data_programs: [fail, no_pod, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -97,6 +97,9 @@ before_run: |
       text=$(cat -- "$file") || exit
       case $text in *--initial-cluster=* | *--listen-peer-urls=*) fail "the kubelet can also start etcd from $file. Move that out of $1" ;; esac
     done
+  }
+  no_pod() {                  # without its data, the first pod of kubeadm would begin a new cluster
+    [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || fail "the kubelet runs etcd there, so belay could not stop it. Use etcd/remove-pod or etcd/replace-pod"
   }
   check_start() {
     forced=$(forces_new "$@") || exit
@@ -231,6 +234,7 @@ guard_runbooks:
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove], use: etcd/check-commit }
+  no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }
 
 guards:

@@ -293,6 +293,34 @@ case_upgrade_of_a_package_that_does_not_run() {
   says 'would change nothing'
 }
 
+# Only the new version crashes, and only after /crash exists.
+crash_the_new_version() {
+  drop_in "$1" crash 'ExecStartPre=+/bin/sh -c "! test -e /crash || ! dpkg-query -W etcd-server | grep -F +lab"'
+  on "$1" 'touch /crash; systemctl stop etcd'
+}
+
+case_new_version_that_crashes_everywhere() {
+  start 0
+  local version node
+  write_data
+  for node in n1 n2 n3; do version=$(on $node 'standin offer etcd-server')+lab; done
+  belay 0 rolling-upgrade --set "version=$version" --set patience=20s --yes
+  for node in n1 n2 n3; do crash_the_new_version $node; done
+  belay 0,6 rollback last --yes
+  eventually 60 takes_writes
+  [ "$code" = 0 ] || belay 0 rollback last --yes
+  is_whole 3
+}
+
+case_removal_of_a_pod_that_is_down() {
+  start 0
+  on n3 'systemctl stop etcd && mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/etcd.yaml'
+  eventually 30 takes_writes
+  belay 4 remove-node n3 --yes
+  says 'Use etcd/remove-pod'
+  prints 3 voters
+}
+
 case_certificate_only_for_servers() {
   start 0
   mkdir certs
@@ -550,6 +578,9 @@ case_what_a_new_node_or_certificate_lacks() {
   on n3 'echo "ETCD_FORCE_NEW_CLUSTER= true" >> /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'would remove all other members'
+  on n4 'sed -i /MAX_REQUEST/d /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says no_force
 }
 
 case_recover_with_a_learner_in_the_snapshot() {
