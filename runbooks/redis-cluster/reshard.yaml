@@ -210,7 +210,7 @@ steps:
       secret=$(password) || exit
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
         --cluster-from ${from.member.shard} --cluster-to ${to.member.shard} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) && exit
-      said=$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 2)    # they have the password
+      said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
       fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}

@@ -53,6 +53,7 @@ steps:
       # A command that dies with its machine cannot put back the settings that it has changed for the failover.
       todo: |
         def timeout: [.watches[]? | select(.name == $inputs.node.master).failover_timeout][0];
+        def down_after: [.watches[]? | select(.name == $inputs.node.master).down_after][0];
         [if $cluster.members | any(.leader and .starts_as_master == false)
           then "After a restart, \($cluster.leader) would be a replica. Delete replicaof from its configuration, also from included files"
           elif $cluster.members | any(.name == $inputs.node.name and .role == "slave" and .starts_as_master)
@@ -60,5 +61,7 @@ steps:
         ($before.members[] as $old | $cluster.members[] | select(.name == $old.name)
           | (select(timeout == "15000" and ($old | timeout | . != null and . != "15000"))
               | "On \(.name), run SENTINEL SET \($inputs.node.master) failover-timeout \($old | timeout)"),
+            (select(down_after == "10000" and ($old | down_after | . != null and . != "10000"))
+              | "On \(.name), run SENTINEL SET \($inputs.node.master) down-after-milliseconds \($old | down_after)"),
             (select(.priority != null and $old.priority != null and .priority != $old.priority)
               | "On \(.name), replica-priority is \(.priority), and was \($old.priority)"))] | join(". ")

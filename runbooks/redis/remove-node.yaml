@@ -93,7 +93,12 @@ steps:
     act: Tell each other sentinel to forget it, one after the other
     at: leader
     # belay: allow text-may-run because the values are addresses from the observation
-    run: watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address} ${steps.others.staying}
+    run: |                                  # the master lists a dead replica until its repl-timeout, and the sentinels would find it there again
+      links=$(redis client list type replica) || exit
+      for link in $(printf '%s\n' "$links" | awk -v host=${node.address} 'index($2, "addr=" host ":") == 1 { print substr($1, 4) }'); do
+        redis client kill id "$link" >/dev/null || exit
+      done
+      watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address} ${steps.others.staying}
     parse: { lines: '^to do: (?<text>.*)$' }
     out: { todo: '[.[].text] | join(" ")' }
     timeout: 10m

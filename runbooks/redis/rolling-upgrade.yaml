@@ -9,6 +9,24 @@ inputs:
   patience: { type: duration, default: 10m, help: how long each member may take to serve again }
 
 steps:
+  sentinels:
+    diagnose: While one sentinel restarts, the others could replace the master
+    expect: |
+      [$before.members[].watches[]?] | all((.sentinels | length) as $running | (.lost_sentinels | length) as $lost
+        | $lost == 0 or $running > ([.quorum, (($running + $lost) / 2 | floor) + 1] | max))
+    otherwise: '"The sentinel at \([$before.members[].watches[]?.lost_sentinels[]] | unique | join(", ")) is down, so no failover would be possible during the upgrade. Start it first"'
+
+  users:
+    diagnose: Each sentinel would keep its users in a restart
+    at: members - ${skip}
+    run: |
+      systemctl is-active --quiet ${here.sentinel_service} || exit 0
+      sentinel_login
+      own() { ask "$sentinel_user" "$sentinel_secret" "$watcher" "$@"; }
+      users=$(own acl list) && info=$(own info server) && unsaved_users ${here.sentinel_file} "$users" "$info"
+    expect: . == ""
+    otherwise: '"Its files differ from the running sentinel: \(split("\n") | join(" ")). Run SENTINEL FLUSHCONFIG there, or ACL SAVE for an aclfile"'
+
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }

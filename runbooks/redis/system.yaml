@@ -85,15 +85,14 @@ before_run: |                 # passwords stay on the node
     said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
   }
   field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  unsaved() (                 # INFO: the users and settings that a restart would drop
-    file=$(setting ${here.config_file} aclfile) && saved=$(values "$${file:-/dev/null}" user && values ${here.config_file} user) || exit
-    users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
-    set -f
+  unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
+    file=$(setting "$1" aclfile) && saved=$(values "$${file:-/dev/null}" user && values "$1" user) || exit
+    users=$2; set -f
     printf '%s\n' "$users" | while read -r _ user rules; do
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
       # With an aclfile, Redis ignores requirepass.
-      case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)" ;; esac
+      case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting "$1" requirepass | tr -d '\n' | sha256sum)" ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # A password that an operator has revoked must not come back.
@@ -103,7 +102,7 @@ before_run: |                 # passwords stay on the node
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
         '&*,'*' allchannels '*) ;;
         '&*,'*' resetchannels '*) line= ;;
-        '&*,'*) case $(setting ${here.config_file} acl-pubsub-default),$(field redis_version "$1") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
+        '&*,'*) case $(setting "$1" acl-pubsub-default),$(field redis_version "$3") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
         on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
       esac; done
       [ -n "$line" ] || echo "user=$user"
@@ -111,6 +110,11 @@ before_run: |                 # passwords stay on the node
     [ -z "$users" ] || for user in $(printf '%s\n' "$saved" | awk '/ on( |$)/ { print $1 }'); do
       printf '%s\n' "$users" | cut -d ' ' -f 2 | grep -qxF -- "$user" || echo "deleted-user=$user"
     done
+  )
+  unsaved() (                 # INFO: the users and settings that a restart would drop
+    users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
+    unsaved_users ${here.config_file} "$users" "$1" || exit
+    set -f
     modules=$(redis module list 2>/dev/null) || {
       modules=$(redis info modules) || exit
       ! printf '%s\n' "$modules" | grep '^module:' | grep -qv name=lua, || echo "perhaps modules: MODULE LIST fails;"
@@ -193,7 +197,7 @@ before_run: |                 # passwords stay on the node
   )
   current_master() ( lines=$(sentinel get-master-addr-by-name ${here.master}) && echo "$lines" | paste -sd : - )
   # Sentinel elects the replica with the lowest priority above 0. So belay changes priorities for the time of a failover.
-  changed= hurried=
+  changed= hurried= calmed=
   set_priority() {            # HOST:PORT OLD NEW
     changed="$changed $1,$2,$3"
     trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
@@ -206,8 +210,23 @@ before_run: |                 # passwords stay on the node
     trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
     sentinel set ${here.master} failover-timeout 15000 >/dev/null
   }
+  calm() {                    # SENTINELS… The pause also blocks them, and they must not start a failover of their own
+    trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
+    for one; do
+      wait=$(watcher=$one; table down-after-milliseconds master ${here.master}) || exit
+      [ "$wait" -lt 10000 ] || continue
+      calmed="$calmed $one,$wait"
+      (watcher=$one; sentinel set ${here.master} down-after-milliseconds 10000 >/dev/null) || exit
+    done
+  }
   restore_settings() {        # Sentinel has saved the changed priority in the configuration file
-    status=$? watcher=$hurried
+    status=$?
+    for one in $calmed; do
+      watcher=$${one%,*}
+      for _ in $(seq 25); do [ "$${new:-$self}" != "$self" ] && [ "$(current_master)" = "$self" ] || break; sleep 0.2; done
+      sentinel set ${here.master} down-after-milliseconds "$${one#*,}" >/dev/null || echo "set down-after-milliseconds on the sentinel at $watcher back to $${one#*,}" >&2
+    done
+    watcher=$hurried
     [ -z "$hurried" ] || sentinel set ${here.master} failover-timeout "$usual" >/dev/null ||
       { echo "set failover-timeout on the sentinel at $watcher back to $usual" >&2; status=1; }
     for one in $changed; do
@@ -297,8 +316,7 @@ before_run: |                 # passwords stay on the node
       [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit
       case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
     done
-    await_sentinel "$1" && hurry && caught_up 10 $electable && reserve || exit
-    # The pause also blocks the sentinels. It must be short, or they start a failover of their own.
+    await_sentinel "$1" && hurry && calm "$watcher" $peers && caught_up 10 $electable && reserve || exit
     redis client pause 30000 write >/dev/null || exit
     # From here on it must outlast a stall of this server, which would wake up as a second master.
     paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null &&
@@ -416,7 +434,7 @@ observe:
     sentinel:
       run: |
         sentinel_login
-        if ! masters=$(table 'name place quorum flags failover-timeout' masters 2>&1); then
+        if ! masters=$(table 'name place quorum flags failover-timeout down-after-milliseconds' masters 2>&1); then
           [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
           case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
           if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
@@ -439,8 +457,8 @@ observe:
     .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
     | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
     rows("state"; "-")[0] as [$sentinel, $named, $unit]
-    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout] | {
-        name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
+    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience] | {
+        name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, down_after: $patience, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]

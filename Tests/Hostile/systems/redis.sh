@@ -539,6 +539,41 @@ case_upgrade_of_a_member_without_a_sentinel() {
   prints active on n3 'systemctl is-active redis-sentinel'
 }
 
+case_sentinels_that_lose_patience_at_once() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders down-after-milliseconds 900; done
+  belay 0 move-leader --to n2 --yes
+  on n3 "journalctl -u redis-sentinel | grep 'down-after-milliseconds 10000'"
+  for node in n1 n2 n3; do prints 900 watched $node orders down-after-milliseconds; done
+  prints n2 leader
+}
+
+case_upgrade_that_the_sentinels_cannot_bear() {
+  start 0
+  local old
+  for node in n1 n2 n3; do old=$(on $node 'standin offer redis-server'); done
+  on n2 'redis-cli -p 26379 acl setuser app on nopass'
+  belay 4 rolling-upgrade --set "version=$old+lab" --yes
+  says user=app
+  sentinel n2 flushconfig
+  belay 0 plan rolling-upgrade --set "version=$old+lab"
+  on n3 'systemctl stop redis-sentinel'
+  eventually 30 eval 'sentinel n1 sentinels orders | grep s_down'
+  belay 4 rolling-upgrade --set "version=$old+lab" --yes
+  says 'no failover would be possible'
+}
+
+case_removal_of_a_replica_that_the_master_still_lists() {
+  start 0
+  redis n1 config set repl-timeout 600
+  fault n3 link-down
+  eventually 30 eval 'sentinel n1 replicas orders | grep s_down'
+  belay 7 remove-node n3 --yes
+  sleep 12
+  prints 1 watched n2 orders num-slaves
+}
+
 case_dead_server_of_a_second_master() {
   start 0
   local node server='redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes'
