@@ -15,12 +15,6 @@ steps:
       check_log_dir
       [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
 
-  unit:
-    diagnose: etcd on ${node} is no pod
-    at: ${node}
-    unreachable: skip
-    run: no_pod
-
   heir:
     diagnose: Choose a healthy voter as the next leader
     needs: []
@@ -33,7 +27,7 @@ steps:
 
   transfer:
     act: Move leadership away from it
-    needs: [unit, heir]
+    needs: [data, heir]
     when: $before.leader == $inputs.node.name
     at: leader
     effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }

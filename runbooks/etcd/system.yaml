@@ -234,6 +234,7 @@ guard_runbooks:
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove], use: etcd/check-commit }
+  no_pod: { on: remove, use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod] }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }
 
