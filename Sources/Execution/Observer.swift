@@ -11,7 +11,7 @@ package struct Observer: Sendable {
   private let nodes: [NodeName: Value.Object]
   private let transport: any CommandTransport
   private let questions: [(rule: ObserveRules.Question, template: ShellTemplate)]
-  private let view: Query
+  private let viewQuery: Query
   private let identify: Query
   private let clock: any RunClock
   private var changes = MembershipChanges()
@@ -30,7 +30,7 @@ package struct Observer: Sendable {
     self.nodes = nodes
     self.transport = transport
     questions = system.observe.questions.map { ($0, ShellTemplate.parse($0.run.text).template) }
-    view = try Query.compile(system.observe.view.text)
+    viewQuery = try Query.compile(system.observe.view.text)
     identify = try Query.compile(system.observe.identify.text)
     comparison = try RestorationJudge(system.observe.compare)
     liveness = LivenessProbe(rules: system.observe, nodes: nodes, transport: transport)
@@ -117,17 +117,21 @@ package struct Observer: Sendable {
     return report.state == .serves
   }
 
-  /// Asks only this node. A database that listens and does not answer gets a moment: it may be starting or stopping.
-  func report(of node: NodeName) async -> NodeReport {
+  /// The view of this node; nil if there is evidence that it has none. A database that may listen and does not answer
+  /// gets a moment: it may be starting or stopping.
+  func view(of node: NodeName) async throws(Unanswered) -> MemberView? {
     let deadline = clock.now + .seconds(20)
     while true {
-      var report = await ask(node)
-      guard report.view == nil, report.state == .unknown else { return report }
-      report.listens = await liveness.listens(on: node)
-      if report.listens != true || clock.now >= deadline || Task.isCancelled { return report }
+      let report = await ask(node)
+      guard report.view == nil, report.state != .down, liveness.knowsPort(of: node),
+        await liveness.listens(on: node) != false
+      else { return report.view }
+      if clock.now >= deadline || Task.isCancelled { throw Unanswered(why: report.why ?? "no answer") }
       await clock.sleep(for: .seconds(1))
     }
   }
+
+  struct Unanswered: Error { var why: String }
 
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
     observation.flatMap { run?.stray(in: $0, voting: system.voting) }
@@ -158,7 +162,7 @@ package struct Observer: Sendable {
     var reason = "its answers make no view of the cluster"
     do {
       let input = Value.Object(answers.map { ($0.question, $0.value) })
-      let value = try view.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])])
+      let value = try viewQuery.firstValue(.object(input), ["node": .object(nodes[node] ?? [:])])
       let down = value["down"]?.stringValue
       if let down, value["self"] == nil { return NodeReport(node: node, answer: .noView(down), down: down) }
       var reading = ViewReading(value, system.voting)
@@ -167,7 +171,8 @@ package struct Observer: Sendable {
         let fitting = nodes(fitting: member)
         let members = fitting.filter { $0.state == .member }.map(\.name.rawValue)
         if members.count > 1 { twins = members }
-        return fitting.first?.name
+        // A removed node may stay in the inventory as a spare, while another one has its number.
+        return (fitting.first { $0.state == .member } ?? fitting.first)?.name
       }
       guard twins.isEmpty else {
         let names = twins.joined(separator: " and ")

@@ -18,14 +18,14 @@ extension Runner {
     guard machine.deferred.isCatchingUp else { return nil }
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
-    guard let report = await observer?.report(of: node) else { return nil }
     let close = "close this act with --settle \(step.id)=done --because \"why\""
-    if report.listens == true, let why = report.why {
-      return "belay could not check which cluster \(node) serves (\(why)). "
+    do {
+      return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, now: observation) }.map {
+        "\(node) serves another cluster now, with \($0.name). If that is right, \(close)"
+      }
+    } catch {
+      return "belay could not check which cluster \(node) serves (\(error.why)). "
         + "If it is still this one, stop its database. If not, \(close)"
-    }
-    return report.view.flatMap { plan.stranger(in: $0, now: observation) }.map {
-      "\(node) serves another cluster now, with \($0.name). If that is right, \(close)"
     }
   }
 }

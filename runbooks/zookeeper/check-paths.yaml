@@ -29,11 +29,11 @@ steps:
     run: |
       uses=$(setting sslQuorum) || exit
       case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
-      said=$(timeout 10 openssl s_client -connect ${here.address}:${here.election_port} </dev/null 2>&1)
-      case $said in
-        *'certificate has expired'*) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
-        *'BEGIN CERTIFICATE'*) ;;
-        *) fail "it has sslQuorum=true, but shows no certificate at its election port. belay needs openssl there, and ZooKeeper needs portUnification=true before TLS" ;;
+      found=$(certificate_at ${here.election_port}) || exit
+      case $found in
+        expired) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
+        valid) ;;
+        *) fail "it has sslQuorum=true, but shows no certificate at its election port. ZooKeeper needs portUnification=true before TLS" ;;
       esac
 
   trust:

@@ -13,24 +13,38 @@ steps:
       data=$(setting dataDir) || exit
       [ "$(cat "$data/myid")" = ${node.server_id} ] || fail "$data/myid does not hold" ${node.server_id}". Mount its disk, or correct dataDir"
 
-  logs:                                     # each name ends in a transaction ID, whose lower half is 1 for the first one of a leader
-    diagnose: Its logs begin where its newest snapshot ends
+  stores:                                   # a running server has read them already
+    diagnose: It can read its key stores and trust stores
+    at: ${node}
+    run: |
+      lines=$(java_properties && properties) || exit
+      value() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?$1=//p" | tail -n 1; }
+      for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do
+        file=$(value $store.location) secret=$(value $store.password) secret_file=$(value $store.passwordPath)
+        case $file in /*) ;; *) continue ;; esac
+        for needed in "$file" $secret_file; do as_server test -r "$needed" || fail "TLS would fail, because its user cannot read $needed"; done
+        [ -z "$secret_file" ] || secret=$(as_server head -n 1 -- "$secret_file") || exit
+        case $(value $store.type),$file in
+          [Pp][Ee][Mm],* | ,*.pem) as_server openssl x509 -noout -in "$file" 2>/dev/null ;;
+          [Bb][Cc]* | ,*.bcfks) ;;              # keytool cannot read these
+          *) printf '%s\n' "$secret" | as_server keytool -list -keystore "$file" >/dev/null 2>&1 ;;
+        esac || fail "TLS would fail, because $file is damaged or has another password"
+      done
+    timeout: 2m
+
+  data:
+    diagnose: It can read its newest snapshot, and its logs go on from there without a gap
     at: ${node}
     run: |
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
-      numbers() { for file; do [ ! -s "$file" ] || echo $((0x0$(basename -- "$file" | sed -E 's/^[a-z]+[.]([0-9a-f]*).*/\1/'))); done | sort -n; }
-      snapshot=$(numbers "$data"/version-2/snapshot.* | tail -n 1) log=$(numbers "$${logs:-$data}"/version-2/log.* | head -n 1)
-      [ -z "$log" ] || [ -n "$snapshot" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
-        fail "it has logs and no snapshot, so it would not start. Remove this member, and add it again"
-      [ -z "$log" ] || [ "$log" -le $((snapshot + 1)) ] || [ $((log % 4294967296)) = 1 ] ||
-        fail "a transaction log is missing, so it would start without some of its data. Remove this member, and add it again"
-
-  snapshot:
-    diagnose: It can read its newest snapshot
-    at: ${node}
-    run: snapshots=$(setting dataDir)/version-2 && check_snapshot "Remove this member, and add it again"
+      snapshots=$data/version-2 logs=$${logs:-$data}/version-2 remedy="Remove this member, and add it again"
+      check_snapshot "$remedy"
+      [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
+        fail "it has logs and no snapshot, so it would not start. $remedy"
+      damage=$(log_damage) || exit
+      [ -z "$damage" ] || fail "$damage, so it would start without some of its data. $remedy"
     timeout: 10m
-    within: 3s                              # it may be writing one
+    within: 3s                              # it may be writing
 
   readable:
     use: zookeeper/check-log

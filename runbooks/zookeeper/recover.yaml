@@ -21,7 +21,7 @@ steps:
     diagnose: ${keep} knows no other members than ${lost}
     at: ${keep}
     run: |
-      dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' ${keep.config_file} "$${dynamic:-/dev/null}"
+      check_no_link && dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' ${keep.config_file} "$${dynamic:-/dev/null}"
     parse: { lines: '^(?<kind>\w+)\.(?<id>\d+)=(?<value>.*)' }
     expect: all(.kind == "server") and [.[].id] - [$inputs.keep, $inputs.lost[] | "\(.server_id)"] == []   # others may have joined later
     otherwise: |
@@ -86,7 +86,7 @@ steps:
         [ -s "$logs/$log" ] || continue
         last=$(dump persistence.TxnLogToolkit "$logs/$log" |
           awk '/ session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x/ { sub(/^[^z]*zxid 0x/, ""); zxid = $1 } END { if (/^EOF reached/) print zxid ? zxid : $0 }')
-        case $last in 'EOF reached'*) ;; '' | *[!0-9a-f]*) fail "cannot read $logs/$log" ;; *) echo "zxid $last"; break ;; esac
+        case $last in 'EOF reached'*) ;; '' | *[!0-9a-f]*) fail "cannot read $logs/$log. To give up the changes in it, move it away" ;; *) echo "zxid $last"; break ;; esac
       done
     parse: { lines: '^(?<key>\w+) (?<value>\w+)$' }
     timeout: 5m
@@ -114,6 +114,8 @@ steps:
     run: |
       directories && ls "$snapshots" >/dev/null || exit
       check_snapshot "To go on with the older snapshot and the logs, move that file away"
+      damage=$(log_damage) || exit
+      [ -z "$damage" ] || fail "$damage, so later changes would be lost. Copy the logs. To give these changes up, cut that file there, and move the later logs away"
       [ -n "$newest" ] || exit 0
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
       ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"
@@ -140,35 +142,31 @@ steps:
     act: Skip the epochs that the others may have used
     at: ${keep}
     run: |
-      directories && cd "$snapshots" && old=$(cat acceptedEpoch) && cp -p acceptedEpoch acceptedEpoch.before-${run.id} &&
-        printf %s $((old + 100000)) > acceptedEpoch
+      directories && file=$snapshots/acceptedEpoch && old=$(as_server grep -xE '[0-9]+' -- "$file") || fail "belay cannot read the epoch in $file"
+      keep "$file" "$file.before-"${run.id} && printf %s $((old + 100000)) | save "$file"
     rollback:
       run: |
         directories && cd "$snapshots" || exit
         [ -e acceptedEpoch.before-${run.id} ] || exit 0
         [ "$(cat currentEpoch)" -le "$(cat acceptedEpoch.before-${run.id})" ] || fail "ZooKeeper has served in the new epoch, and would not start with the old one"
-        mv acceptedEpoch.before-${run.id} acceptedEpoch
+        mv -T acceptedEpoch.before-${run.id} acceptedEpoch
 
   alone:                                    # `standaloneEnabled` would keep other members from joining
     act: Configure it as the only member
     at: ${keep}
     run: |
-      cp -p -- ${keep.config_file} ${keep.config_file}.part-${run.id} || exit
-      mv -- ${keep.config_file}.part-${run.id} ${keep.config_file}.before-${run.id} || exit
-      old=$(sed -n 's/^dynamicConfigFile=//p' ${keep.config_file}.before-${run.id})
-      own=$(cat ${keep.config_file}.before-${run.id} "$${old:-/dev/null}" | grep "^server[.]$(cat ${keep.data_dir}/myid)=") || exit
-      [ ! -e ${keep.members_file} ] || cp -p -- ${keep.members_file} ${keep.members_file}.before-${run.id} || exit
-      echo "$own" | tail -n 1 | sed 's/:observer/:participant/' > ${keep.members_file} && chown zookeeper: ${keep.members_file} || exit
-      grep -Ev '^(dynamicConfigFile|standaloneEnabled|peerType|server[.])' ${keep.config_file}.before-${run.id} > ${keep.config_file} || exit
-      printf '%s\n' standaloneEnabled=false dynamicConfigFile=${keep.members_file} >> ${keep.config_file}
-      [ ! -e ${keep.config_file}.dynamic.next ] || mv -- ${keep.config_file}.dynamic.next ${keep.config_file}.next-${run.id}
+      keep ${keep.config_file} ${keep.config_file}.before-${run.id} && old=$(setting dynamicConfigFile) || exit
+      own=$(beside ${keep.config_file} cat -- ${keep.config_file} "$${old:-/dev/null}" | grep "^server[.]"${keep.server_id}=) || exit
+      [ ! -e ${keep.members_file} ] || keep ${keep.members_file} ${keep.members_file}.before-${run.id} || exit
+      echo "$own" | tail -n 1 | sed 's/:observer/:participant/' | save ${keep.members_file} && use_members_file peerType || exit
+      [ ! -e ${keep.config_file}.dynamic.next ] || mv -T -- ${keep.config_file}.dynamic.next ${keep.config_file}.next-${run.id}
     rollback:
       run: |
         set -e
         find_server && [ "$process" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first, or keep it"
-        [ ! -e ${keep.members_file}.before-${run.id} ] || mv -- ${keep.members_file}.before-${run.id} ${keep.members_file}
-        [ ! -e ${keep.config_file}.next-${run.id} ] || mv -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
-        [ ! -e ${keep.config_file}.before-${run.id} ] || mv -- ${keep.config_file}.before-${run.id} ${keep.config_file}
+        [ ! -e ${keep.members_file}.before-${run.id} ] || mv -T -- ${keep.members_file}.before-${run.id} ${keep.members_file}
+        [ ! -e ${keep.config_file}.next-${run.id} ] || mv -T -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
+        [ ! -e ${keep.config_file}.before-${run.id} ] || mv -T -- ${keep.config_file}.before-${run.id} ${keep.config_file}
 
   start:
     act: Start it as an ensemble of its own

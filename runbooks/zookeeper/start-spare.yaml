@@ -10,6 +10,15 @@ steps:
     expect: $before.leader != null and ($before.members | all(.id != "\($inputs.node.server_id)"))
     otherwise: 'if $before.leader == null then "The ensemble has no leader" else "A member has the server_id \($inputs.node.server_id) already" end'
 
+  unique:                                   # belay would take one for the other
+    diagnose: No other spare has its ID
+    at: controller
+    each: { other: "spares - ${node}" }
+    empty: ok
+    run: 'true'
+    expect: $each.server_id != $inputs.node.server_id
+    otherwise: '"The inventory gives \($each.name) the same server_id as \($inputs.node.name). Take it out, or give it another one"'
+
   sockets:                                  # both the `server` line and clientPortAddress can name an address
     diagnose: Read where the members accept clients
     at: healthy
@@ -43,7 +52,7 @@ steps:
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
       [ "$(setting reconfigEnabled)" = true ] || fail ${node.config_file} "needs reconfigEnabled=true"
-      check_files
+      check_files && check_no_link
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
@@ -67,15 +76,11 @@ steps:
     needs: [allowed, reach, ttl, seeds]
     at: ${node}
     run: |
-      cat > ${node.members_file} && chown zookeeper: ${node.members_file} || exit
-      cp -p -- ${node.config_file} ${node.config_file}.part-${run.id} || exit
-      mv -- ${node.config_file}.part-${run.id} ${node.config_file}.before-${run.id} || exit
-      grep -Ev '^(dynamicConfigFile|standaloneEnabled|server[.])' ${node.config_file}.before-${run.id} > ${node.config_file} || exit
-      printf '%s\n' standaloneEnabled=false dynamicConfigFile=${node.members_file} >> ${node.config_file}
+      save ${node.members_file} && keep ${node.config_file} ${node.config_file}.before-${run.id} && use_members_file
     stdin: |
       ${steps.seeds.list}
     rollback:
-      run: '[ ! -e ${node.config_file}.before-${run.id} ] || mv -- ${node.config_file}.before-${run.id} ${node.config_file}'
+      run: '[ ! -e ${node.config_file}.before-${run.id} ] || mv -T -- ${node.config_file}.before-${run.id} ${node.config_file}'
 
   start:
     act: Start and enable ZooKeeper on it

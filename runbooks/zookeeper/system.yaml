@@ -18,6 +18,8 @@ node:                         # defaults for every node; the inventory can overr
   login_file: ""              # a file on the node with USER:PASSWORD of ZooKeeper's superuser, if reconfiguration needs one
   may_differ: ""              # settings in which a server may differ from the members, with commas between them
 
+data_programs: [save, keep, use_members_file]
+
 before_run: |
   fail() { echo "$*" >&2; exit 1; }
   ask() {                     # with a line break, the answer can get lost
@@ -92,10 +94,41 @@ before_run: |
     set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w "$1"
     if [ "$process" = 0 ]; then "$@"; else nsenter --target "$process" --mount "$@"; fi    # its unit may make that read-only
   }
+  as_server() (               # COMMAND. ZooKeeper's user can change its settings and its data, so root runs and writes nothing there
+    find_server && cd / && exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
+  )
+  beside() (                  # FILE COMMAND. It runs as root only if ZooKeeper's user cannot write to that directory
+    place=$(dirname -- "$1") && shift && can=$(as_server sh -c '[ ! -w "$1" ] || echo yes' can "$place") || exit
+    if [ -n "$can" ]; then as_server "$@"; else "$@"; fi
+  )
+  # belay: allow write-in-check because only acts call this function
+  keep() { cp -PpT --remove-destination -- "$1" "$1.part" && mv -T -- "$1.part" "$2"; }   # FILE COPY
+  save() {                    # FILE. Replaces it with the standard input
+    # belay: allow write-in-check because only acts call this function
+    beside "$1" sh -c 'rm -f -- "$1.part" && (umask 077 && cat > "$1.part") || exit
+      if [ -e "$1" ]; then chown --reference "$1" -- "$1.part" 2>/dev/null; chmod --reference "$1" -- "$1.part"; else chmod 644 -- "$1.part"; fi &&
+        sync -- "$1.part" && mv -T -- "$1.part" "$1"' save "$1"
+  }
+  check_no_link() { [ ! -L ${here.config_file} ] || fail "belay would replace the link" ${here.config_file}". Set config_file in the inventory to the file itself"; }
+  use_members_file() {        # [PATTERN of more lines that go]
+    lines=$(beside ${here.config_file} cat -- ${here.config_file}) || exit
+    { printf '%s\n' "$lines" | grep -Ev "^(dynamicConfigFile|standaloneEnabled|server[.]$${1:+|$1})"
+      printf '%s\n' standaloneEnabled=false dynamicConfigFile=${here.members_file}; } | save ${here.config_file}
+  }
+  certificate_at() {          # PORT [ADDRESS]. Prints valid, expired or none
+    type openssl >/dev/null 2>&1 || fail "belay needs openssl there, to check TLS"
+    host=$2 && [ -n "$host" ] || host=${here.address}
+    case $(timeout 5 openssl s_client -host "$host" -port "$1" </dev/null 2>&1; echo "status $?") in
+      *'certificate has expired'*) echo expired ;;
+      *'BEGIN CERTIFICATE'*) echo valid ;;
+      *'status 124') fail "TLS at port $1 does not answer" ;;
+      *) echo none ;;
+    esac
+  }
   can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
   dump() (                    # TOOL FILE [BUFFER]. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
-    . $(dirname -- ${here.client})/zkEnv.sh >/dev/null
-    java -Djute.maxbuffer=$${3:-1000000000} -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
+    as_server sh -c '. "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
+      "$(dirname -- ${here.client})/zkEnv.sh" "$1" "$2" "$${3:-1000000000}" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
   )
   check_snapshot() {          # REMEDY. Sets `newest`. ZooKeeper would load an older one, and no log has the changes that came with a full copy
     newest=$(ls "$snapshots" 2>/dev/null | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
@@ -107,6 +140,25 @@ before_run: |
         $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
     esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
   }
+  log_damage() {              # after check_snapshot. ZooKeeper takes a hole for the end of a log, and goes on with the next one
+    [ ! -d "$logs" ] || perl -e '($directory, $last) = ($ARGV[0], hex((split /[.]/, $ARGV[1])[1]));
+      opendir(ALL, $directory) or die "cannot read $directory\n";
+      @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+$/ } readdir ALL;
+      shift @names while @names > 1 && hex(substr $names[1], 4) <= $last + 1;
+      for $file (map { "$directory/$_" } @names) {
+        open(LOG, "<:raw", $file) or die "cannot read $file\n";
+        read(LOG, $head, 16);
+        # A record has a checksum, a length, the transaction, and the letter B. A crash may cut the last one.
+        while ($end = tell LOG, read(LOG, $head, 12) == 12 and $size = unpack("x8 N", $head) and $size < -s LOG and read(LOG, $record, $size + 1) > $size and chop $record eq "B") {
+          $id = unpack("x12 Q>", $record);
+          next if $id <= $last;
+          # The lower half of a transaction ID is 1 for the first one of a leader.
+          $id == $last + 1 || $id % 2 ** 32 == 1 || $ARGV[1] eq "" or print "a transaction log is missing before $file" and exit;
+          $last = $id;
+        }
+        while (read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
+      }' "$logs" "$newest"
+  }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
     moved='not needed: there is no data'
@@ -117,7 +169,7 @@ before_run: |
   client() {                  # runs each argument as a command, and sets `said`. The client always exits with 0
     login=
     [ -z ${here.login_file} ] || login="addauth digest $(cat ${here.login_file})" || exit
-    said=$(printf '%s\n' "$login" "$@" | ${here.client} -server ${here.address}:${here.port} 2>&1)
+    said=$(printf '%s\n' "$login" "$@" | as_server ${here.client} -server ${here.address}:${here.port} 2>&1)
     case $said in *'Insufficient permission'* | *NoAuth* | *'Authentication is not valid'*)
       fail "ZooKeeper lets only its superuser change members. Write USER:PASSWORD into a file on each node, and set login_file in the inventory" ;;
     esac
@@ -175,6 +227,12 @@ observe:
         [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
         for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
         fail "it does not write its log in $logs. Its disk may hang"
+    tls:                      # it opens this port even if it cannot read its key
+      run: |
+        conf=$(ask conf) && host=$(setting secureClientPortAddress) && both=$(setting client.portUnification) || exit
+        port=$(echo "$conf" | sed -n 's/^secureClientPort=\([1-9]\)/\1/p')
+        case $host in 0.0.0.0 | ::) host= ;; esac
+        if [ -n "$port" ]; then certificate_at "$port" "$host"; elif [ "$both" = true ] && ! is_edited; then certificate_at ${here.port}; fi
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
         lines=$(properties) || exit
@@ -207,7 +265,9 @@ observe:
         own: { node: $node.name, mixed_up: ($conf.serverId != "\($node.server_id)"), mode: $mode,
                version: ($state | capture("version: (?<number>[^-,]+)").number),
                differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
-               trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest" else null end),
+               trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
+                 elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate. Check its key store and its trust store"
+                 elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),

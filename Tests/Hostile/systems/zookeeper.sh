@@ -866,4 +866,70 @@ case_removed_machine_that_serves_another_ensemble() {
   belay 7 resume last
   says 'could not check which cluster n3 serves'
   serves n3
+  # Nor can belay try the port.
+  on n3 "printf '#!/bin/sh\necho no >&2; exit 3\n' > /usr/local/bin/bash; chmod +x /usr/local/bin/bash"
+  belay 7 resume last
+  says 'could not check which cluster n3 serves'
+  serves n3
+}
+
+case_user_of_the_server_that_wants_root() {
+  start 1
+  local node as='runuser -u zookeeper -- sh -ec'
+  for node in n1 n2 n3 n4; do
+    on "$node" "$as 'cd /etc/zookeeper/conf; { cat environment; echo; echo \"touch /root/taken 2>/dev/null\"; } > new; mv -f new environment'"
+  done
+  on n4 "echo secret > /root/victim; $as 'ln -sfn /root/victim $config.dynamic'"
+  belay 0 add-node n4 --yes
+  serves n4
+  belay 0 restart-node n1 --yes
+  prints secret on n4 'cat /root/victim'
+  prints root on n4 'stat -c %U /root/victim'
+  for node in n1 n2 n3 n4; do on "$node" 'test ! -e /root/taken'; done
+}
+
+case_key_for_clients_that_it_cannot_read() {
+  start 0
+  local node
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -keyout key.pem -out ca.pem
+  for node in n1 n2 n3; do
+    cat key.pem ca.pem | on $node 'cat > /etc/server.pem'
+    use_tls $node
+    on $node "sed -i /^ssl/d $config && printf '%s\n' secureClientPort=2281 ssl.keyStore.location=/etc/server.pem \\
+      serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory >> $config"
+  done
+  reboot_with true
+  belay 0 status
+  belay 0 plan restart-node n3
+  on n3 'chmod 600 /etc/server.pem'
+  belay 4 rolling-restart --yes
+  says 'its user cannot read /etc/server.pem'
+  restart_with n3 true
+  belay 4,10 status
+  says 'clients cannot connect over TLS'
+}
+
+case_spare_with_the_number_of_a_removed_node() {
+  start 2
+  on n5 'echo 4 > /var/lib/zookeeper/myid'
+  sed -i 's/"server_id":5/"server_id":4/' "$BELAY_INVENTORY"
+  belay 4 add-node n5 --yes
+  says 'gives n4 the same server_id'
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  belay 0 plan add-node n5
+}
+
+case_hole_in_the_log_of_a_stopped_member() {
+  start 0
+  client "[z.create('/orders/%d' % number, b'x' * 200, makepath=True) for number in range(100)]"
+  on n1 "systemctl stop $service"
+  belay 0 plan restart-node n1
+  on n1 'ls -t /var/lib/zookeeper/version-2/log.* | head -n 1 | xargs -I LOG dd if=/dev/zero of=LOG bs=4096 seek=2 count=1 conv=notrunc'
+  belay 4 restart-node n1 --yes
+  says 'is damaged after'
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'so later changes would be lost'
 }
