@@ -112,7 +112,7 @@ steps:
       run: |
         systemctl disable --now ${node.service} || exit
         data=${node.data_dir}/mnesia aside=${node.data_dir}/mnesia.set-aside-${run.id}
-        if mountpoint -q "$data"; then mkdir -p -- "$aside" && find -H "$data" -mindepth 1 -maxdepth 1 -exec mv -t "$aside" -- {} +
+        if mountpoint -q "$data"; then transfer mv "$aside"
         elif [ -e "$data" ]; then mv -T -- "$data" "$aside"; fi
       timeout: 5m
 

@@ -56,6 +56,16 @@ steps:
     expect: .names == []
     otherwise: '"With its max-length, max-length-bytes, message-ttl or delivery-limit (20 by default since 4.0), \(.names[:5] | join(", ")) may drop the messages that consumers have not acknowledged. Let them finish, or give the queue a dead-letter exchange that binds its name and each of its keys to a durable queue without one, and without limits"'
 
+  renumbered:
+    diagnose: No consumer on ${node} has the only copy of a message of a mirrored queue
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: unknown_deliveries
+    parse: json
+    expect: .names == []
+    otherwise: '"A mirror of \(.names[:5] | join(", ")) has taken over, so RabbitMQ would lose messages that a consumer on \($here.name) still holds. Let it acknowledge them first"'
+    within: 3s
+
   overfull:                                 # a classic queue that starts applies its limit before its `overflow`
     diagnose: No classic queue on ${node} has more messages than its limit
     when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))

@@ -1,5 +1,5 @@
 runbook: rabbitmq/check-ports
-summary: Check that a node has the ports for clients that it had before the run. A new node needs those of a member.
+summary: Check that a node has the ports and plugins that it had before the run. A new node needs the ports of a member.
 inputs:
   node: { type: node, help: the node that has started }
 
@@ -24,4 +24,14 @@ steps:
     otherwise: |
       [$cluster.members[] | select(.name == $inputs.node.name).sockets[]? | "\(.address) port \(.port)"]
       | "\($inputs.node.name) now listens only on \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
+    within: 10s
+
+  plugins:                                  # RabbitMQ starts without a plugin that it does not find
+    verify: It runs the same plugins
+    expect: |
+      def plugins: [.members[] | select(.name == $inputs.node.name).plugins[]?];
+      ($before | plugins) - ($cluster | plugins) - ("\($inputs.node.may_close)" | [splits("[, ]")]) == []
+    otherwise: |
+      def plugins: [.members[] | select(.name == $inputs.node.name).plugins[]?];
+      "\($inputs.node.name) no longer runs \(($before | plugins) - ($cluster | plugins) | join(", ")). If you want that, name the plugin in the variable may_close of the inventory"
     within: 10s

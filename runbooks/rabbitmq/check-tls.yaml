@@ -18,6 +18,16 @@ steps:
         END { for (name in files) { key = name; if (sub(/[.]certfile$/, ".keyfile", key)) print files[name], files[key in files ? key : name] } }' |
         while read -r certificate key; do
           public=$(as_server openssl x509 -noout -pubkey -in "$certificate") && as_server test -r "$key" || fail "the user $user cannot read $certificate and $key"
-          as_server openssl x509 -noout -checkend 0 -in "$certificate" || fail "$certificate has expired"
+          chain=$(as_server openssl crl2pkcs7 -nocrl -certfile "$certificate" | openssl pkcs7 -print_certs -text -noout) || fail "$certificate is damaged"
+          printf '%s\n' "$chain" | sed -nE 's/^ *Not (Before|After) ?: /\1 /p' | while read -r name day; do
+            left=$(($(date -d "$day" +%s) - $(date +%s)))
+            case $name,$left in Before,-* | Before,0 | After,[0-9]*) ;; *) fail "a certificate in $certificate has expired, or is not valid yet" ;; esac
+          done || exit
+          # Erlang completes the chain from cacertfile.
+          for authorities in $(printf '%s\n' "$all" | sed -nE '/^#/d; s,.*cacertfile *[=\,] *"?(/[^" ]+).*,\1,p'); do
+            case $(as_server sh -c 'openssl verify -CAfile "$2" -untrusted "$1" "$1" 2>&1' chain "$certificate" "$authorities") in
+              *'certificate has expired'*) fail "an authority of $certificate in $authorities has expired" ;;
+            esac
+          done
           grep -q ENCRYPTED -- "$key" || [ "$public" = "$(as_server openssl pkey -pubout -in "$key")" ] || fail "$key is not the key of $certificate"
         done

@@ -139,7 +139,7 @@ steps:
     act: Copy its data, and start it without the others
     at: ${keep}
     run: |
-      cd ${keep.data_dir} && cp -a mnesia/. mnesia.before-${run.id} && sync -f . &&
+      transfer 'cp -a' ${keep.data_dir}/mnesia.before-${run.id} && sync -f ${keep.data_dir} &&
         rabbitmqctl force_boot && systemctl start ${keep.service}
     timeout: ${patience}
     rollback: { covered-by: stop }

@@ -11,7 +11,8 @@ steps:
     expect: $before.agreed
     otherwise: $before.problems | join("; ")
     out:
-      count: '[$before.groups[] | select((.members | index($inputs.node.name)) and .members - .down - [$inputs.node.name] == []).count] | add // 0'
+      count: |                              # in a replacement, the new node has copied some by now
+        [$before, $cluster | [.groups[]? | select((.members | index($inputs.node.name)) and .members - .down - [$inputs.node.name] == []).count] | add // 0] | min
 
   room:
     diagnose: The members that get its copies have room for them

@@ -33,3 +33,4 @@ rolling:
       run: rabbit 'CatchUp(5, none)'
       within: ${patience}
     ports: { use: rabbitmq/check-ports, with: { node: "${member}" } }
+    consumers: { use: rabbitmq/await-consumers, with: { patience: "${patience}" } }

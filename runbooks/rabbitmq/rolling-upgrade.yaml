@@ -35,9 +35,19 @@ rolling:
         effect: { start: "${member}" }
         verify: $here.member.healthy and ($cluster.groups | all(.down | index($here.name) == null))
         within: ${patience}
+    save_cookie:                            # Debian's package replaces a cookie that Erlang has made, also in a rollback
+      act: Keep a copy of its Erlang cookie
+      run: save_cookie /var/cache/belay/${run.id}
+      idempotent: true
+      rollback: restore_cookie /var/cache/belay/${run.id}
     upgrade:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
+    cookie:
+      act: Put its cookie back
+      run: restore_cookie /var/cache/belay/${run.id}
+      idempotent: true
+      rollback: save_cookie /var/cache/belay/${run.id}
     start:
       act: Start ${member}, and fill its mirrors
       effect: { start: "${member}" }
@@ -51,3 +61,4 @@ rolling:
       run: rabbit 'CatchUp(5, none)'
       within: ${patience}
     ports: { use: rabbitmq/check-ports, with: { node: "${member}" } }
+    consumers: { use: rabbitmq/await-consumers, with: { patience: "${patience}" } }

@@ -7,7 +7,7 @@ standard_guards: [same_node, one_at_a_time, keep_a_writer, connected]
 node:                         # defaults for every node; the inventory can override them
   rabbit_name: rabbit@${name} # as `rabbitmqctl cluster_status` shows it
   peer_port: 25672
-  may_close: ""               # ports for clients that a node may lack, with commas between them
+  may_close: ""               # ports for clients and plugins that a node may lack, with commas between them
   may_differ: ""              # settings in which a new node may differ from the members, with commas between them
   service: rabbitmq-server
   data_dir: /var/lib/rabbitmq # holds `.erlang.cookie` and `mnesia`
@@ -173,6 +173,32 @@ before_run: |
     erlang=$(contents "$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)" "$${main%.conf*}.config") || return
     printf '%s\n' "$erlang" | sed '/^%/d; s/^/erlang: /'
   }
+  transfer() (                # PROGRAM DIRECTORY: gives it the files of `mnesia`. root would follow the links of their owner
+    owner=$(stat -Lc %U -- ${here.data_dir}) && cd / || exit
+    # belay: allow write-in-check because only acts call this function
+    runuser -u "$owner" -- mkdir -p -m 750 -- "$2" &&
+      runuser -u "$owner" -- find -H ${here.data_dir}/mnesia -mindepth 1 -maxdepth 1 ! -name lost+found -exec $1 -t "$2" -- {} +
+  )
+  copy_cookie() {             # FROM TO, two directories
+    [ -e "$1/.erlang.cookie" ] || { echo "not needed: $1 has no cookie"; return; }
+    # belay: allow write-in-check because only acts call this function
+    cp -PpT --remove-destination -- "$1/.erlang.cookie" "$2/.erlang.cookie.part" && mv -T -- "$2/.erlang.cookie.part" "$2/.erlang.cookie"
+  }
+  save_cookie() { copy_cookie ${here.data_dir} "$1"; }
+  restore_cookie() { copy_cookie "$1" ${here.data_dir}; }
+  # A promoted mirror numbers its messages anew, and takes the acknowledgement of an old delivery for that of another message.
+  # Only a consumer has that message then. What a channel holds before and after the queue is asked, the queue must know.
+  unknown_deliveries() {      # prints the mirrored queues from which a channel of this node holds deliveries that the queue does not know
+    ask 'Find = fun Find({pending_ack, Tag, _, _, Queue, Id}) -> [{Tag, Queue, Id}]; Find(T) when is_tuple(T) -> Find(tuple_to_list(T));
+        Find([First | Rest]) -> Find(First) ++ Find(Rest); Find(_) -> [] end,
+      Held = fun(Channel) -> try Find(sys:get_state(Channel, 5000)) catch exit:_ -> false = is_process_alive(Channel), [] end end,
+      Masters = maps:from_list([{amqqueue:get_name(Q), Q} || {Q, mirrored, Nodes, Down} <- Queues(Raft()), Nodes /= Down]),
+      Known = fun(Q, Channel) -> case rpc:call(amqqueue:qnode(Q), erlang, process_info, [amqqueue:get_pid(Q), dictionary], 5000) of
+        {dictionary, All} -> [Id || {{ch, Own}, Record} <- All, Own == Channel, {Id, _} <- lqueue:to_list(element(4, Record))]; _ -> [] end end,
+      #{names => lists:usort([Name(Q) || map_size(Masters) > 0, Channel <- rabbit_channel:list_local(), Before <- [Held(Channel)],
+        Queue <- lists:usort([Of || {_, Of, _} <- Before]), {ok, Q} <- [maps:find(Queue, Masters)], Ids <- [Known(Q, Channel)],
+        [Id || {_, Of, Id} <- Before -- (Before -- Held(Channel)), Of == Queue] -- Ids /= []])}'
+  }
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
@@ -238,6 +264,7 @@ observe:
             ports => lists:usort([element(6, L) || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All]),
             sockets => [#{address => list_to_binary(inet:ntoa(element(5, L))), port => element(6, L)}
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, is_tuple(element(5, L))],
+            plugins => lists:sort([App || {App, _, _} <- application:which_applications(), lists:prefix("rabbitmq_", atom_to_list(App))]),
             deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
             local => [true] == lists:usort([case element(5, L) of {127, _, _, _} -> true; Address -> Address == {0, 0, 0, 0, 0, 0, 0, 1} end
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
@@ -286,7 +313,7 @@ observe:
                  elif .partitions != [] then "it is partitioned from \(.partitions | join(", ")), and each side takes its own messages"
                  elif .read_only[0] != null then "it cannot write the messages of the virtual host \(.read_only[0]). Check the owner and mode of msg_stores"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, kinds: ([.groups[].kind] | unique),
+               votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, plugins, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -295,7 +322,7 @@ observe:
       } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
-  compare: '{version, drained, ports, sockets: (.sockets // [] | sort)}'
+  compare: '{version, drained, plugins, ports, sockets: (.sockets // [] | sort)}'
 
 unsupported:
   queue_type:

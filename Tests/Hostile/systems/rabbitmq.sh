@@ -192,15 +192,29 @@ case_virtual_host_fails_at_the_next_start() {
   on n2 '/usr/sbin/rabbitmq-diagnostics -q check_virtual_hosts'
 }
 
-# The queue comes after the guard has looked: rabbitmqctl declares it just before the removal.
-case_queue_during_a_removal() {
-  lab 4 0
-  on n1 "cat > /usr/local/bin/rabbitmqctl <<'END' && chmod +x /usr/local/bin/rabbitmqctl
+# declare_before_the_removal NODE OLD: the queue comes after the guard has looked.
+declare_before_the_removal() {
+  on "$1" "cat > /usr/local/bin/rabbitmqctl <<'END' && chmod +x /usr/local/bin/rabbitmqctl
 #!/bin/sh
-case \$* in *Given*) /usr/sbin/rabbitmqctl -n rabbit@n4 eval 'rabbit_amqqueue:declare(rabbit_misc:r(<<\"/\">>, queue, <<\"late\">>), true, false, [], none, <<\"x\">>).' >/dev/null ;; esac
+case \$* in *Given*) /usr/sbin/rabbitmqctl -n rabbit@$2 eval 'rabbit_amqqueue:declare(rabbit_misc:r(<<\"/\">>, queue, <<\"late\">>), true, false, [], none, <<\"x\">>).' >/dev/null ;; esac
 exec /usr/sbin/rabbitmqctl \"\$@\"
 END"
+}
+
+case_queue_during_a_removal() {
+  lab 4 0
+  declare_before_the_removal n1 n4
   belay 7 remove-node n4 --yes
+  says 'a queue that the plan does not name'
+  on n1 "$ctl list_queues name" | grep -x late
+}
+
+# The new node copies `solo`, so the operator has given up no queue.
+case_queue_during_a_replacement() {
+  lab 3 1
+  client n3 "c.queue_declare('solo', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1})"
+  for node in n1 n2 n4; do declare_before_the_removal $node n3; done
+  belay 5,6,7 replace-node n3 --with n4 --yes
   says 'a queue that the plan does not name'
   on n1 "$ctl list_queues name" | grep -x late
 }
@@ -830,4 +844,80 @@ case_queue_that_hangs() {
   says 'queue mirrored does not answer'
   on n1 "$ctl eval 'sys:resume($queue).'"
   belay 0 status
+}
+
+case_cookie_that_the_package_replaces() {
+  start 0
+  local node version cookie=/var/lib/rabbitmq/.erlang.cookie
+  for node in n3 n2 n1; do on $node "systemctl stop $service && printf ABCDEFGHIJKLMNOPQRST > $cookie"; done
+  for node in n1 n2 n3; do on $node "systemctl start $service"; done
+  for node in n1 n2 n3; do version=$(on $node 'standin offer rabbitmq-server')+lab; done
+  belay 0 rolling-upgrade --set "version=$version" --set skip=n2,n3 --set patience=2m --yes
+  prints ABCDEFGHIJKLMNOPQRST on n1 "cat $cookie"
+  belay 0 rollback last --yes
+  prints ABCDEFGHIJKLMNOPQRST on n1 "cat $cookie"
+  prints 3 member_count
+}
+
+case_new_version_without_a_plugin() {
+  start 0
+  local node version
+  for node in n1 n2 n3; do on $node '/usr/sbin/rabbitmq-plugins enable rabbitmq_random_exchange'; done
+  client n1 "c.exchange_declare('dice', 'x-random', durable=True); c.queue_bind('probe', 'dice')"
+  for node in n1 n2 n3; do
+    version=$(on $node "standin offer rabbitmq-server '' 'find . -name \"rabbitmq_random_exchange*\" -prune -exec rm -r {} +'")+lab
+  done
+  belay 7 rolling-upgrade --set "version=$version" --yes
+  says 'no longer runs rabbitmq_random_exchange'
+  for node in n1 n2 n3; do client $node "c.basic_publish('dice', '', b'6')"; done
+}
+
+case_expired_authority_in_the_chain() {
+  start 0
+  printf '[ca]\ndefault_ca=ca\ndatabase=list\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\npolicy=names\nx509_extensions=more\n' > ca.conf
+  printf '[names]\ncommonName=supplied\n[more]\nbasicConstraints=CA:true\n' >> ca.conf
+  touch list
+  openssl req -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out request
+  openssl ca -batch -notext -selfsign -config ca.conf -keyfile ca.key -in request -startdate 200101000000Z -enddate 210101000000Z -out ca.pem
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n3 -CA ca.pem -CAkey ca.key -keyout key.pem -out leaf.pem
+  cat key.pem leaf.pem | on n3 'cat > /etc/rabbitmq/server.pem'
+  on n3 'cat > /etc/rabbitmq/ca.pem' < ca.pem
+  on n3 'echo ssl_options.certfile = /etc/rabbitmq/server.pem >> /etc/rabbitmq/rabbitmq.conf'
+  belay 0 plan restart-node n3
+  on n3 'echo ssl_options.cacertfile = /etc/rabbitmq/ca.pem >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 plan restart-node n3
+  says 'an authority of /etc/rabbitmq/server.pem'
+  on n3 'cd /etc/rabbitmq && sed -i /cacertfile/d rabbitmq.conf && cat ca.pem >> server.pem'
+  belay 4 plan restart-node n3
+  says 'a certificate in /etc/rabbitmq/server.pem has expired'
+}
+
+case_consumer_outlives_the_master_of_a_mirrored_queue() {
+  start 0
+  client n1 "publish('mirrored', 300); [c.basic_get('mirrored', auto_ack=True) for _ in range(40)]"
+  belay 0 restart-node n2 --yes
+  belay 0 restart-node n3 --yes
+  # It acknowledges 20 messages when /tmp/some exists, and all when /tmp/all does.
+  on n2 "cat > /tmp/worker.py; systemd-run python3 /tmp/worker.py" <<'END'
+import os, pika
+c, held, done = pika.BlockingConnection().channel(), [], 0
+c.basic_qos(prefetch_count=100)
+c.basic_consume('mirrored', lambda _, m, p, body: held.append((m.delivery_tag, body)))
+while True:
+    c.connection.sleep(0.2)
+    while held and (os.path.exists('/tmp/all') or os.path.exists('/tmp/some') and done < 20):
+        tag, body = held.pop(0)
+        print(int(body), file=open('/tmp/done', 'a'))
+        c.basic_ack(tag)
+        done += 1
+END
+  eventually 30 prints 100 on n1 "$ctl -s list_queues messages_unacknowledged | sort -n | tail -n 1"
+  belay 0 plan restart-node n2
+  belay 0 restart-node n1 --yes
+  on n2 'touch /tmp/some'
+  belay 4 restart-node n2 --yes
+  says 'A mirror of queue mirrored has taken over'
+  on n2 'touch /tmp/all'
+  eventually 30 prints 260 on n2 'sort -u /tmp/done | wc -l'
+  belay 0 plan restart-node n2
 }
