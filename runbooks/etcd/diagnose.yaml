@@ -78,7 +78,7 @@ findings:
   no_quorum:
     severity: critical
     when: $cluster.agreed | not
-    means: no majority of the voters agrees on the members, so writes fail, or there are two clusters
+    means: no majority of the voters agrees on the members, so writes fail, or there are two clusters. If members are only stopped, start them
     evidence: $cluster.problems
     mend: belay status
   no_leader:

@@ -325,7 +325,7 @@ steps:
     out:
       todo: |
         if startswith("/") then "The old data of \($here.name) is in \(split("\n") | join(" and ")). Delete it when you miss no rows"
-        elif contains("no room") then "\($here.name) had no room for a copy of its old data, so the full copy has replaced it" else "" end
+        elif contains("no room") then "\($here.name) had no room for a copy of its old data, so belay kept none" else "" end
     timeout: ${patience}
     idempotent: true
     rollback: none

@@ -100,7 +100,7 @@ steps:
       run: |                                # a mount point cannot be renamed: its copy stays
         systemctl disable --now ${node.service} || exit
         # If Patroni stops while it starts PostgreSQL, it leaves PostgreSQL running.
-        control() { runuser -u postgres -- ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
+        control() { as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
         if control status >/dev/null 2>&1; then control stop -m immediate || exit; fi
         [ ! -e ${node.data_dir} ] || mountpoint -q ${node.data_dir} ||
           mv -- ${node.data_dir} ${node.data_dir}.set-aside-${run.id}

@@ -87,6 +87,8 @@ steps:
         where own.relkind in ('r', 'm', 't') and own.relpersistence = 'p' and pg_relation_filepath(own.oid) is not null and coalesce(size, 0) = 0") || exit
       [ $${#found} -lt 500000 ] || fail "it has too many empty tables for a comparison. To go on without one, add --set emptied=true"
       printf '%s\n' "$found"
+    expect: (test("(^|\n)cannot open the database ") | not) or ($here.member | .leads or .tags.clonefrom == true | not)
+    otherwise: '"belay could not read the tables of a database on \($here.name). To go on without a comparison, add --set emptied=true"'
     out: { files: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
     timeout: 5m
 

@@ -83,7 +83,7 @@ steps:
     run: |
       sockets=$(ss -Hltn "sport = :${node.port}") || exit
       [ -n "$sockets" ] || { echo "not needed: it does not run"; exit; }
-      runuser -u postgres -- ${node.bin_dir}/pg_ctl -D ${node.data_dir} stop -m fast -t 540
+      as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} stop -m fast -t 540
     timeout: 10m
     idempotent: true
     rollback: { covered-by: disable }       # only Patroni may start it again

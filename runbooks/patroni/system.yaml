@@ -35,7 +35,7 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   # With the usual search_path, a function of any role that may create one could run as the superuser.
-  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0' && shift && cd / && runuser -u postgres -- psql -XAtqw -p ${here.port} "$@" )
+  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0' && shift && cd / && as_postgres psql -XAtqw -p ${here.port} "$@" )
   sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
@@ -45,7 +45,7 @@ before_run: |
     from pg_hba_file_rules where database <> '{replication}'"
   with_patroni() (            # ARGUMENTS…: runs the Python of Patroni
     program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
-    runuser -u postgres -- $python "$@"
+    as_postgres $python "$@"
   )
   configuration() (           # SECTION.KEY=VALUE, as Patroni merges its file, the variables of its unit, and its copy of `patronictl edit-config`
     like_the_unit
@@ -194,7 +194,7 @@ before_run: |
     for directory in $2; do
       for file in "$directory/$1" "$directory/$1.so"; do
         [ -f "$file" ] || continue
-        needs=$(runuser -u postgres -- env LC_ALL=C LD_LIBRARY_PATH="$search" ldd "$file" 2>&1) && case $needs in *'not found'*) false ;; esac
+        needs=$(as_postgres env LC_ALL=C LD_LIBRARY_PATH="$search" ldd "$file" 2>&1) && case $needs in *'not found'*) false ;; esac
         exit
       done
     done
@@ -245,7 +245,7 @@ before_run: |
     [ -z "$cacert" ] || set -- --cacert "$cacert" "$@"
     [ -z "$cert" ] || set -- --cert "$cert" "$@"
     [ -z "$key" ] || set -- --key "$key" "$@"
-    cd / && runuser -u postgres -- curl -q -s --noproxy '*' "$@"
+    cd / && as_postgres curl -q -s --noproxy '*' "$@"
   )
   ask_patroni() ( like_the_unit && cd / && timeout 30 runuser -u postgres -- patronictl --config-file ${here.config_file} "$@" )
   check_store() {             # Patroni reports only that it can read. After a start it must write too
