@@ -26,6 +26,12 @@ steps:
       heir: '$cluster.members[] | select(.name == $steps.heir.name) | .id'
       sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))][0].id // "" | sub(":[0-9]+$"; "")'
 
+  history:
+    diagnose: Read the name of the master's history
+    at: leader
+    run: info=$(redis info replication) && field master_replid "$info"
+    out: { id: 'if $here.name == $inputs.node.name then . else "" end' }
+
   transfer:
     act: Pause writes until the replicas have all data, then let Sentinel fail over
     at: leader
@@ -65,3 +71,12 @@ steps:
               | "On \(.name), run SENTINEL SET \($inputs.node.master) down-after-milliseconds \($old | down_after)"),
             (select(.priority != null and $old.priority != null and .priority != $old.priority)
               | "On \(.name), replica-priority is \(.priority), and was \($old.priority)"))] | join(". ")
+
+  once:                                     # each promotion begins a new history, and remembers one before it
+    verify: No other failover has followed, which could have lost writes
+    when: $steps.history.id != ""
+    at: leader
+    run: info=$(redis info replication) && field master_replid2 "$info"
+    expect: . == $steps.history.id
+    otherwise: '"\($here.name) is the master, but not from this failover alone: it has restarted, or the sentinels have failed over again. Writes may be lost. See the logs of the sentinels"'
+    within: 5s

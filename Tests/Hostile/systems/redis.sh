@@ -1241,3 +1241,14 @@ case_server_that_writes_its_first_log() {
   belay 4 remove-node n3 --yes
   says log_written
 }
+
+case_more_failovers_after_a_move() {
+  start 0
+  killed_after 'ok  *transfer' move-leader --to n2 --yes
+  eventually 60 prints n2 leader
+  # Its own history ends, as if the sentinels had promoted another server and then this one again.
+  redis n2 replicaof "$(address n3)" 6379
+  redis n2 replicaof no one
+  belay 5,6 resume last
+  says 'Writes may be lost'
+}
