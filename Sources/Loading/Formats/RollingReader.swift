@@ -30,7 +30,7 @@ struct RollingReader {
     guard var keys = MappingReader(node, "\"rolling\"", problems) else { return nil }
     let nodes = valid("nodes", Shape<Located<Selector>>.selector, &keys) ?? text("members")
     let within = valid("within", Shape<DurationText>.durationText, &keys) ?? text("5m")
-    let services = keys.optional("service", .oneOrMore(of: Shape<String>.string)) ?? ["${member.service}"]
+    let unit = keys.optional("service", Shape<String>.string) ?? "${member.service}"
     let written = steps("steps", &keys)
     let after = steps("after", &keys)
     keys.finish()
@@ -42,8 +42,7 @@ struct RollingReader {
       return nil
     }
 
-    let units = services.joined(separator: " ")
-    let (first, last) = (stopping(system, units, within), starting(units, within))
+    let (first, last) = (stopping(system, unit, within), starting(unit, within))
     let own = Set((first + last).map(\.name))
     func replacing(_ steps: Entries) -> [YAMLEntry] {
       entries(steps).map { step in written.first { $0.key.value == step.key.value } ?? step }
@@ -113,22 +112,22 @@ struct RollingReader {
 
   // MARK: belay's part
 
-  private func stopping(_ system: SystemName, _ units: String, _ within: YAMLNode) -> Entries {
+  private func stopping(_ system: SystemName, _ unit: String, _ within: YAMLNode) -> Entries {
     let ready = mapping([
       ("diagnose", text("All members are healthy")), ("expect", text(Self.isWhole)),
       ("otherwise", text(Self.whatIsMissing)),
     ])
     let isBack =
       Self.serves("member") + " and ($cluster.groups | all(.down | index($inputs.member.name) == null))"
-    let undo = service("start", units, within) + [("verify", text(isBack)), ("within", within)]
-    let stop = act("Stop ${member}", service("stop", units, within), undo: undo)
+    let undo = service("start", unit, within) + [("verify", text(isBack)), ("within", within)]
+    let stop = act("Stop ${member}", service("stop", unit, within), undo: undo)
     let leaving = call("lead", "\(system)/move-leader") + call("drain", "\(system)/drain-node")
     return [("ready", ready)] + leaving + [("stop", stop)]
   }
 
-  private func starting(_ units: String, _ within: YAMLNode) -> Entries {
-    let undo = service("stop", units, within) + [("verify", text("\(Self.serves("member")) | not"))]
-    let start = act("Start ${member}", service("start", units, within), undo: undo)
+  private func starting(_ unit: String, _ within: YAMLNode) -> Entries {
+    let undo = service("stop", unit, within) + [("verify", text("\(Self.serves("member")) | not"))]
+    let start = act("Start ${member}", service("start", unit, within), undo: undo)
     let settled = mapping([
       ("verify", text("It serves again, and so do all others")),
       ("expect", text("\(Self.isWhole) and \(Self.serves("member"))")), ("within", within),
@@ -143,10 +142,10 @@ struct RollingReader {
   }
 
   /// After several failed starts, systemd refuses the next one until `reset-failed`.
-  private func service(_ verb: String, _ units: String, _ within: YAMLNode) -> Entries {
-    let reset = verb == "start" ? "systemctl reset-failed \(units) 2>/dev/null || true\n" : ""
+  private func service(_ verb: String, _ unit: String, _ within: YAMLNode) -> Entries {
+    let reset = verb == "start" ? "systemctl reset-failed \(unit) 2>/dev/null || true\n" : ""
     return [
-      ("run", text("\(reset)systemctl \(verb) \(units)")), ("effect", mapping([(verb, text("${member}"))])),
+      ("run", text("\(reset)systemctl \(verb) \(unit)")), ("effect", mapping([(verb, text("${member}"))])),
       ("timeout", within),
     ]
   }
