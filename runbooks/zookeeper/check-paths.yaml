@@ -32,6 +32,7 @@ steps:
       found=$(certificate_at ${here.election_port}) || exit
       case $found in
         expired) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
+        only_server) fail "its certificate lacks the key usage clientAuth, so the others would reject it in an election. Replace it" ;;
         valid) ;;
         *) fail "it has sslQuorum=true, but shows no certificate at its election port. ZooKeeper needs portUnification=true before TLS" ;;
       esac

@@ -13,24 +13,7 @@ steps:
       data=$(setting dataDir) || exit
       [ "$(cat "$data/myid")" = ${node.server_id} ] || fail "$data/myid does not hold" ${node.server_id}". Mount its disk, or correct dataDir"
 
-  stores:                                   # a running server has read them already
-    diagnose: It can read its key stores and trust stores
-    at: ${node}
-    run: |
-      lines=$(java_properties && properties) || exit
-      value() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?$1=//p" | tail -n 1; }
-      for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do
-        file=$(value $store.location) secret=$(value $store.password) secret_file=$(value $store.passwordPath)
-        case $file in /*) ;; *) continue ;; esac
-        for needed in "$file" $secret_file; do as_server test -r "$needed" || fail "TLS would fail, because its user cannot read $needed"; done
-        [ -z "$secret_file" ] || secret=$(as_server head -n 1 -- "$secret_file") || exit
-        case $(value $store.type),$file in
-          [Pp][Ee][Mm],* | ,*.pem) as_server openssl x509 -noout -in "$file" 2>/dev/null ;;
-          [Bb][Cc]* | ,*.bcfks) ;;              # keytool cannot read these
-          *) printf '%s\n' "$secret" | as_server keytool -list -keystore "$file" >/dev/null 2>&1 ;;
-        esac || fail "TLS would fail, because $file is damaged or has another password"
-      done
-    timeout: 2m
+  stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
 
   data:
     diagnose: It can read its newest snapshot, and its logs go on from there without a gap
@@ -42,7 +25,7 @@ steps:
       [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
         fail "it has logs and no snapshot, so it would not start. $remedy"
       damage=$(log_damage) || exit
-      [ -z "$damage" ] || fail "$damage, so it would start without some of its data. $remedy"
+      [ -z "$damage" ] || fail "$damage, so it would not start, or lack some of its data. $remedy"
     timeout: 10m
     within: 3s                              # it may be writing
 

@@ -22,7 +22,7 @@ steps:
       case $said in
         *Unimplemented*) ;;
         *'does not exist'*) fail ${node.name} "would drop the TTL nodes. Write extendedTypesEnabled=true into its" ${node.config_file} ;;
-        *) fail "belay could not check whether the ensemble has TTL nodes: $(echo "$said" | tail -n 1)" ;;
+        *) fail "belay could not check whether the ensemble has TTL nodes: $(client_error)" ;;
       esac
 
   data:

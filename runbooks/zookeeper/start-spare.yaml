@@ -58,6 +58,8 @@ steps:
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
 
+  stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
+
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 
   ttl: { use: zookeeper/check-ttl, when: $before.leader != null, with: { node: "${node}" } }

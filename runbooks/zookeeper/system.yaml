@@ -62,13 +62,13 @@ before_run: |
     case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
     if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
-  is_newer_than_server() {    # FILE
-    began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" -newerct "$began") || exit
+  is_newer_than_server() {    # FILE [m]. With `m`, only a change of its contents counts
+    began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" "-newer$${2:-c}t" "$began") || exit
     [ -n "$changed" ]
   }
   is_edited() {               # since its start. Only a server with `reconfigEnabled` writes a numbered list of members, and then edits this file too
     list=$(setting dynamicConfigFile) || exit
-    is_newer_than_server ${here.config_file} && ! { printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list"; }
+    is_newer_than_server ${here.config_file} && ! { printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list" m; }
   }
   java_properties() (         # those of the next start
     text=$(systemctl show -P Environment ${here.service}) && command=$(systemctl show -p ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
@@ -115,12 +115,15 @@ before_run: |
     { printf '%s\n' "$lines" | grep -Ev "^(dynamicConfigFile|standaloneEnabled|server[.]$${1:+|$1})"
       printf '%s\n' standaloneEnabled=false dynamicConfigFile=${here.members_file}; } | save ${here.config_file}
   }
-  certificate_at() {          # PORT [ADDRESS]. Prints valid, expired or none
+  is_for_clients() { openssl x509 -noout -purpose 2>/dev/null | grep -q '^SSL client : Yes' || [ "$(setting ssl.quorum.clientAuth)" = none ]; }
+  certificate_at() {          # PORT [ADDRESS]. Prints valid, only_server, expired or none
     type openssl >/dev/null 2>&1 || fail "belay needs openssl there, to check TLS"
     host=$2 && [ -n "$host" ] || host=${here.address}
-    case $(timeout 5 openssl s_client -host "$host" -port "$1" </dev/null 2>&1; echo "status $?") in
+    shown=$(timeout 5 openssl s_client -host "$host" -port "$1" </dev/null 2>&1; echo "status $?")
+    case $shown in
       *'certificate has expired'*) echo expired ;;
-      *'BEGIN CERTIFICATE'*) echo valid ;;
+      *'bad signature'* | *'wrong signature'*) echo none ;;    # it signs with the key of another certificate
+      *'BEGIN CERTIFICATE'*) if printf '%s\n' "$shown" | is_for_clients; then echo valid; else echo only_server; fi ;;
       *'status 124') fail "TLS at port $1 does not answer" ;;
       *) echo none ;;
     esac
@@ -144,19 +147,22 @@ before_run: |
     [ ! -d "$logs" ] || perl -e '($directory, $last) = ($ARGV[0], hex((split /[.]/, $ARGV[1])[1]));
       opendir(ALL, $directory) or die "cannot read $directory\n";
       @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+$/ } readdir ALL;
-      shift @names while @names > 1 && hex(substr $names[1], 4) <= $last + 1;
-      for $file (map { "$directory/$_" } @names) {
+      shift @names while @names > 1 && hex(substr $names[1], 4) <= $last;
+      while ($name = shift @names) {
+        ($file, $is_needed) = ("$directory/$name", !@names || hex(substr $names[0], 4) != $last + 1);
         open(LOG, "<:raw", $file) or die "cannot read $file\n";
         read(LOG, $head, 16);
         # A record has a checksum, a length, the transaction, and the letter B. A crash may cut the last one.
         while ($end = tell LOG, read(LOG, $head, 12) == 12 and $size = unpack("x8 N", $head) and $size < -s LOG and read(LOG, $record, $size + 1) > $size and chop $record eq "B") {
+          # The lower half of its Adler-32 is the sum of its bytes. ZooKeeper also checks the records before the snapshot.
+          (1 + unpack("%32C*", $record)) % 65521 == unpack("x6 n", $head) or print "the transaction log $file is damaged after $end bytes" and exit;
           $id = unpack("x12 Q>", $record);
           next if $id <= $last;
           # The lower half of a transaction ID is 1 for the first one of a leader.
           $id == $last + 1 || $id % 2 ** 32 == 1 || $ARGV[1] eq "" or print "a transaction log is missing before $file" and exit;
           $last = $id;
         }
-        while (read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
+        while ($is_needed and read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
       }' "$logs" "$newest"
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
@@ -174,9 +180,14 @@ before_run: |
       fail "ZooKeeper lets only its superuser change members. Write USER:PASSWORD into a file on each node, and set login_file in the inventory" ;;
     esac
   }
+  client_error() {            # after `client`
+    if { properties; java_properties; } | grep -qiE '(enforce.auth.enabled|sessionRequireClientSASLAuth)=true'; then
+      echo "ZooKeeper may have closed the session for lack of a login. Set login_file in the inventory, or set client to a script beside zkCli.sh that logs in"
+    else echo "$said" | tail -n 3; fi
+  }
   may_reconfigure() {         # both versions never exist, so nothing changes. Only `set` checks the permission before the version
     client 'reconfig -v 1 -remove 0' 'set -v 2000000000 /zookeeper/config none'
-    case $said in *'version No is not valid'*'version No is not valid'*) ;; *) fail "$(echo "$said" | tail -n 3)" ;; esac
+    case $said in *'version No is not valid'*'version No is not valid'*) ;; *) fail "$(client_error)" ;; esac
   }
   reconfigure() {             # `-add server.4=…` or `-remove 4`
     id=$(echo "$2" | grep -o '[0-9]*' | head -n 1)
@@ -220,6 +231,8 @@ observe:
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
         now=$(mismatches) || exit
+        # A write that fails has no digest. Then each mismatch since its start counts.
+        [ "$(setting localSessionsEnabled)" != true ] || seen=0
         [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs
         case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
@@ -266,7 +279,7 @@ observe:
                version: ($state | capture("version: (?<number>[^-,]+)").number),
                differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
                trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
-                 elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate. Check its key store and its trust store"
+                 elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
                  elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),

@@ -578,8 +578,11 @@ case_recover_with_a_node_named_twice_or_a_cut_snapshot() {
   data_is_whole
 }
 
+case_deleted_logs_with_local_sessions() { case_deleted_transaction_logs "echo localSessionsEnabled=true >> $config"; }
+
 case_deleted_transaction_logs() {
   start 0
+  [ $# = 0 ] || reboot_with "$1"
   local node
   node=$(follower)
   write_data
@@ -589,7 +592,8 @@ case_deleted_transaction_logs() {
   on "$node" 'find /var/lib/zookeeper* -name "log.*" | sort | head -n 1 | xargs rm'
   belay 4 restart-node "$node" --yes
   says 'a transaction log is missing'
-  belay 6,7 restart-node "$node" --yes --override next_start --because test --set patience=20s
+  belay "${1:+0,}6,7" restart-node "$node" --yes --override next_start --because test --set patience=20s
+  takes_writes
   belay 4 status
   says 'other data than the leader'
   belay 4 remove-node "$(leader)" --yes
@@ -901,6 +905,14 @@ case_key_for_clients_that_it_cannot_read() {
   reboot_with true
   belay 0 status
   belay 0 plan restart-node n3
+  openssl genrsa 2048 | cat - ca.pem | on n2 'cat > /etc/server.pem'
+  belay 4 restart-node n2 --yes
+  says 'does not have the key of its first certificate'
+  restart_with n2 true
+  belay 4,10 status
+  says 'n2: clients cannot connect over TLS'
+  cat key.pem ca.pem | on n2 'cat > /etc/server.pem'
+  restart_with n2 true
   on n3 'chmod 600 /etc/server.pem'
   belay 4 rolling-restart --yes
   says 'its user cannot read /etc/server.pem'
@@ -924,6 +936,11 @@ case_hole_in_the_log_of_a_stopped_member() {
   client "[z.create('/orders/%d' % number, b'x' * 200, makepath=True) for number in range(100)]"
   on n1 "systemctl stop $service"
   belay 0 plan restart-node n1
+  on n1 'ls -t /var/lib/zookeeper/version-2/log.* | head -n 1 | xargs sed -i s,/orders/77,/orders/__,'
+  belay 4 plan restart-node n1
+  says 'is damaged after'
+  on n1 'ls -t /var/lib/zookeeper/version-2/log.* | head -n 1 | xargs sed -i s,/orders/__,/orders/77,'
+  belay 0 plan restart-node n1
   on n1 'ls -t /var/lib/zookeeper/version-2/log.* | head -n 1 | xargs -I LOG dd if=/dev/zero of=LOG bs=4096 seek=2 count=1 conv=notrunc'
   belay 4 restart-node n1 --yes
   says 'is damaged after'
@@ -932,4 +949,45 @@ case_hole_in_the_log_of_a_stopped_member() {
   recover_all
   belay 4 "${words[@]}" --yes
   says 'so later changes would be lost'
+}
+
+case_certificate_only_for_servers() {
+  start 0
+  local node
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem
+  issue() {
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -CA ca.pem -CAkey ca.key -addext "extendedKeyUsage=$2" -keyout key.pem -out leaf.pem
+    cat key.pem leaf.pem | on "$1" 'cat > /etc/server.pem'
+  }
+  for node in n1 n2 n3; do
+    issue $node serverAuth,clientAuth
+    on $node 'cat > /etc/ca.pem' < ca.pem
+    use_tls $node
+  done
+  reboot_with 'true'
+  node=$(follower)
+  on "$node" "openssl pkcs12 -export -in /etc/server.pem -out /etc/server.p12 -passout pass:secret; chmod 644 /etc/server.p12
+    sed -i s/server.pem/server.p12/ $config; echo ssl.quorum.keyStore.password=secret >> $config"
+  belay 0 plan restart-node "$node"
+  on "$node" "sed -i -e s/server.p12/server.pem/ -e /keyStore.password/d $config"
+  issue "$node" serverAuth
+  belay 4 restart-node "$node" --yes
+  says 'its certificate in /etc/server.pem lacks the key usage clientAuth'
+}
+
+case_snapshot_after_the_last_change() {
+  start 0
+  write_data
+  on n1 'ls -t /var/lib/zookeeper/version-2/snapshot.* | head -n 1 | xargs touch -d tomorrow'
+  belay 0 plan restart-node n1
+}
+
+case_directory_given_away_after_an_edit() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n2 "sed -i /^reconfigEnabled/d $config"
+  restart_with n2 true
+  on n2 "echo reconfigEnabled=true >> $config; chown -R zookeeper: /etc/zookeeper/conf/"
+  belay 4 remove-node n4 --yes
+  says 'has changed since its start'
 }
