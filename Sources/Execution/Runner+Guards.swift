@@ -34,10 +34,7 @@ extension Runner {
     }
     if let reason = declared.flatMap({ context.membership?.reasonAgainstHeir(of: $0) }) { return reason }
     guard !observer.system.guardRunbooks.isEmpty else { return nil }
-    // A final start begins a new cluster on purpose. So only the plan judges it, before the run changes the node's settings.
-    let start =
-      isUndo || step.isFinal == true
-      ? nil : plan.undeclaredStart(by: task, of: step, on: context.scope.node(at: task.place), observer.units)
+    let start = isUndo ? nil : undeclaredStart(key, step, on: context.scope.node(at: task.place))
     // A member that has never passed its checks may fail these too, and must still leave.
     let removal = context.membership.flatMap { now in
       declared.flatMap { isUndo && machine.hasEndedWell ? machine.removal(after: $0, on: now) : nil }
@@ -51,6 +48,21 @@ extension Runner {
       }
     }
     return nil
+  }
+
+  /// A final start begins a new cluster on purpose. So only the plan judges it, before the run changes the node's settings.
+  private func undeclaredStart(_ key: TaskKey, _ step: PlannedStep, on node: NodeName?) -> PlannedEffect? {
+    guard let observer, step.isFinal != true else { return nil }
+    return plan.undeclaredStart(by: step.tasks[key.index], of: step, on: node, observer.units)
+  }
+
+  var expectation: Expectation {
+    var expectation = machine.expectation
+    expectation.otherStarts = plan.steps.flatMap { step in
+      step.taskKeys.filter { machine.isDone($0) && machine.undos[$0] == nil }
+        .compactMap { undeclaredStart($0, step, on: machine.sentTo[$0])?.node }
+    }
+    return expectation
   }
 
   /// The calls for a start that must also pass on the cluster as it is now. `belay rollback` may come days later.
@@ -81,7 +93,8 @@ extension Runner {
   /// Stops a member that has started as a cluster of its own, in place of the undo. It may have taken writes, so only the
   /// operator may start it again. Returns false if the undo concerns no such member.
   func holdsBackAStray(_ key: TaskKey, _ step: PlannedStep) async -> Bool {
-    guard let effect = step.effect, [.start, .restart, .stop, .transferLeadership].contains(effect.kind),
+    guard let effect = step.effect ?? undeclaredStart(key, step, on: machine.sentTo[key]),
+      [.start, .restart, .stop, .transferLeadership].contains(effect.kind),
       let observer
     else {
       return false

@@ -84,8 +84,7 @@ package struct StepChecker: Sendable {
         // Where members find each other by gossip, each one is alone for a moment.
         split = split ?? AwakeDeadline(.seconds(5), clock: clock)
         if split?.isOver == true {
-          attempt.outcome = .failed(
-            reason: "\(stray) has started as a cluster of its own, and may have taken writes")
+          attempt.outcome = .failed(reason: Expectation.text(forStray: stray))
           return attempt
         }
       } else {

@@ -7,6 +7,8 @@ package struct Expectation: Sendable {
   private let effects: [PlannedEffect]
   /// A recovery has no effects that the members could contradict, but it must leave one cluster.
   private let isRecovery: Bool
+  /// Members that acts have started without an effect that says so.
+  package var otherStarts: [NodeName] = []
 
   package init(before: Membership?, effects: [PlannedEffect], isRecovery: Bool = false) {
     self.isRecovery = isRecovery
@@ -66,8 +68,8 @@ package struct Expectation: Sendable {
   /// No check can foresee every setting that causes this. Some systems restart a leader to move leadership.
   package func stray(in now: Observation, voting: Voting) -> NodeName? {
     guard let before else { return nil }
-    return effects.filter { [.start, .restart, .transferLeadership].contains($0.kind) }.map(\.node).first {
-      node in
+    let started = effects.filter { [.start, .restart, .transferLeadership].contains($0.kind) }.map(\.node)
+    return (started + otherStarts).first { node in
       // A new node may be alone for a while. With another identifier, it will never join.
       let isNew = effects.contains { $0.node == node && $0.kind.addsAMember }
       guard let own = now.report(of: node)?.view, own.isHealthy,
@@ -83,6 +85,10 @@ package struct Expectation: Sendable {
       return (isAlone || isASecondLeader) && rest.works && rest.membership?.cluster == before.cluster
         && rest.membership?.healthyVoters.contains { $0.node.flatMap(before.member) != nil } == true
     }
+  }
+
+  package static func text(forStray node: NodeName) -> String {
+    "\(node) has started as a cluster of its own, and may have taken writes"
   }
 
   /// The effects that the members contradict. With one of them, the run has not done its work.
