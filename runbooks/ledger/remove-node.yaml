@@ -48,7 +48,9 @@ steps:
     run: kubectl get pods -l app=ledger
     parse: table
     out: { pods: length, less: length - 1 }
-    expect: '"ledger-\(length - 1)" == $inputs.node.pod'
+    expect: |                               # a pod that is missing would make the count too small
+      "ledger-\(length - 1)" == $inputs.node.pod and [range(length) | "ledger-\(.)"] - [.[].NAME] == [] and ($before.members | length) <= length
+    otherwise: '"The pods are \([.[].NAME] | join(", ")). belay needs all of them, and can only remove the last one"'
 
   lead:
     use: ledger/transfer-leadership

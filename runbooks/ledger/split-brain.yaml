@@ -24,6 +24,11 @@ steps:
     at: ["${survivor}", "${others} - ${lost}"]
     run: check_data_dir
 
+  command:
+    diagnose: belay can add --single to the unit of ${survivor}
+    at: ${survivor}
+    run: check_data_dir && check_command --single
+
   kept:
     diagnose: ${survivor} has data
     when: $inputs.backup == ""
@@ -126,6 +131,8 @@ steps:
     danger: lose what ${survivor} has written since the backup
     run: |
       mkdir -p -- ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf ${backup} || exit
+      # Its unit may name this file, and only the next start reads it.
+      [ -s ${survivor.data_dir}/peers.json ] || printf '{"cached_at": 0, "peers": [{"addr": "%s"}]}\n' ${survivor.rpc} > ${survivor.data_dir}/peers.json || exit
       user=$(systemctl show --property=User --value ledger)
       [ -z "$user" ] || chown -R -- "$user": ${survivor.data_dir}
     timeout: 1h

@@ -37,7 +37,7 @@ steps:
       [ "$state" != not-found ] || exit 0
       check_data_dir
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
-      case $data,$all in ?*,*'inferadb-ledger ; argv'*) echo yes ;; *) fail "belay cannot add --join to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
+      check_command --join && echo yes
     expect: . == "yes" or $steps.socket.everywhere
     otherwise: '"The leader listens on one address, and the unit of belay would listen on all. Give \($inputs.node.name) a unit as on the members"'
     out: { exists: . == "yes" }
@@ -88,11 +88,14 @@ steps:
     act: Write the list of peers
     at: ${node}
     run: |
+      [ ! -e ${node.data_dir}/peers.json ] || cp -pT -- ${node.data_dir}/peers.json ${node.data_dir}.peers-before-${run.id} || exit
       install -d -o ${node.user} -- ${node.data_dir} &&
         printf '{"cached_at": 0, "peers": %s}\n' ${steps.seeds.peers} > ${node.data_dir}/peers.json &&
         chown -- ${node.user} ${node.data_dir}/peers.json
     rollback:
       run: |
+        [ ! -e ${node.data_dir}.peers-before-${run.id} ] ||
+          { install -d -o ${node.user} -- ${node.data_dir} && mv -T -- ${node.data_dir}.peers-before-${run.id} ${node.data_dir}/peers.json; exit; }
         rm -f -- ${node.data_dir}/peers.json
         rmdir -- ${node.data_dir} 2>/dev/null || true
 

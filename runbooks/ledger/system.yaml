@@ -52,6 +52,9 @@ before_run: |
     # belay: allow write-in-check because only acts call this function
     mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=%s %s\n' "$command" "$*" > "/run/systemd/system/ledger.service.d/zz-$name.conf" && systemctl daemon-reload
   }
+  check_command() {         # OPTION, after check_data_dir: `start_mode` appends it to the command of the unit
+    case $data,$all in ?*,*'inferadb-ledger ; argv'*) ;; *) fail "belay cannot add $1 to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
+  }
   check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
     files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show-environment && systemctl show -P Environment ledger &&
       for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&

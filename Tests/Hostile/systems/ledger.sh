@@ -242,3 +242,30 @@ case_survivor_that_does_not_start_at_boot() {
   belay 0 "${words[@]}" --yes
   prints enabled on n1 'systemctl is-enabled ledger'
 }
+
+case_backup_without_the_list_of_peers() {
+  start 0
+  for node in n1 n2 n3; do on $node 'systemctl stop ledger'; done
+  on n1 'tar -C /var/lib/ledger --exclude peers.json -cf /var/backups/nightly.tar .'
+  recover_all
+  belay 0 "${words[@]}" --set backup=/var/backups/nightly.tar --confirm 'lose what n1 has written since the backup' --yes
+  on n1 'systemctl restart ledger'
+  eventually 30 takes_writes
+}
+
+case_survivor_that_starts_through_a_shell() {
+  start 0
+  drop_in n1 shell ExecStart= 'ExecStart=/bin/sh -c "exec inferadb-ledger --data /var/lib/ledger --peers /var/lib/ledger/peers.json"'
+  for node in n2 n3; do on $node 'systemctl stop ledger'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'belay cannot add --single to its unit'
+  on n1 'systemctl is-active ledger'
+}
+
+case_spare_with_its_own_list_of_peers() {
+  start 1
+  on n4 'mkdir -p /var/lib/ledger && echo own > /var/lib/ledger/peers.json'
+  belay 5 add-node n4 --yes --rehearse-failure machine.start:before
+  prints own on n4 'cat /var/lib/ledger/peers.json'
+}
