@@ -99,7 +99,7 @@ steps:
     when: $inputs.node.scheme == "https"
     at: ${node}
     run: |
-      cd ${node.certs} && openssl verify -CAfile ca.crt chainfire-node-${node.node_id}.crt &&
+      cd ${node.certs} && openssl verify -CAfile ca.crt -untrusted chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.crt &&
       openssl x509 -in chainfire-node-${node.node_id}.crt -noout -checkend 86400 -checkip ${node.address} |
         { ! grep -E 'NOT match|will expire' >&2; } &&
       [ "$(stat -L -c %a chainfire-node-${node.node_id}.key)" = 600 ] ||
@@ -113,9 +113,16 @@ steps:
     each: { peer: members }
     run: '[ ${peer.member.health} != healthy ] || status ${peer.client_url}'
 
+  client_auth:
+    use: common/read-client-auth
+    needs: []
+    when: $inputs.node.scheme == "https"
+    with: { node: "${node}", file: "${node.config}" }
+    out: { asks: $steps.result.asks }
+
   configure:
     act: Write the new member's configuration
-    needs: [reach, near, version, listens, cluster, trusted]
+    needs: [reach, near, version, listens, cluster, trusted, client_auth]
     at: ${node}
     file: { path: "${node.config}", template: chainfire.toml, mode: "0644" }
 
@@ -130,7 +137,7 @@ steps:
         network.tls.cert_file: ${node.certs}/chainfire-node-${node.node_id}.crt
         network.tls.key_file: ${node.certs}/chainfire-node-${node.node_id}.key
         network.tls.ca_file: ${node.certs}/ca.crt
-        network.tls.require_client_cert: true
+        network.tls.require_client_cert: ${steps.client_auth.asks}
 
   join:
     use: chainfire/join

@@ -59,7 +59,7 @@ steps:
     run: |
       crt=${here.certs}/chainfire-node-${here.node_id}.crt
       [ -e "$crt" ] || { echo none; exit 0; }
-      openssl verify -CAfile ${here.certs}/ca.crt "$crt" 2>&1 || true
+      openssl verify -CAfile ${here.certs}/ca.crt -untrusted "$crt" "$crt" 2>&1 || true
     out: { says: . }
 
   authority:

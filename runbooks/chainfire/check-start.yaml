@@ -12,5 +12,5 @@ steps:
     diagnose: ${node} has its data
     at: ${node}
     run: |
-      [ -n "$(find -H ${here.data_dir} -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
+      [ -n "$(find -H ${here.data_dir} -name lost+found -prune -o -type f -size +0 ! -name '.*' ! -name 'LOG*' ! -name 'OPTIONS*' ! -name IDENTITY -print -quit)" ] ||
         { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }

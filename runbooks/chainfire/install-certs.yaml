@@ -46,12 +46,18 @@ steps:
     at: healthy - ${node}
     empty: ok
     run: |
-      printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile ${here.certs}/ca.crt &&
+      printf -- '%s\n' ${steps.handed.both} |
+        { printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile ${here.certs}/ca.crt -untrusted /dev/fd/3; } 3<&0 &&
         printf -- '%s\n' ${steps.handed.both} |
-          openssl verify -no_check_time -CAfile /dev/stdin ${here.certs}/chainfire-node-${here.node_id}.crt ||
+          openssl verify -no_check_time -CAfile /dev/stdin -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt ||
         { echo "this member and" ${node.name} "would not trust each other: make the certificate with the authority of the members" >&2; exit 1; }
 
-  idle:                                     # for a serving member use rotate-certs, which checks the quorum before a restart
+  unhealthy:                                # rotate-certs checks the quorum before a restart
+    diagnose: It is no healthy member
+    expect: $before.nodes | all(.name != $inputs.node.name or .state != "serves")
+    otherwise: '"\($inputs.node.name) serves: use belay rotate-certs"'
+
+  idle:
     diagnose: The node is not serving clients
     at: ${node}
     run: |
@@ -62,7 +68,7 @@ steps:
       if systemctl is-active --quiet ${node.unit}; then
         url=${node.client_url}
         if ! grep -q '^\[network.tls\]' ${node.config}; then tls= url=http://${node.address}:${node.client_port}
-        elif ! openssl verify -CAfile ${node.certs}/ca.crt ${node.certs}/chainfire-node-${node.node_id}.crt && are_loaded; then url=; fi >&2
+        elif ! openssl verify -CAfile ${node.certs}/ca.crt -untrusted ${node.certs}/chainfire-node-${node.node_id}.crt ${node.certs}/chainfire-node-${node.node_id}.crt && are_loaded; then url=; fi >&2
         # A member with an invalid certificate cannot answer.
         [ -z "$url" ] || status "$url" | grep -qw 'leader: none' ||
           { echo "it runs and does not say \"leader: none\": use belay rotate-certs if it serves, else stop it first" >&2; exit 1; }
@@ -72,10 +78,17 @@ steps:
     parse: keys
     out: { settings: .settings, runs: .runs }
 
+  client_auth:
+    use: common/read-client-auth
+    needs: []
+    when: $inputs.node.scheme == "https"
+    with: { node: "${node}", file: "${node.config}" }
+    out: { asks: $steps.result.asks }
+
   # belay: allow stop-without-effect because the node has no leader and is not part of a quorum
   stop:
     act: Stop it
-    needs: [sound, trusted, idle]
+    needs: [sound, trusted, idle, client_auth]
     when: $steps.idle.runs == "yes"
     at: ${node}
     service: { name: "${node.unit}", state: stopped }
@@ -114,10 +127,18 @@ steps:
         network.tls.cert_file: ${node.certs}/chainfire-node-${node.node_id}.crt
         network.tls.key_file: ${node.certs}/chainfire-node-${node.node_id}.key
         network.tls.ca_file: ${node.certs}/ca.crt
-        network.tls.require_client_cert: true
+        network.tls.require_client_cert: ${steps.client_auth.asks}
 
   start:
     act: Start Chainfire with the new certificates
     when: $steps.idle.runs == "yes"
     at: ${node}
     service: { name: "${node.unit}", state: started }
+
+  elects:                                   # it only waits, because the others may lack certificates too. A cluster of its own must show
+    diagnose: Wait until it has a leader
+    when: $steps.idle.runs == "yes" and ($before.members | any(.healthy) and any(.name == $inputs.node.name))
+    at: ${node}
+    max_failures: 100%
+    run: "status ${node.client_url} | grep -E 'leader: [0-9]'"
+    within: 15s

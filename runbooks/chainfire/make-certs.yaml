@@ -17,6 +17,8 @@ steps:
     run: |
       [ -z ${ca}${ca_key} ] || [ "$(openssl x509 -in ${ca} -noout -pubkey)" = "$(openssl pkey -in ${ca_key} -pubout)" ] ||
         { echo "the authority's key and certificate do not match" >&2; exit 1; }
+      [ -z ${ca} ] || openssl verify -CAfile ${ca} ${ca} >/dev/null 2>&1 ||
+        { echo ${ca} "has expired, or lacks its root: append the certificates above it to that file" >&2; exit 1; }
       [ ! -e ${out} ] || { echo ${out} "already exists" >&2; exit 1; }
 
   directory:

@@ -1,5 +1,5 @@
 runbook: chainfire/rejoin
-summary: Remove a member that has lost its data, and add it again with no data, first as a learner.
+summary: Remove a member that has lost its data, and add it again with no data, in the same role.
 verb: rejoin
 covers: [CF12]
 inputs:
@@ -28,6 +28,12 @@ steps:
     at: ${node}
     file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
 
+  learner:
+    use: chainfire/join
+    when: $before.learners | any(.name == $inputs.node.name)
+    with: { node: "${node}", way: learner-only, patience: "${patience}", stalled: "${stalled}", max_lag: "${max_lag}" }
+
   join:
     use: chainfire/join
+    when: $before.learners | all(.name != $inputs.node.name)
     with: { node: "${node}", patience: "${patience}", stalled: "${stalled}", max_lag: "${max_lag}" }

@@ -61,7 +61,7 @@ steps:
         printf -- '%s\n' ${steps.handed.text} | openssl verify -partial_chain -CAfile ${here.certs}/ca.crt >/dev/null 2>&1 ||
           { echo "ca.crt is not the CA that the nodes trust: --set authority=new makes all members trust both first" >&2; exit 1; }
       else
-        printf -- '%s\n' ${steps.handed.text} | openssl verify -no_check_time -CAfile /dev/stdin ${here.certs}/chainfire-node-${here.node_id}.crt >/dev/null 2>&1 ||
+        printf -- '%s\n' ${steps.handed.text} | openssl verify -no_check_time -CAfile /dev/stdin -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt >/dev/null 2>&1 ||
           { echo "ca-bundle.crt must hold the old authority and the new one" >&2; exit 1; }
       fi
 

@@ -15,7 +15,7 @@ steps:
     needs: []
     at: ${nodes}
     run: |
-      ! is_damaged all || { echo "its data is damaged: belay repair" ${here.name} >&2; exit 1; }
+      ! is_damaged all || { echo "its data is damaged. When a majority of the others serves: belay repair" ${here.name} >&2; exit 1; }
       [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 
   paths:
@@ -33,7 +33,7 @@ steps:
     when: $inputs.nodes[0].scheme == "https"
     at: ${nodes}
     run: |
-      openssl verify -CAfile ${here.certs}/ca.crt ${here.certs}/chainfire-node-${here.node_id}.crt ||
+      openssl verify -CAfile ${here.certs}/ca.crt -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt ||
         { echo "belay install-certs" ${here.name} "--set certs=DIRECTORY" >&2; exit 1; }
 
   start:

@@ -38,7 +38,15 @@ before_run: |
     journalctl --quiet --lines=1 >/dev/null || exit
     if [ "$1" = all ]; then part=--since=-1d; else part=--lines=$1; fi    # with both, systemd 252 gives the first lines
     journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
-      grep -qi 'corrupted log entry'
+      grep -qi 'corrupted log entry' && return
+    # Its output may go to a file. There, a line without a time counts as new.
+    process=$(systemctl show -P MainPID ${here.unit}) && began=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp ${here.unit}) || exit
+    for file in "/proc/$process/fd/1" "/proc/$process/fd/2"; do
+      [ -f "$file" ] && line=$(tail -n 200 "$file" | grep -i 'corrupted log entry' | tail -n 1 | grep .) || continue
+      logged=$(printf '%s\n' "$line" | grep -oE '[0-9-]{10}T[0-9:]{8}' | head -n 1 | grep .) || return 0
+      [ "$(date -ud "$logged" +%s)" -lt "$(date -ud "$began" +%s)" ] || return 0
+    done
+    return 1
   }
 
 wipe:
@@ -115,6 +123,14 @@ guard_runbooks:
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 
 guards:                     # in addition to belay's own quorum check
+  same_id:                  # belay knows a member by its address, and the client by its ID
+    on: [promote, remove]
+    require: |
+      "\($target.node_id)" as $id | $cluster.members
+      | all(if .name == $target.name then .id == $id or .joining or $effect != "promote" else .id != $id end)
+    because: the node_id of ${target} in the inventory is not its own, so belay could change another member. Correct it
+    evidence: '[$cluster.members[] | "\(.name) is member \(.id)"] | join(", ")'
+    overridable: false
   odd:
     on: [add-voter, promote]
     require: ($after.voters | length) % 2 == 1

@@ -32,7 +32,7 @@ steps:
       openssl x509 -in "$crt" -noout -enddate
       openssl x509 -in "$crt" -noout -checkend 0 >/dev/null && echo "valid: yes" || echo "valid: no"
       openssl x509 -in "$crt" -noout -checkend $((86400 * days)) >/dev/null && echo "lasts: yes" || echo "lasts: no"
-      openssl verify -no_check_time -CAfile ca.crt "$crt" >/dev/null 2>&1 && echo "authority: yes" || echo "authority: no"
+      openssl verify -no_check_time -CAfile ca.crt -untrusted "$crt" "$crt" >/dev/null 2>&1 && echo "authority: yes" || echo "authority: no"
       echo "issuer: $(openssl x509 -in "$crt" -noout -issuer)"
       echo "trusted: $(openssl x509 -in ca.crt -noout -subject)"
       openssl x509 -in "$crt" -noout -checkip ${here.address} | grep -q 'does match' && echo "address: yes" || echo "address: no"

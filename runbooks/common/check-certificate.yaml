@@ -11,10 +11,10 @@ steps:
     diagnose: ${name}.crt is signed by ca.crt, names ${address}, stays valid and matches its key
     at: controller
     run: |
-      cd -- ${certs} && openssl verify -CAfile ca.crt ${name}.crt || exit
+      cd -- ${certs} && openssl verify -CAfile ca.crt -untrusted ${name}.crt ${name}.crt || exit
       openssl x509 -in ${name}.crt -noout -checkend ${seconds} || exit
       kind=-verify_hostname
       case ${address} in *:* | *.*[0-9]) kind=-verify_ip ;; esac
-      openssl verify -CAfile ca.crt "$kind" ${address} ${name}.crt 2>/dev/null || { echo ${name}.crt "is not for" ${address} >&2; exit 1; }
+      openssl verify -CAfile ca.crt "$kind" ${address} -untrusted ${name}.crt ${name}.crt 2>/dev/null || { echo ${name}.crt "is not for" ${address} >&2; exit 1; }
       [ "$(openssl x509 -in ${name}.crt -noout -pubkey)" = "$(openssl pkey -in ${name}.key -pubout)" ] ||
         { echo ${name}.crt "and its key do not match" >&2; exit 1; }

@@ -65,9 +65,16 @@ steps:
     run: if flaredb-client --endpoint ${here.pd_endpoint} cluster-status >&2; then echo works; else echo fails; fi
     out: { works: . == "works" }
 
+  client_auth:
+    use: common/read-client-auth
+    needs: []
+    when: $inputs.node.scheme == "https"
+    with: { node: "${node}", file: "${node.settings}" }
+    out: { asks: $steps.result.asks }
+
   install:
     use: flaredb/install
-    needs: [reach_pd, reach, vacant, unique, client]
+    needs: [reach_pd, reach, vacant, unique, client, client_auth]
     with: { node: "${node}", archive: "${archive}", certs: "${certs}" }
 
   prepare:
@@ -99,7 +106,7 @@ steps:
         tls.cert_file: ${node.cert_file}
         tls.key_file: ${node.key_file}
         tls.ca_file: ${node.ca_file}
-        tls.require_client_cert: true
+        tls.require_client_cert: ${steps.client_auth.asks}
 
   register:
     use: flaredb/register

@@ -78,7 +78,7 @@ steps:
     when: $inputs.node.scheme == "https"
     at: ${node}
     run: |
-      openssl verify -CAfile ${node.ca_file} ${node.cert_file} >&2 &&
+      openssl verify -CAfile ${node.ca_file} -untrusted ${node.cert_file} ${node.cert_file} >&2 &&
       openssl x509 -checkend 86400 -noout -in ${node.cert_file} >&2 &&
       [ "$(openssl x509 -noout -pubkey -in ${node.cert_file})" = "$(openssl pkey -pubout -in ${node.key_file})" ] &&
       [ "$(stat -L -c '%a %U' ${node.key_file})" = "600 "${node.user} ] || { echo "see: belay diagnose flaredb/tls" >&2; exit 1; }

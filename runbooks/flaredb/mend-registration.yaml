@@ -41,9 +41,16 @@ steps:
       command -v firewall-cmd >/dev/null ||
         { echo "there is no firewalld: open port" ${here.pd_port} "by hand, see iptables -L -n" >&2; exit 1; }
 
+  client_auth:
+    use: common/read-client-auth
+    needs: []
+    when: $inputs.node.scheme == "https"
+    with: { node: "${node}", file: "${node.settings}" }
+    out: { asks: $steps.result.asks }
+
   stop:                                     # first: the store must not register just before it is stopped
     act: Stop FlareDB on ${node}
-    needs: [stranger, unique, firewall]
+    needs: [stranger, unique, firewall, client_auth]
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: flaredb, state: stopped }
@@ -103,7 +110,7 @@ steps:
         tls.cert_file: ${node.cert_file}
         tls.key_file: ${node.key_file}
         tls.ca_file: ${node.ca_file}
-        tls.require_client_cert: true
+        tls.require_client_cert: ${steps.client_auth.asks}
 
   plain:
     act: Disable TLS, because PD does not use it

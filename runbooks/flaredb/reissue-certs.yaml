@@ -47,8 +47,9 @@ steps:
     at: members - ${stores}
     empty: ok
     run: |
-      printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile ${here.ca_file} &&
-        printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile /dev/stdin ${here.cert_file} ||
+      printf -- '%s\n' ${steps.handed.both} |
+        { printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile ${here.ca_file} -untrusted /dev/fd/3; } 3<&0 &&
+        printf -- '%s\n' ${steps.handed.both} | openssl verify -no_check_time -CAfile /dev/stdin -untrusted ${here.cert_file} ${here.cert_file} ||
         { echo "name" ${here.name} "in stores too, or make the certificates with the CA in use" >&2; exit 1; }
 
   spares:

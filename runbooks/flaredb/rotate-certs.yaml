@@ -23,7 +23,7 @@ steps:
     when: $inputs.authority == "new"
     needs: []
     at: controller
-    run: openssl verify -CAfile ${certs}/ca-bundle.crt ${certs}/placement-driver.crt
+    run: openssl verify -CAfile ${certs}/ca-bundle.crt -untrusted ${certs}/placement-driver.crt ${certs}/placement-driver.crt
 
   trust_both:
     use: flaredb/trust

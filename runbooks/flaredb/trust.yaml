@@ -31,7 +31,7 @@ steps:
     diagnose: The certificates in use are signed by one of these CAs
     when: $inputs.authorities != ""
     at: members
-    run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin ${here.cert_file}
+    run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin -untrusted ${here.cert_file} ${here.cert_file}
 
   clients:
     when: $inputs.authorities != ""
@@ -56,7 +56,8 @@ steps:
     when: $inputs.certs != ""
     at: members
     run: |
-      printf -- '%s\n' ${steps.new.certificate} | openssl verify -CAfile ${here.ca_file} ||
+      printf -- '%s\n' ${steps.new.certificate} |
+        { printf -- '%s\n' ${steps.new.certificate} | openssl verify -CAfile ${here.ca_file} -untrusted /dev/fd/3; } 3<&0 ||
         { echo "install its CA first: belay rotate-certs --set authority=new" >&2; exit 1; }
 
   pd_settings:

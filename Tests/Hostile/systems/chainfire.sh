@@ -327,3 +327,70 @@ case_replacement_of_a_damaged_member() {
   belay 0 replace-node "$node" --with n4 --yes
   is_whole 3
 }
+
+case_learner_with_the_id_of_a_voter() {
+  start 1
+  belay 0 add-node n4 --set way=learner-only --yes
+  inventory_says n4 member
+  sed -i -E '/^ +n4: /s/(node_id"?: *)[0-9]+/\12/' "$BELAY_INVENTORY"
+  belay 4 promote n4 --yes
+  says 'the node_id of n4 in the inventory is not its own'
+  sed -i -E '/^ +n4: /s/(node_id"?: *)[0-9]+/\14/' "$BELAY_INVENTORY"
+  belay 0 plan rejoin n4
+  never_says 'Promote it'
+  belay 0 promote n4 --yes
+}
+
+case_damaged_member_that_logs_to_a_file() {
+  start 0
+  local node
+  node=$(follower)
+  drop_in "$node" log StandardOutput=append:/var/log/chainfire.log
+  on "$node" 'echo 2020-01-01T00:00:00Z ERROR corrupted log entry > /var/log/chainfire.log; systemctl restart chainfire'
+  eventually 30 prints 3 member_count
+  belay 0 status
+  on "$node" 'standin fault corrupt minor'
+  write_data
+  belay 4 status
+  says 'corrupted log entry'
+}
+
+case_start_without_an_effect_begins_a_cluster() {
+  STANDIN_PROFILE=tls start 0
+  on n1 "systemctl stop chainfire; sed -i 's/^bootstrap.*/bootstrap = true/' /etc/centra-cloud/chainfire.toml
+    mv /var/lib/chainfire/* /root; echo old > /var/lib/chainfire/LOG"
+  sleep 3
+  belay 4 fix-certs n1 --yes
+  says 'no data in'
+  on n1 'echo old > /var/lib/chainfire/notes'
+  belay 6 fix-certs n1 --yes
+  says 'n1 has started as a cluster of its own'
+  prints 0 on n1 'systemctl show -P MainPID chainfire'
+}
+
+case_certificates_of_an_intermediate_authority() {
+  STANDIN_PROFILE=tls start 1
+  local node
+  on n1 'cat /srv/standin/ca/ca.crt' > root.crt
+  on n1 'cat /srv/standin/ca/ca.key' > root.key
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=middle -days 900 -CA root.crt -CAkey root.key -keyout middle.key -out middle.crt
+  issue() {
+    for node in n1 n2 n3; do
+      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -days 90 -CA middle.crt -CAkey middle.key -keyout "new/chainfire-node-${node#n}.key" \
+        -addext "subjectAltName=IP:$(address $node),IP:127.0.0.1,DNS:$node" -addext basicConstraints=CA:false -addext "extendedKeyUsage=$1" |
+        cat - middle.crt > "new/chainfire-node-${node#n}.crt"
+    done
+  }
+  mkdir new
+  cp root.crt new/ca.crt
+  issue serverAuth
+  belay 4 rotate-certs --set "certs=$PWD/new" --yes
+  says 'lacks the key usage clientAuth'
+  issue serverAuth,clientAuth
+  for node in n1 n2 n3; do on $node "sed -i 's/^require_client_cert.*/require_client_cert = false/' /etc/centra-cloud/chainfire.toml"; done
+  belay 0 rotate-certs --set "certs=$PWD/new" --yes
+  belay 4 install-certs n3 --set "certs=$PWD/new" --yes
+  says 'n3 serves'
+  belay 0 add-node n4 --yes
+  on n4 "grep -x 'require_client_cert = false' /etc/centra-cloud/chainfire.toml"
+}

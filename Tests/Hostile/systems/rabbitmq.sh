@@ -867,7 +867,7 @@ case_new_version_without_a_plugin() {
   for node in n1 n2 n3; do
     version=$(on $node "standin offer rabbitmq-server '' 'find . -name \"rabbitmq_random_exchange*\" -prune -exec rm -r {} +'")+lab
   done
-  belay 7 rolling-upgrade --set "version=$version" --yes
+  belay 5 rolling-upgrade --set "version=$version" --yes
   says 'no longer runs rabbitmq_random_exchange'
   for node in n1 n2 n3; do client $node "c.basic_publish('dice', '', b'6')"; done
 }
