@@ -30,6 +30,21 @@ before_run: |
     esac
     echo "$answer"
   }
+  has_other_count() {         # of znodes than the leader, twice at the same transaction. On a busy ensemble, the digests tell
+    counts() { sed -n 's/^Zxid: //p; s/^Node count: //p' | xargs; }
+    for host in $(ask conf | sed -n 's/^server[.][0-9]*=\([^:]*\):.*:participant.*/\1/p'); do
+      [ -n "$(ss -Htn state established dst "$host" dport = :${here.peer_port} 2>/dev/null)" ] || continue
+      times=0
+      for _ in 1 2 3 4; do
+        set -- $(ask srvr | counts) $(printf srvr | nc -w 1 "$host" ${here.port} | counts)
+        [ $# = 4 ] || break
+        [ "$2" != "$4" ] || return 1
+        [ "$1" != "$3" ] || [ $((times += 1)) -lt 2 ] || return 0
+        sleep 0.1
+      done
+    done
+    return 1
+  }
   properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
   directories() {             # sets `snapshots` and `logs`
@@ -231,9 +246,9 @@ observe:
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
         now=$(mismatches) || exit
-        # A write that fails has no digest. Then each mismatch since its start counts.
-        [ "$(setting localSessionsEnabled)" != true ] || seen=0
-        [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs
+        # A write that fails has no digest. Then each mismatch since its start counts, and so does the number of znodes.
+        if [ "$(setting localSessionsEnabled)" = true ]; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
+        else [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
         case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
         logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start

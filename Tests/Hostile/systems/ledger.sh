@@ -243,7 +243,7 @@ case_survivor_that_does_not_start_at_boot() {
   prints enabled on n1 'systemctl is-enabled ledger'
 }
 
-case_backup_without_the_list_of_peers() {
+case_recovery_from_a_backup_without_peers() {
   start 0
   for node in n1 n2 n3; do on $node 'systemctl stop ledger'; done
   on n1 'tar -C /var/lib/ledger --exclude peers.json -cf /var/backups/nightly.tar .'
