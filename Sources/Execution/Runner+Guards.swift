@@ -51,16 +51,20 @@ extension Runner {
   }
 
   /// A final start begins a new cluster on purpose. So only the plan judges it, before the run changes the node's settings.
-  private func undeclaredStart(_ key: TaskKey, _ step: PlannedStep, on node: NodeName?) -> PlannedEffect? {
+  private func undeclaredStart(
+    _ key: TaskKey, _ step: PlannedStep, on node: NodeName?, units: [NodeName: String]? = nil
+  ) -> PlannedEffect? {
     guard let observer, step.isFinal != true else { return nil }
-    return plan.undeclaredStart(by: step.tasks[key.index], of: step, on: node, observer.units)
+    return plan.undeclaredStart(by: step.tasks[key.index], of: step, on: node, units ?? observer.units)
   }
 
-  var expectation: Expectation {
+  /// It reads every act of the run, which would be too slow for each check.
+  func expectationAtTheEnd() -> Expectation {
+    let units = observer?.units
     var expectation = machine.expectation
     expectation.otherStarts = plan.steps.flatMap { step in
       step.taskKeys.filter { machine.isDone($0) && machine.undos[$0] == nil }
-        .compactMap { undeclaredStart($0, step, on: machine.sentTo[$0])?.node }
+        .compactMap { undeclaredStart($0, step, on: machine.sentTo[$0], units: units)?.node }
     }
     return expectation
   }

@@ -64,15 +64,16 @@ extension Runner {
     let isLast = exit == ExitCode.done.rawValue && !machine.deferred.isCatchingUp
     var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var fresh = freshObservation
+    let expectation = expectationAtTheEnd()
     while canAct {
       let start = world.clock.now
       let observation = if let fresh { fresh } else { await observer.observe() }
-      var unmet = isJudged ? observation.membership.map(machine.expectation.unmet) ?? [] : []
+      var unmet = isJudged ? observation.membership.map(expectation.unmet) ?? [] : []
       if isJudged, let stray = observer.stray(in: observation, after: expectation) {
         unmet.append(Expectation.text(forStray: stray))
       }
-      var doubts = isJudged || isLast ? machine.expectation.doubts(in: observation) : []
-      if isJudged, let now = observation.membership { doubts += machine.expectation.vanished(from: now) }
+      var doubts = isJudged || isLast ? expectation.doubts(in: observation) : []
+      if isJudged, let now = observation.membership { doubts += expectation.vanished(from: now) }
       if unmet.isEmpty && doubts.isEmpty || deadline.isOver || isStopping {
         remember(observation, from: start)
         record(.observed(purpose: "at the end", observation: observation))
@@ -99,7 +100,7 @@ extension Runner {
     await syncJournal()
     let eventsBefore = eventCount
     var checker = checker
-    if machine.hasActed { checker.outageLimit = (world.comparing, expectation) }
+    if machine.hasActed { checker.outageLimit = (world.comparing, machine.expectation) }
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }
     while attempt.outcome != .done, !isStopping,

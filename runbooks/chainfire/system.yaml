@@ -125,9 +125,7 @@ guard_runbooks:
 guards:                     # in addition to belay's own quorum check
   same_id:                  # belay knows a member by its address, and the client by its ID
     on: [promote, remove]
-    require: |
-      "\($target.node_id)" as $id | $cluster.members
-      | all(if .name == $target.name then .id == $id or .joining or $effect != "promote" else .id != $id end)
+    require: $cluster.members | all(.name == $target.name or .id != "\($target.node_id)")
     because: the node_id of ${target} in the inventory is not its own, so belay could change another member. Correct it
     evidence: '[$cluster.members[] | "\(.name) is member \(.id)"] | join(", ")'
     overridable: false

@@ -187,7 +187,7 @@ before_run: |
   save_cookie() { copy_cookie ${here.data_dir} "$1"; }
   restore_cookie() { copy_cookie "$1" ${here.data_dir}; }
   # A promoted mirror numbers its messages anew, and takes the acknowledgement of an old delivery for that of another message.
-  # Only a consumer has that message then. What a channel holds before and after the queue is asked, the queue must know.
+  # Only a consumer has that message then. belay asks the channel twice, so a delivery that ends meanwhile does not count.
   unknown_deliveries() {      # prints the mirrored queues from which a channel of this node holds deliveries that the queue does not know
     ask 'Find = fun Find({pending_ack, Tag, _, _, Queue, Id}) -> [{Tag, Queue, Id}]; Find(T) when is_tuple(T) -> Find(tuple_to_list(T));
         Find([First | Rest]) -> Find(First) ++ Find(Rest); Find(_) -> [] end,
