@@ -69,7 +69,9 @@ struct ShippedCast {
       Part(with: ["way": $0], granted: ["chainfire/add-node:cluster"])
     },
     "chainfire/replace-node": [Part(granted: ["chainfire/add-node:cluster"])],
-    "chainfire/install-certs": [Part(granted: ["chainfire/install-certs:scheme"])],
+    "chainfire/install-certs": [
+      Part(granted: ["chainfire/install-certs:scheme", "chainfire/install-certs:unhealthy"])
+    ],
     "chainfire/install": [Part(with: ["archive": "$certs/programs.tar.gz"])],
     "chainfire/join": [Part(with: ["node": "config-4"])],
     "chainfire/remove-node": ["config-1", "config-3"].map { Part(with: ["node": $0]) },

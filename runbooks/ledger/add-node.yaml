@@ -32,7 +32,7 @@ steps:
     parse: table
     out: { pods: length, more: length + 1 }
     expect: |                               # a pod that is missing would make the count too small
-      "ledger-\(length)" == $inputs.node.pod and [range(length) | "ledger-\(.)"] - [.[].NAME] == [] and ($before.members | length) <= length
+      "ledger-\(length)" == $inputs.node.pod and [range(length) | "ledger-\(.)"] - [.[].NAME] == [] and ($cluster.members | length) <= length
     otherwise: '"The pods are \([.[].NAME] | join(", ")). belay needs all of them, and can only add the next one"'
 
   pod:                      # without --reuse-values, helm would put all other values back to their defaults

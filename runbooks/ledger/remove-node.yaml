@@ -49,7 +49,7 @@ steps:
     parse: table
     out: { pods: length, less: length - 1 }
     expect: |                               # a pod that is missing would make the count too small
-      "ledger-\(length - 1)" == $inputs.node.pod and [range(length) | "ledger-\(.)"] - [.[].NAME] == [] and ($before.members | length) <= length
+      "ledger-\(length - 1)" == $inputs.node.pod and [range(length) | "ledger-\(.)"] - [.[].NAME] == [] and ($cluster.members | length) <= length
     otherwise: '"The pods are \([.[].NAME] | join(", ")). belay needs all of them, and can only remove the last one"'
 
   lead:

@@ -186,7 +186,9 @@ case_virtual_host_fails_at_the_next_start() {
   on n1 "$ctl add_vhost app"
   # shellcheck disable=SC2016 # the node expands it
   on n1 'cd "$(dirname "$(grep -lx app /var/lib/rabbitmq/mnesia/*/msg_stores/vhosts/*/.vhost)")" && chown -R root: . && chmod 700 .'
-  belay 6,7 rolling-restart --yes --set patience=40s
+  belay 4 rolling-restart --yes
+  says 'cannot write the messages of the virtual host app'
+  on n1 "systemctl restart $service"
   belay 4 status
   says 'virtual host app is stopped'
   on n2 '/usr/sbin/rabbitmq-diagnostics -q check_virtual_hosts'

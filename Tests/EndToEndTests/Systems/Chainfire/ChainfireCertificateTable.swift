@@ -49,7 +49,7 @@ extension ChainfireTable {
           says: ["make the certificate with the authority of the members"]),
         ProcedureFault(
           what: "a member that serves", command: ["install-certs", "{follower}", "--set", "certs={certs}"],
-          exit: 4, says: ["use belay rotate-certs if it serves"]),
+          exit: 4, says: ["serves: use belay rotate-certs"]),
         ProcedureFault(
           what: "a member that runs and answers nothing", trouble: [.silent("{follower}")],
           command: ["install-certs", "{follower}", "--set", "certs={certs}"], exit: 4,

@@ -11,7 +11,7 @@ extension EndToEndTests.OnLedger {
       #expect(out.exit == 0, "\(out)")
       #expect(try await ledger.members() == ["n1", "n2", "n3", "n4", "n5"])
       let wrong = try await ledger.run("scale-in", "n4,n5", "--approve", "calm")
-      #expect(wrong.exit == 4 && wrong.says("$inputs.node.pod is \"ledger-3\""), "\(wrong)")
+      #expect(wrong.exit == 4 && wrong.says("can only remove the last one"), "\(wrong)")
 
       let inward = try await ledger.run("scale-in", "n5,n4", "--approve", "calm", "--set", "settle=1s")
       #expect(inward.exit == 0, "\(inward)")

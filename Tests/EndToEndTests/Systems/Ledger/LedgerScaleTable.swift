@@ -108,7 +108,7 @@ extension LedgerTable {
       faults: [
         ProcedureFault(
           what: "the wrong pod would start", command: ["scale-out", "n5,n4"],
-          exit: 4, says: ["is \"ledger-3\", $inputs.node.pod is \"ledger-4\""], calls: ["kubectl scale": 0]),
+          exit: 4, says: ["can only add the next one"], calls: ["kubectl scale": 0]),
         ProcedureFault(
           what: "the server reports success but does nothing", trouble: [.standIn("false-success")], exit: 5,
           says: ["FAILED one.n4.node.join", "does not list it"], calls: ["LeaveCluster": 0]),
@@ -122,7 +122,7 @@ extension LedgerTable {
         ProcedureFault(
           what: "the wrong pod would stop",
           command: ["scale-in", "n4,n5", "--approve", "calm"], exit: 4,
-          says: ["is \"ledger-4\", $inputs.node.pod is \"ledger-3\""],
+          says: ["can only remove the last one"],
           calls: ["kubectl scale": 0]),
         ProcedureFault(
           what: "writes fail between two removals", trouble: [.standIn("write-errors")],
