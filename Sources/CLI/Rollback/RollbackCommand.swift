@@ -86,6 +86,7 @@ extension Workspace {
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseUnsafeUndos(of: replay.machine)
     try plan.refuseToStopForGood()
+    try plan.refuseToForgetARemoval(by: replay.machine, laterRuns: later)
     try plan.refuseToShrink()
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)

@@ -9,7 +9,21 @@ import Report
 extension RollbackPlan {
   /// A run that ended well and can only be repaired by another run. Reopening it would leave it unfinished for good.
   func refuseWithoutUndos(of machine: RunMachine) throws {
-    guard case .ended(exit: 0) = machine.phase, undos.isEmpty, !irreversible.isEmpty else { return }
+    guard case .ended(exit: 0) = machine.phase else { return }
+    let possible = undos.filter { $0.obstacle == nil }.map {
+      plan.step($0.task.step)?.tasks[$0.task.index].act
+    }
+    if let blocked = undos.first(where: { $0.obstacle != nil }),
+      possible.contains(where: { $0?.unitStoppedByUndo != nil }),
+      possible.contains(where: { $0?.undoStartsAUnit == true }),
+      possible.allSatisfy({ $0?.unitStoppedByUndo != nil || $0?.undoStartsAUnit == true })
+    {
+      throw Stop(
+        .refused, "this rollback would only restart services; nothing was changed",
+        details: ["\(blocked.task.step): \(blocked.obstacle ?? "")"],
+        help: "reverse the change with a new run")
+    }
+    guard undos.isEmpty, !irreversible.isEmpty else { return }
     throw Stop(
       .refused, "nothing of run \(run) can be undone; nothing was changed",
       details: irreversible.map { "\($0.task.step): \($0.why)" },
@@ -19,6 +33,14 @@ extension RollbackPlan {
   /// Refuses the whole rollback, because the other undos would change the files of a member that keeps running.
   /// Nor may it begin to take a change apart across its line, if a guard would end that half way.
   func refuseUnsafeUndos(of machine: RunMachine) throws {
+    // The run replaced the data of a node that has become part of another cluster since.
+    if machine.hasEndedWell, plan.danger != nil, !changes.isEmpty, !hasRecovered,
+      let node = undos.first(where: \.hasHiddenEffect)?.node
+    {
+      throw Stop(
+        .refused, "the members have changed, so \(node) cannot get its old data back; nothing was changed",
+        details: changes.map { "since the run: \($0)" }, help: "reverse the change with a new run")
+    }
     let mustFinish = line != nil && (machine.hasEndedWell || !phrases.allSatisfy(machine.confirmed.contains))
     let blocked = undos.first {
       $0.hasHiddenEffect && $0.obstacle != nil || mustFinish && $0.isRefused
@@ -29,6 +51,16 @@ extension RollbackPlan {
       .refused, "the undo of \(undo.task.step) is unsafe: \(undo.obstacle ?? ""); nothing was changed",
       help: (undo.leadsToOldData ? "" : "repair the cluster first, or ") + "reverse the change with a new run"
     )
+  }
+
+  /// Only the open run tells later plans that they cannot count on a member that still drains.
+  func refuseToForgetARemoval(by machine: RunMachine, laterRuns: [RunLog.Replay]) throws {
+    guard undos.isEmpty, !machine.hasEndedWell, let node = machine.leavingMember(of: observation?.membership),
+      !laterRuns.contains(where: { $0.newMembers.contains(node) })
+    else { return }
+    throw Stop(
+      .refused, "\(node) is still leaving the cluster, and belay cannot undo that; nothing was changed",
+      help: "finish the run: belay resume \(run)")
   }
 
   func refuseToShrink() throws {

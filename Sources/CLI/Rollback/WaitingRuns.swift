@@ -77,7 +77,7 @@ extension RunStore {
 }
 
 extension RunLog.Replay {
-  fileprivate var newMembers: Set<NodeName> { machine.changes.joined.subtracting(machine.changes.gone) }
+  var newMembers: Set<NodeName> { machine.changes.joined.subtracting(machine.changes.gone) }
 }
 
 extension [RunLog.Replay] {

@@ -18,7 +18,10 @@ extension RollbackPlan {
   package mutating func note(laterRuns: [RunLog.Replay]) {
     let nodes = Set(undos.filter { $0.obstacle == nil }.compactMap { $0.effect?.node ?? $0.node })
     // Each change of the members was judged with those before it.
-    let changesMembers = undos.contains { $0.obstacle == nil && $0.effect?.kind.changesMembers == true }
+    // A later member may depend on an act of the controller, such as a new machine or a firewall rule.
+    let changesMembers = undos.contains {
+      $0.obstacle == nil && ($0.effect?.kind.changesMembers == true || $0.node == .controller)
+    }
     overtaken =
       laterRuns.reversed().lazy.compactMap { later in
         let members = changesMembers ? later.machine.changes.joined.union(later.machine.changes.gone) : []

@@ -119,11 +119,30 @@ package struct RollbackPlan: Sendable {
     }
     hasRecovered = machine.hasRecovered(observation)
     noteWhatStays(machine)
-    for id in rollbackOrder(of: Set(plan.steps.map(\.id)), in: plan.steps.map(\.id)) {
-      guard let step = plan.step(id), step.role == .act, step.undo.acts else { continue }
-      for key in step.taskKeys where machine.mayBeUndone(key) {
-        add(key, step, &preparation, earlier: replay.machine, file: files[key])
+    let acts = rollbackOrder(of: Set(plan.steps.map(\.id)), in: plan.steps.map(\.id))
+      .compactMap(plan.step).filter { $0.role == .act && $0.undo.acts }
+      .flatMap { step in step.taskKeys.filter(machine.mayBeUndone).map { (key: $0, step: step) } }
+    var due = Set(acts.map(\.key))
+    while let index = acts.firstIndex(where: { due.contains($0.key) }) {
+      let (key, step) = acts[index]
+      due.remove(key)
+      add(key, step, &preparation, earlier: replay.machine, file: files[key])
+      guard let undo = undos.last, undo.task == key, undo.membership != nil, let effect = undo.effect else {
+        continue
       }
+      // As in the rollback itself: a member that was started early is started again after its stop,
+      let start = acts[index...].first {
+        $0.step.undo.effect == PlannedEffect(kind: .start, node: effect.node)
+      }
+      if effect.kind == .stop, let start,
+        undos.contains(where: { $0.task == start.key && $0.obstacle == nil })
+      {
+        due.insert(start.key)
+      }
+      // and what a guard has refused gets another turn, with all that waits for it.
+      guard undos.contains(where: \.isRefused) else { continue }
+      due.formUnion(undos.filter { $0.obstacle != nil }.map(\.task))
+      undos.removeAll { $0.obstacle != nil }
     }
   }
 
@@ -172,17 +191,6 @@ package struct RollbackPlan: Sendable {
       undo.block(act.changeSinceTheRun(file))
     }
     undos.append(undo)
-    guard undo.membership != nil else { return }
-    // As in the rollback itself: undos that a guard refused are judged again.
-    for refused in undos where refused.isRefused {
-      var again = refused
-      again.obstacle = nil
-      again.isRefused = false
-      judge(&again, &preparation)
-      guard again.obstacle == nil else { continue }
-      undos.removeAll { $0.task == again.task }
-      undos.append(again)
-    }
   }
 
   /// Whether the guards must judge a stop of this node. A failed recovery must stay undoable without a quorum.
