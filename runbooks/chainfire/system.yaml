@@ -36,13 +36,13 @@ before_run: |
   }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     journalctl --quiet --lines=1 >/dev/null || exit
-    if [ "$1" = all ]; then part=--since=-1d; else part=--lines=$1; fi    # with both, systemd 252 gives the first lines
+    if [ "$1" = all ]; then part=--since=-1d lines=+1; else part=--lines=$1 lines=$1; fi    # with both, systemd 252 gives the first lines
     journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
       grep -qi 'corrupted log entry' && return
     # Its output may go to a file. There, a line without a time counts as new.
     process=$(systemctl show -P MainPID ${here.unit}) && began=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp ${here.unit}) || exit
     for file in "/proc/$process/fd/1" "/proc/$process/fd/2"; do
-      [ -f "$file" ] && line=$(tail -n 200 "$file" | grep -i 'corrupted log entry' | tail -n 1 | grep .) || continue
+      [ -f "$file" ] && line=$(tail -n "$lines" "$file" | grep -i 'corrupted log entry' | tail -n 1 | grep .) || continue
       logged=$(printf '%s\n' "$line" | grep -oE '[0-9-]{10}T[0-9:]{8}' | head -n 1 | grep .) || return 0
       [ "$(date -ud "$logged" +%s)" -lt "$(date -ud "$began" +%s)" ] || return 0
     done
@@ -116,9 +116,11 @@ dialects:
 
 guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
-  readable: { on: start, use: common/check-toml, except: [chainfire/fix-certs, chainfire/install-certs] }
+  readable: { on: start, use: common/check-toml }
+  keys: { on: start, use: common/check-keys, except: [chainfire/fix-certs, chainfire/install-certs] }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

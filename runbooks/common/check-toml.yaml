@@ -1,11 +1,11 @@
 runbook: common/check-toml
-summary: Check that a healthy member could read its TOML file again, and its certificates and keys.
+summary: Check that a healthy member could read its TOML file again.
 inputs:
   node: { type: node, help: the member that restarts }
 
 steps:
   files:                                    # `unit_and_file` is a function of system.yaml
-    diagnose: The configuration of ${node} has no table or key twice, and its user can read the files for TLS
+    diagnose: The configuration of ${node} has no table or key twice, and its user can read it
     when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
     at: ${node}
     run: |
@@ -15,8 +15,6 @@ steps:
       awk '{ sub(/#.*/, ""); gsub(/[ \t\r]/, "") } /^\[\[/ { table = NR; next } /^\[[A-Za-z_][A-Za-z0-9_.-]*\]$/ { table = $0; if (seen[table]++) print FILENAME, "has", table, "twice" }
         /^\[[A-Za-z_][A-Za-z0-9_.-]*$/ { print FILENAME, "lacks a ] in line", NR }
         /^[A-Za-z0-9_.-]+=/ { sub(/=.*/, ""); if (seen[table, $0]++) print FILENAME, "has", $0, "twice" }' "$2" || exit
-      for file in "$2" $(sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\3,p' "$2"); do
-        runuser -u "$${user:-root}" -- test -r "$file" || echo "the user $${user:-root} cannot read $file"
-      done
+      runuser -u "$${user:-root}" -- test -r "$2" || echo "the user $${user:-root} cannot read $2"
     expect: . == ""
     otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'

@@ -39,6 +39,17 @@ steps:
       printf '%s\n' "$files" - "$open" "$started" | awk '$0 == "-" { open = 1 } !open { own[$0] } open && /^\// && ($1 in own) { found = 1 } END { exit !found }' ||
         { echo "no running program uses a file of" ${package}", so an upgrade of it would change nothing" >&2; exit 1; }
 
+  unchanged:                                # dpkg keeps a change only in a file of settings, marked with c
+    diagnose: The installation will overwrite no change that somebody has made
+    at: members - ${skip}
+    run: |
+      source=$(dpkg-query -Wf '$${source:Package}' ${package}) && all=$(dpkg-query -Wf '$${source:Package} $${db:Status-Status} $${Package}\n') || exit
+      found=$(dpkg --verify $(echo "$all" | awk -v source="$source" '$1 == source && $2 == "installed" { print $3 }')) || [ -n "$found" ] || exit
+      echo "$found" | awk '$1 ~ /^..5/ && $2 != "c" { print $2 }'
+    timeout: 5m
+    expect: . == ""
+    otherwise: '"The upgrade would undo a change in \(split("\n")[:3] | join(", ")). Move that change to /etc, for a unit with systemctl edit, and restore the file"'
+
   loaded:                                   # the checks of the next start see only what systemd has loaded
     diagnose: The installation will load no forgotten change of a systemd unit
     at: members - ${skip}

@@ -22,10 +22,10 @@ steps:
       [ -n "$new" ] || { echo "not needed: it has these addresses"; exit; }
       line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=.*gcomm://'
       grep -rlZ --include='*.cnf' "$line" ${here.config_dir} |
-        xargs -0r sed -i "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
+        xargs -0r sed -i --follow-symlinks "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
       [ "$(peers)" != "$known" ] || fail "No .cnf file below" ${here.config_dir} "sets wsrep_cluster_address. Set config_dir in the inventory"
     idempotent: true
     rollback:
       run: |
         files=$(grep -rl --include='*.cnf' "^# before ${run.id}: " ${here.config_dir}) || [ $? = 1 ] || exit
-        [ -z "$files" ] || sed -i "/^# before ${run.id}: /{s///;n;d}" $files
+        [ -z "$files" ] || sed -i --follow-symlinks "/^# before ${run.id}: /{s///;n;d}" $files

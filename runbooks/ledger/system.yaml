@@ -114,6 +114,7 @@ guard_runbooks:
   next_start: { on: start, use: ledger/check-start }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

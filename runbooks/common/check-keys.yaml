@@ -1,0 +1,21 @@
+runbook: common/check-keys
+summary: Check that a healthy member could read the certificates and keys of its TOML file again.
+inputs:
+  node: { type: node, help: the member that restarts }
+
+steps:
+  files:                                    # `unit_and_file` is a function of system.yaml
+    diagnose: The user of ${node} can read the files for TLS, and its key is still private
+    when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
+    at: ${node}
+    run: |
+      set -- $(unit_and_file)
+      [ -e "$2" ] || exit 0                 # the guard `next_start` knows whether it needs one
+      user=$(systemctl show -P User "$1") && since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp "$1") || exit
+      sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2" | while read -r kind file; do
+        runuser -u "$${user:-root}" -- test -r "$file" || echo "the user $${user:-root} cannot read $file"
+        # A server that has started with this mode accepts it.
+        [ "$kind" != key ] || [ -z "$(find -L "$file" -perm /077 -newerct "$since" 2>/dev/null)" ] || echo "others may read $file now"
+      done
+    expect: . == ""
+    otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'

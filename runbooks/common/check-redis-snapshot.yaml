@@ -1,0 +1,19 @@
+runbook: common/check-redis-snapshot
+summary: Check that a Redis master has room for the snapshot that a new replica needs. If that fails, it refuses writes.
+inputs:
+  beside: { type: node, default: none, help: "a node of its shard; otherwise belay checks each master" }
+
+steps:
+  room:
+    diagnose: The master sends its data without a file, or has room for one
+    at: healthy
+    empty: ok
+    run: |
+      info=$(redis info) || exit
+      [ "$(field role "$info")" = master ] || exit 0
+      diskless=$(redis config get repl-diskless-sync 2>/dev/null) || diskless=$(setting ${here.config_file} repl-diskless-sync) || exit
+      case $diskless in *no) ;; *) exit 0 ;; esac
+      space=$(df --output=avail -B1 -- ${here.data_dir}) || exit
+      [ "$(echo "$space" | sed 1d)" -gt "$(field used_memory "$info")" ] || echo full
+    expect: . == "" or ($before.members | any(.name == $inputs.beside.name and .shard != $here.member.id))
+    otherwise: '"Its disk may be too small for a snapshot, and then it refuses writes. Make room, or run CONFIG SET repl-diskless-sync yes there"'
