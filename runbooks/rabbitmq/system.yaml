@@ -189,7 +189,9 @@ before_run: |
   # A promoted mirror numbers its messages anew, and takes the acknowledgement of an old delivery for that of another message.
   # Only a consumer has that message then. belay asks the channel twice, so a delivery that ends meanwhile does not count.
   unknown_deliveries() {      # prints the mirrored queues from which a channel of this node holds deliveries that the queue does not know
-    ask 'Find = fun Find({pending_ack, Tag, _, _, Queue, Id}) -> [{Tag, Queue, Id}]; Find(T) when is_tuple(T) -> Find(tuple_to_list(T));
+    ask 'Find = fun Find({pending_ack, Tag, _, _, Queue, Id}) -> [{Tag, Queue, Id}];
+        Find(T) when element(1, T) == pending_ack -> throw("belay cannot read the deliveries of this version of RabbitMQ");
+        Find(T) when is_tuple(T) -> Find(tuple_to_list(T));
         Find([First | Rest]) -> Find(First) ++ Find(Rest); Find(_) -> [] end,
       Held = fun(Channel) -> try Find(sys:get_state(Channel, 5000)) catch exit:_ -> false = is_process_alive(Channel), [] end end,
       Masters = maps:from_list([{amqqueue:get_name(Q), Q} || {Q, mirrored, Nodes, Down} <- Queues(Raft()), Nodes /= Down]),
@@ -359,6 +361,7 @@ guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }

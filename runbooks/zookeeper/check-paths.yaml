@@ -45,8 +45,8 @@ steps:
       uses=$(setting sslQuorum) || exit
       case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
       lines=$(java_properties && properties) && conf=$(ask conf) || exit
-      store() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?ssl.quorum.trustStore.$1=//p" | tail -n 1; }
-      file=$(store location) secret=$(store password) secret_file=$(store passwordPath)
+      store=ssl.quorum.trustStore
+      file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit
       [ -z "$secret_file" ] || secret=$(head -n 1 -- "$secret_file") || exit
       trusted=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}") || exit
       [ -n "$trusted" ] || trusted=$(printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null) || fail "keytool cannot read its trust store $file"

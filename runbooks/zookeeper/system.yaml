@@ -32,12 +32,14 @@ before_run: |
   }
   has_other_count() {         # of znodes than the leader, twice at the same transaction. On a busy ensemble, the digests tell
     counts() { sed -n 's/^Zxid: //p; s/^Node count: //p' | xargs; }
-    for host in $(ask conf | sed -n 's/^server[.][0-9]*=\([^:]*\):.*:participant.*/\1/p'); do
-      [ -n "$(ss -Htn state established dst "$host" dport = :${here.peer_port} 2>/dev/null)" ] || continue
-      times=0
+    conf=$(ask conf) || exit
+    for server in $(echo "$conf" | sed -nE 's/^server[.][0-9]+=([^:]+:[0-9]+):[0-9]+:participant(;(.*:)?([0-9]+))?$/\1,\4/p'); do
+      [ -n "$(ss -Htn state established dst "$${server%,*}" 2>/dev/null)" ] || continue
+      times=0 host=$${server%%:*} port=$${server#*,}
+      [ -n "$port" ] || port=${here.port}
       for _ in 1 2 3 4; do
-        set -- $(ask srvr | counts) $(printf srvr | nc -w 1 "$host" ${here.port} | counts)
-        [ $# = 4 ] || break
+        set -- $(ask srvr | counts) $(printf srvr | nc -w 3 "$host" "$port" | counts)
+        [ $# = 4 ] || fail "it cannot ask its leader at $host:$port. With localSessionsEnabled, belay needs that to compare their data"
         [ "$2" != "$4" ] || return 1
         [ "$1" != "$3" ] || [ $((times += 1)) -lt 2 ] || return 0
         sleep 0.1
@@ -47,6 +49,11 @@ before_run: |
   }
   properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
+  tls_setting() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?$1=//p" | tail -n 1; }   # in `lines`, from java_properties and properties
+  tls_file() {                # a relative path begins in the working directory of the unit
+    path=$(tls_setting "$1") && base=$(systemctl show -P WorkingDirectory ${here.service} | sed 's/^[-!]*//') || exit
+    case $path in '' | /*) echo "$path" ;; *) echo "$base/$path" ;; esac
+  }
   directories() {             # sets `snapshots` and `logs`
     snapshots=$(setting dataDir) && logs=$(setting dataLogDir) || exit
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
@@ -337,6 +344,7 @@ guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   election: { on: [stop, join, remove], use: zookeeper/check-election }
 
 guards:
