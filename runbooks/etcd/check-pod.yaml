@@ -1,7 +1,7 @@
 runbook: etcd/check-pod
-summary: Check that a member which leaves is no static pod. The kubelet would start it again, also if it is down now.
+summary: Check that a member which starts or leaves is no static pod. The kubelet would start it again, also if it is down now.
 inputs:
-  node: { type: node, help: the member that leaves }
+  node: { type: node, help: the member }
 
 steps:
   manifest:

@@ -9,7 +9,11 @@ steps:
     at: any(healthy)
     run: |                                  # each file has 64 MB, also the first one while it is empty. The database may need twice as much
       set -- ${here.data_dir}/member/snap/*.snap
-      [ -e "$1" ] || { set -- ${here.data_dir}/member/wal/*.wal; [ $# = 1 ] || echo $(($# * 128000000)); }
+      [ ! -e "$1" ] || exit 0
+      set -- ${here.data_dir}/member/wal/*.wal
+      [ $# = 1 ] || { echo $(($# * 128000000)); exit; }
+      for used in $(seq 64); do ! cmp -s -i $((used * 1000000)):0 -n 1000000 -- "$1" /dev/zero || break; done
+      [ "$used" = 1 ] || echo $((used * 2000000))
     out: { bytes: . }
 
   quota:

@@ -12,6 +12,13 @@ steps:
 
   spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}" } }
 
+  no_pods:
+    diagnose: No member is a static pod
+    at: ["${keep}", "${lost}"]
+    unreachable: skip
+    run: |
+      (no_pod) 2>/dev/null || fail "the kubelet runs etcd there, and belay cannot recover a cluster of pods. Restore a snapshot as kubeadm describes it"
+
   lost_quorum:                              # after a restart without a quorum, etcd does not finish its start, and does not answer
     diagnose: ${keep} cannot write, and has its data
     needs: []
@@ -81,7 +88,7 @@ steps:
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [spares, lost_quorum, room]
+    needs: [no_pods, lost_quorum, room]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }
@@ -99,6 +106,7 @@ steps:
     act: Keep a copy of its data
     at: ${keep}
     run: |                                  # only a complete copy gets the name that the undo of `compact` looks for
+      check_stopped
       cp -a -- ${keep.data_dir}/member ${keep.data_dir}/member.part-${run.id} &&
         mv -- ${keep.data_dir}/member.part-${run.id} ${keep.data_dir}/member.before-${run.id}
     timeout: 10m
@@ -112,7 +120,7 @@ steps:
     at: ${keep}
     run: |
       data=${keep.data_dir} program=$(systemctl show -P ExecStart etcd | sed -n 's|^{ path=\([^ ]*/etcd\) .*|\1|p')
-      ! systemctl is-active --quiet etcd || fail "etcd runs there again"
+      check_stopped
       owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
       env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$${program:-etcd}" --data-dir "$data" \
         --force-new-cluster --snapshot-count 1 --quota-backend-bytes=-1 \
@@ -131,7 +139,7 @@ steps:
     rollback: |
       cd ${keep.data_dir} || exit
       [ -e member.before-${run.id} ] || exit 0
-      ! systemctl is-active --quiet etcd || fail "etcd runs there again. Stop it first, or keep it"
+      check_stopped
       { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
 
   alone:                                    # for one start only: the next one would force a new cluster again
@@ -212,6 +220,7 @@ steps:
       never_begin ${run.id}
     idempotent: true
     rollback: |
+      [ ! -e $no_start ] || { rm -- $no_start && systemctl daemon-reload; } || exit
       [ ! -e ${here.env_file} ] || sed -i --follow-symlinks '/^# since '${run.id}'$/,+1d; s/^# until '${run.id}': //' ${here.env_file}
 
   aside:

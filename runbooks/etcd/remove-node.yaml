@@ -11,9 +11,7 @@ steps:
     diagnose: The data of ${node} is there too
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
-    run: |
-      check_log_dir
-      [ -d ${node.data_dir}/member/wal ] || fail "there is no data in" ${node.data_dir}": correct data_dir in the inventory"
+    run: check_log_dir && check_open_data
 
   heir:
     diagnose: Choose a healthy voter as the next leader
@@ -63,9 +61,9 @@ steps:
     at: ${node}
     unreachable: later
     run: |
-      ! systemctl is-active --quiet etcd || fail "etcd still runs there"
+      check_stopped
       # Another unit may start etcd again. Without their data, the first members would begin a new cluster.
-      if [ -e ${node.env_file} ] && ! grep -qE '^ETCD_INITIAL_CLUSTER_STATE=.?existing' ${node.env_file}; then never_begin ${run.id} || exit
+      if ! grep -qsE '^ETCD_INITIAL_CLUSTER_STATE=.?existing' ${node.env_file} || ! (check_env_file) 2>/dev/null; then never_begin ${run.id} || exit
       elif [ ! -e ${node.data_dir}/member ]; then echo "not needed: there is no data in" ${node.data_dir}; fi
       [ -e ${node.data_dir}/member ] || exit 0
       mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}

@@ -34,14 +34,22 @@ before_run: |
   # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
   contents() {
     for file; do
-      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":"); print }' "$file" || return
+      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force|CONFIG_FILE)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":"); print }' "$file" || return
     done
   }
-  settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, a configuration file, and the manifest of kubeadm
+  start_script() {            # prints each text file that the command of the unit names
+    command=$(systemctl show -P ExecStart etcd) || return
+    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./-]+' | cut -c 2- | sort -u); do
+      [ ! -f "$file" ] || ! grep -qI . "$file" || contents "$file" || return
+    done
+  }
+  settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its script and files, a configuration file, and the manifest of kubeadm
     unit=$(systemctl show-environment && systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
     own=${here.env_file}      # only a start script can read a file that the unit does not name
     case $unit in *'/etcd ; argv'*) own= ;; esac
+    script=$([ -z "$own" ] || start_script) || return
     first=$(printf '%s\n' "$unit" | tr '#' _
+      printf '%s\n' "$script" | grep -E '^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)'
       contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
     ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
     printf '%s\n' "$first"
@@ -50,11 +58,7 @@ before_run: |
   forces_new() {              # [MANIFEST]: prints true or false
     all=$(settings "$@") || return
     # An upgrade or a reboot loads changes of the unit that systemd does not show yet.
-    all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf) || return
-    command=$(systemctl show -P ExecStart etcd) || return
-    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./-]+' | cut -c 2- | sort -u); do    # a start script
-      [ ! -f "$file" ] || ! grep -qI . "$file" || all=$(printf '%s\n' "$all" && contents "$file") || return
-    done
+    all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf && start_script) || return
     # YAML has many words for true, and a unit may use a variable.
     if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
@@ -99,7 +103,7 @@ before_run: |
     done
   }
   no_pod() {                  # without its data, the first pod of kubeadm would begin a new cluster
-    [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || fail "the kubelet runs etcd there, so belay could not stop it. Use etcd/remove-pod or etcd/replace-pod"
+    [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || fail "the kubelet runs etcd there, so belay could not stop it. Use etcd/remove-pod, etcd/replace-pod or etcd/restart-pods"
   }
   check_start() {
     forced=$(forces_new "$@") || exit
@@ -107,8 +111,14 @@ before_run: |
     line=$(settings "$@" | grep -E '^\s*ETCD_(NAME|DATA_DIR|WAL_DIR)=.*#')
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
+  no_start=/etc/systemd/system/etcd.service.d/belay-removed.conf
   never_begin() {             # RUN. The old line becomes a comment, because add-node refuses a file with two
     ! grep -qsx "# since $1" ${here.env_file} || return 0
+    if ! (check_env_file) 2>/dev/null; then    # etcd would ignore that line, so systemd must refuse the start
+      # belay: allow write-in-check because only acts call this function
+      mkdir -p "$${no_start%/*}" && printf '[Unit]\nAssertPathExists=%s/member\n' ${here.data_dir} > $no_start && systemctl daemon-reload
+      return
+    fi
     # belay: allow write-in-check because only acts call this function
     [ ! -e ${here.env_file} ] || sed -i --follow-symlinks "/^\\s*ETCD_INITIAL_CLUSTER_STATE=/ s/^/# until $1: /" ${here.env_file} || return
     # belay: allow write-in-check because only acts call this function
@@ -116,6 +126,7 @@ before_run: |
   }
   check_env_file() {          # what belay writes there must have an effect
     all=$(settings) || exit
+    [ ! -e $no_start ] || fail "since its removal, $no_start keeps etcd from starting without data. Delete that file, and run systemctl daemon-reload"
     case $all in *=${here.env_file}" "*) ;; *) fail "the unit etcd does not read" ${here.env_file}": correct env_file in the inventory" ;; esac
     file=${here.env_file}
     for later in $(printf '%s\n' "$${all##*EnvironmentFiles=$file }" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p'); do
@@ -130,6 +141,22 @@ before_run: |
     all=$(settings) || exit
     for log in $(path_of wal.dir "$all"); do
       [ "$log" -ef ${here.data_dir}/member/wal ] || fail "belay does not support a wal-dir outside of the data directory"
+    done
+  }
+  check_open_data() {         # a directory may also hold an old copy
+    for file in $(find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null); do
+      used=$(readlink "$file")
+      [ "$file" -ef ${here.data_dir}/member/snap/db ] || continue
+      [ -n "$(find "$${file%/*}" -lname '*/member/wal*.wal' 2>/dev/null)" ] || fail "etcd keeps its log in a directory of its own (wal-dir), which belay does not support"
+      return
+    done
+    [ -n "$used" ] || fail "belay finds no etcd process there; it needs to be root"
+    fail "etcd keeps its data in $${used%/member/snap/db}, not in" ${here.data_dir}": correct data_dir in the inventory"
+  }
+  check_stopped() {           # etcd may also run outside of its unit
+    ! systemctl is-active --quiet etcd || fail "etcd runs there. Stop it first"
+    for file in $(find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null); do
+      [ ! "$file" -ef ${here.data_dir}/member/snap/db ] || fail "process $(echo "$file" | cut -d / -f 3) has its data open. Stop it first"
     done
   }
   end_alarm_of() {            # URL ID. The alarm of a removed member would block all writes for ever. etcdctl can only end all alarms
@@ -228,13 +255,14 @@ needs_effect:
   etcdctl: [move-leader]
 
 guard_runbooks:
+  no_pod: { on: [start, remove], use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   next_start: { on: start, use: etcd/check-start }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask, except: [etcd/add-pod, etcd/replace-pod] }
   certificates: { on: start, use: etcd/check-certs }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove], use: etcd/check-commit }
-  no_pod: { on: remove, use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod] }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }
 

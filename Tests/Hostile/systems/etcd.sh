@@ -93,6 +93,61 @@ case_wrong_data_directory() {
   says 'could not check disk'
 }
 
+case_old_copy_in_the_data_directory() {
+  start 0
+  on n3 "systemctl stop etcd && cp -a /var/lib/etcd/default /var/lib/etcd/new && echo ETCD_DATA_DIR=/var/lib/etcd/new >> /etc/default/etcd && systemctl start etcd"
+  eventually 30 "$program" status
+  belay 4 remove-node n3 --yes
+  says 'keeps its data in /var/lib/etcd/new'
+  prints 3 voters
+}
+
+case_removed_member_with_a_config_file() {
+  start 1
+  on n3 "printf 'name: n3\ndata-dir: /var/lib/etcd/default\n' > /etc/etcd.yml && echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd"
+  belay 0 replace-node n3 --with n4 --yes
+  on n3 'timeout 20 systemctl start etcd; ! systemctl is-active etcd && test ! -e /var/lib/etcd/default/member'
+  inventory_says n3 spare
+  inventory_says n4 member
+  on n3 'sed -i /ETCD_CONFIG_FILE/d /etc/default/etcd'
+  belay 4 add-node n3 --yes
+  says 'keeps etcd from starting without data'
+}
+
+case_config_file_in_a_start_script() {
+  start 0
+  on n3 "printf 'data-dir: /var/lib/etcd/default\nforce-new-cluster: true\n' > /etc/etcd.yml && echo 'exec etcd --config-file /etc/etcd.yml' > /etc/start-etcd"
+  on n3 'mkdir -p /etc/systemd/system/etcd.service.d
+    printf "[Service]\nExecStart=\nExecStart=/bin/sh /etc/start-etcd\n" > /etc/systemd/system/etcd.service.d/own.conf; systemctl daemon-reload'
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  on n3 'sed -i "s/^force.*/quota-backend-bytes: 1000/" /etc/etcd.yml'
+  belay 4 restart-node n3 --yes
+  says 'with a quota of 1000'
+}
+
+case_recovery_of_pods() {
+  start 0
+  on n3 'mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/etcd.yaml'
+  belay 4 restart-node n3 --yes
+  says 'the kubelet runs etcd there'
+  lose_quorum
+  for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'cannot recover a cluster of pods'
+}
+
+case_replay_of_a_single_log_file() {
+  start 1
+  on n4 'echo ETCD_QUOTA_BACKEND_BYTES=16000000 >> /etc/default/etcd'
+  set_variable may_differ ETCD_QUOTA_BACKEND_BYTES
+  on n1 'head -c 700000 /dev/urandom | base64 > /tmp/big'
+  for _ in $(seq 10); do etcd n1 'put big < /tmp/big'; done
+  belay 4,5 add-node n4 --yes
+  says 'would replay the whole log'
+}
+
 case_values_in_the_inventory() {
   start 0
   for node in n1 n2 n3; do on "$node" "cp /etc/etcd/pki/client.crt /etc/etcd/pki/admin-$node.crt"; done
@@ -286,6 +341,10 @@ case_upgrade_of_a_package_that_does_not_run() {
   local version
   for node in n1 n2 n3; do version=$(on $node 'standin offer etcd-server')+lab; done
   belay 0 plan rolling-upgrade --set "version=$version"
+  on n1 'cp /lib/systemd/system/etcd.service /root && echo "# ours" >> /lib/systemd/system/etcd.service && systemctl daemon-reload'
+  belay 4 rolling-upgrade --set "version=$version" --yes
+  says 'would undo a change in /lib/systemd/system/etcd.service'
+  on n1 'cp /root/etcd.service /lib/systemd/system && systemctl daemon-reload'
   on n2 'cp /usr/bin/etcd /usr/local/bin && mkdir -p /etc/systemd/system/etcd.service.d &&
     printf "[Service]\nExecStart=\nExecStart=/usr/local/bin/etcd\n" > /etc/systemd/system/etcd.service.d/own.conf &&
     systemctl daemon-reload && systemctl restart etcd'
@@ -1361,4 +1420,18 @@ case_rollback_with_old_data_for_an_unknown_member() {
   says 'data that is out of date'
   local node
   for node in n1 n2 n3; do on "$node" 'systemctl is-active etcd'; done
+}
+
+case_rollback_on_the_controller_behind_a_new_member() {
+  start 1
+  mkdir -p runbooks/etcd
+  printf '%s\n' 'runbook: etcd/machine' 'summary: Order a machine.' 'steps:' \
+    "  order: { act: Order it, at: controller, run: touch $PWD/machine, rollback: rm $PWD/machine }" >runbooks/etcd/machine.yaml
+  belay 0 run etcd/machine --yes
+  local run
+  run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
+  belay 0 add-node n4 --yes
+  belay 2,4 rollback "$run" --yes
+  says 'roll back behind'
+  test -e machine
 }
