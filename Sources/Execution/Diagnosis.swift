@@ -106,6 +106,7 @@ extension Diagnosis.StepReport {
         node["node"] = answer.node.map { .string($0.rawValue) } ?? .null
         node["each"] = answer.loop.map { .string($0.node.rawValue) } ?? .null
         node["ok"] = .bool(answer.problem == nil)
+        node["denied"] = .bool(answer.problem != nil && !answer.isUnchecked)
         node["problem"] = answer.problem.map { .string($0) } ?? .null
         return .object(node)
       })

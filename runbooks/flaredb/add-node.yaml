@@ -87,7 +87,7 @@ steps:
         systemctl disable --quiet flaredb
         [ -e ${node.data_dir} ] || exit 0
         mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&
-          find ${node.data_dir} -mindepth 1 -maxdepth 1 -exec mv -t ${node.data_dir}.set-aside-${run.id} -- {} + || exit
+          find -H ${node.data_dir} -mindepth 1 -maxdepth 1 -exec mv -t ${node.data_dir}.set-aside-${run.id} -- {} + || exit
         rmdir -- ${node.data_dir} 2>/dev/null || true
 
   configure:

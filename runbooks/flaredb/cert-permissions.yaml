@@ -5,6 +5,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long each store may take to serve again }
 
 steps:
+  owner:
+    diagnose: The stores read these files, as the user of the inventory
+    at: members
+    run: check_user && check_tls_paths store
+
   modes:
     act: Set the owner, make the certificates readable by all, and make the key private
     at: members

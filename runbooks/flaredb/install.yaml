@@ -13,9 +13,7 @@ steps:
     at: ${node}
     run: |
       if systemctl cat flaredb >/dev/null 2>&1; then
-        user=$(systemctl show --property=User --value flaredb)
-        [ "$${user:-root}" = ${node.user} ] ||
-          { echo "the unit flaredb runs as $${user:-root}: set user: in the inventory" >&2; exit 1; }
+        check_user
         server=$(systemctl show --property=ExecStart --value flaredb | sed 's/.*path=\([^ ;]*\).*/\1/')
       else
         echo unit

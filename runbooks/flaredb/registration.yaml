@@ -53,7 +53,7 @@ findings:
     severity: critical
     when: |
       [$steps.store.nodes[] | select(.active == "active") | .node] as $running
-      | [$steps.network.nodes[] | select((.ok | not) and (.node | IN($running[])))]
+      | [$steps.network.nodes[] | select(.denied and (.node | IN($running[])))]
     means: ${it.node} cannot reach PD
     evidence: [$it.problem, '[$steps.log.nodes[] | select(.node == $it.node) | .line]']
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=network

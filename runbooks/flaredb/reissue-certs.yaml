@@ -12,7 +12,12 @@ steps:
   paths:
     diagnose: The stores read the files that belay replaces
     at: ${stores}
-    run: check_tls_paths
+    run: check_tls_paths store
+
+  pd_paths:
+    diagnose: So does PD
+    at: pd
+    run: check_tls_paths pd
 
   pairs:
     for: { store: "${stores}" }

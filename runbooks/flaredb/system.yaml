@@ -27,14 +27,28 @@ node:                         # defaults for every node; the inventory can overr
 
 before_run: |
   unit_and_file() { echo flaredb ${here.settings}; }
-  check_tls_paths() {
-    set -- ca_file ${here.ca_file} cert_file ${here.cert_file} key_file ${here.key_file}
-    text=$(cat -- ${here.settings}) || exit
+  check_tls_paths() {         # of the store, or with `pd` of PD
+    if [ "$1" = pd ]; then
+      command=$(systemctl show -P ExecStart placement-driver) || exit
+      text=$(cat -- /dev/null $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml')) || exit
+      set -- ca_file ${here.ca_file} cert_file ${here.certs}/placement-driver.crt key_file ${here.certs}/placement-driver.key
+    else
+      text=$(cat -- ${here.settings}) || exit
+      set -- ca_file ${here.ca_file} cert_file ${here.cert_file} key_file ${here.key_file}
+    fi
     for _ in ca cert key; do
       used=$(printf '%s\n' "$text" | grep -E "^ *(tls[.])?$1 *=" | tr "'" '"' | cut -d '"' -f 2)
-      [ "$${used:-$2}" = "$2" ] || { echo "it reads $used, and belay would replace $2. Correct $1 in the inventory" >&2; exit 1; }
+      [ "$${used:-$2}" = "$2" ] || { echo "it reads $used, and belay would replace $2. Correct $1 there, or the inventory" >&2; exit 1; }
       shift 2
     done
+  }
+  check_user() {
+    user=$(systemctl show --property=User --value flaredb) || exit
+    [ "$${user:-root}" = ${here.user} ] || { echo "the unit flaredb runs as $${user:-root}: set user: in the inventory" >&2; exit 1; }
+  }
+  served_at() {               # HOST:PORT. Prints the certificate that it shows
+    timeout 10 openssl s_client -connect "$1" -cert ${here.cert_file} -key ${here.key_file} </dev/null 2>/dev/null | openssl x509 2>/dev/null ||
+      { echo "it shows no certificate at $1" >&2; return 1; }
   }
   check_pd_settings() {
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
@@ -84,12 +98,14 @@ observe:
       run: request --fail ${here.metrics_url}
       parse: prometheus
       optional: true
-    unfinished:               # the total for all stores; used for a store that has no metrics
-      run: request --fail ${here.pending_peers}
+    unfinished:               # the total for all stores; used for a store that has no metrics. Some versions of PD lack it
+      run: |
+        answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
+        case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
-      optional: true
   view: |
-    .process as $process
+    if .stores != null and .unfinished == null then error("PD does not count the regions, so it may hide a store that still has some") else . end
+    | .process as $process
     | ($process.serves == "true" and ([.metrics[]? | select(.name == "flaredb_store_state").value] | max) != 0) as $serves
     | (([.metrics[]? | select(.name == "flaredb_pending_peers_total") | .value] | add) // .unfinished.pending_peers?) as $pending
     | [ .stores
@@ -120,9 +136,11 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
-  readable: { on: start, use: common/check-toml, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
+  readable: { on: start, use: common/check-toml }
+  keys: { on: start, use: common/check-keys, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   connected: { on: stop, use: flaredb/check-paths }
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.
@@ -176,7 +194,7 @@ guards:
       or ($cluster.members | all(.name == $target.member.name or .pending == 0 or (has("pending") | not)))
     because: other stores have incomplete replicas, or do not report how many
     evidence: '[$cluster.members[] | "\(.name): \(.pending // "unknown") pending"]'
-  room:                       # the store's data must fit on the others and leave 10 % free
+  room:                       # a store takes only the regions that it lacks, so `replicas` stores must have room for their share
     on: remove
     require: |
       def holds_nothing: .regions == 0 or (has("regions") | not);
@@ -184,7 +202,8 @@ guards:
       or ([$after.members[] | select(has("capacity") and .healthy and .state != "Offline")] as $rest
           | ($target.member | .capacity - .available) as $used
           | ($rest | length) > 0 and ($rest | all(.available != null and .capacity != null))
-            and ($rest | map(.available) | add) - $used >= ($rest | map(.capacity) | add) / 10)
+            and ($rest | map(.available - .capacity / 10) | sort | reverse | to_entries
+                 | any(.key + 1 >= ([$target.replicas, ($rest | length)] | min) and .value * (.key + 1) >= $used)))
     because: the data of ${target} would leave less than 10 % free on the other stores
     evidence: '[$cluster.members[] | "\(.name): \(.available) of \(.capacity) bytes free"]'
   one_leaves:

@@ -15,9 +15,9 @@ steps:
     needs: []
     at: members
     run: |
-      nc -z -w 3 ${here.address} ${here.store_port} || { echo "its port is closed" >&2; exit 1; }
+      nc -z -w 3 ${here.address} ${here.store_port} || { [ $? = 1 ] && echo closed; exit; }
       time_get || echo unknown
-    out: { ms: 'tonumber? // null' }
+    out: { ms: 'tonumber? // null', closed: . == "closed" }
     timeout: 40s
 
   disk:                                     # uses the second report: the first is the average since boot
@@ -67,7 +67,7 @@ steps:
     diagnose: Measure latency and packet loss to PD
     needs: []
     at: members
-    run: ping -c 10 -i 0.2 -W 1 ${here.pd_address}
+    run: ping -c 10 -i 0.2 -W 1 ${here.pd_address} || [ $? = 1 ]    # 1: no packet came back
     parse: { lines: '(?<loss>[\d.]+)% packet loss|= [\d.]+/(?<rtt>[\d.]+)/' }
     out: { loss: 'map(.loss | tonumber?) | first', rtt: 'map(.rtt | tonumber?) | first' }
     timeout: 15s
@@ -80,9 +80,9 @@ findings:
     evidence: ['"\($it.ms) ms"', '[$steps.log.nodes[] | select(.node == $it.node) | .queries[-3:][]?]']
   silent:
     severity: critical
-    when: '[$steps.get.nodes[] | select(.ok | not)]'
+    when: '[$steps.get.nodes[] | select(.closed)]'
     means: ${it.node} does not answer a get
-    evidence: $it.problem
+    evidence: '"its port is closed"'
     mend: belay diagnose flaredb/diagnose
   disk_busy:
     severity: warning
@@ -111,9 +111,9 @@ findings:
     mend: belay tune --set profile=throttle
   loss:
     severity: warning
-    when: '[$steps.way.nodes[] | select((.ok | not) or .loss > $inputs.loss_limit)]'
+    when: '[$steps.way.nodes[] | select(.ok and .loss > $inputs.loss_limit)]'
     means: packets between ${it.node} and PD get lost
-    evidence: $it.problem // "\($it.loss) % lost"
+    evidence: '"\($it.loss) % lost"'
     mend: belay diagnose flaredb/registration
   far:
     severity: warning
@@ -134,6 +134,6 @@ findings:
     severity: info
     when: |
       [("disk", "cpu", "log") as $step | $steps[$step].nodes[] | select(.ok | not) | {step: $step, node, problem}]
-      + [$steps.get.nodes[] | select(.ok and .ms == null) | {step: "get", node, problem: "flaredb-client gets no answer, not even from PD"}]
+      + [$steps.get.nodes[] | select(.ok and .ms == null and (.closed | not)) | {step: "get", node, problem: "flaredb-client gets no answer, not even from PD"}]
     means: '${it.step}: this check failed on ${it.node}, so its result is unknown'
     evidence: $it.problem

@@ -28,11 +28,26 @@ steps:
       openssl x509 -in ${here.cert_file} -noout -enddate -issuer -nameopt RFC2253 &&
       end=$(openssl x509 -in ${here.cert_file} -noout -enddate | cut -d= -f2) &&
       end=$(date -d "$end" +%s) &&
-      echo "left=$(( (end - $(date +%s)) / 86400 ))" &&
-      echo "authority=$(openssl x509 -in ${here.ca_file} -noout -subject -nameopt RFC2253 | sed 's/^subject=//')"
+      echo "left=$(( (end - $(date +%s) + 86399) / 86400 ))" &&
+      all=$(openssl crl2pkcs7 -nocrl -certfile ${here.ca_file}) &&      # during a change, it trusts two
+      echo "authority=$(echo "$all" | openssl pkcs7 -print_certs -noout | sed -n 's/^subject=//p' | sort -u | paste -sd ';')" &&
+      { ! openssl verify -no_check_time -CAfile ${here.ca_file} -untrusted ${here.cert_file} ${here.cert_file} >/dev/null 2>&1 || echo signed=yes; }
     parse: keys
-    out: { end: .notAfter, left: 'if .unused then null else .left | tonumber end', issuer: .issuer, authority: .authority }
+    out: { end: .notAfter, left: 'if .unused then null else .left | tonumber end', issuer: .issuer, authority: .authority, foreign: '.issuer != null and .signed == null' }
     timeout: 10s
+
+  pd_date:
+    diagnose: Read the expiry date of the certificate that PD shows
+    needs: []
+    at: members
+    run: |
+      [ ${here.scheme} = https ] || exit 0
+      shown=$(served_at ${here.pd_address}:${here.pd_port}) && end=$(echo "$shown" | openssl x509 -noout -enddate | cut -d= -f2) || exit
+      echo "end=$end"
+      echo "left=$(( ($(date -d "$end" +%s) - $(date +%s)) / 86400 ))"
+    parse: keys
+    out: { end: .end, left: '.left | tonumber? // null' }
+    timeout: 15s
 
   chain:
     diagnose: The certificate is signed by this CA, names the node's address and matches the key
@@ -76,11 +91,17 @@ findings:
     means: the certificate of ${it.node} expires soon
     evidence: '"valid until \($it.end), for \($it.left) days"'
     mend: belay rotate-certs --set certs=DIRECTORY
+  pd_ends:
+    severity: warning
+    when: '[$steps.pd_date.nodes[] | select(.ok and .left != null and .left <= $inputs.days)][:1]'
+    means: the certificate of PD has expired, or expires soon
+    evidence: '"valid until \($it.end)"'
+    mend: belay rotate-certs --set certs=DIRECTORY
   other_authority:
     severity: critical
     when: |
       ([$steps.dates.nodes[].node] | join(",")) as $stores
-      | [$steps.dates.nodes[] | select(.ok and .issuer != .authority) | . + {stores: $stores}]
+      | [$steps.dates.nodes[] | select(.ok and .foreign) | . + {stores: $stores}]
     means: the certificate of ${it.node} was signed by a different CA than the one it trusts
     evidence: ['"issuer \($it.issuer)"', '"CA \($it.authority)"']
     mend: belay run flaredb/reissue-certs --set stores=${it.stores} --set certs=DIRECTORY
@@ -96,7 +117,7 @@ findings:
     severity: critical
     when: |
       [$nodes[] | select(.scheme == "https") | .name] as $tls
-      | [$steps.dates.nodes[] | select(.ok and (.left <= 0 or .issuer != .authority)) | .node] as $known
+      | [$steps.dates.nodes[] | select(.ok and (.left <= 0 or .foreign)) | .node] as $known
       | [$steps.chain.nodes[] | select(.ok and (.verified | not)) | select((.node | IN($tls[])) and (.node | IN($known[]) | not))]
     means: the certificate of ${it.node} fails verification; it may not name the node's address
     evidence: $it.said

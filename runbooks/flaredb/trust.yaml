@@ -18,7 +18,12 @@ steps:
   paths:
     diagnose: The stores read the files that belay replaces
     at: members
-    run: check_tls_paths
+    run: check_tls_paths store
+
+  pd_paths:
+    diagnose: So does PD
+    at: pd
+    run: check_tls_paths pd
 
   readable:
     diagnose: The file holds certificates, and they are valid
@@ -63,7 +68,13 @@ steps:
   pd_settings:
     diagnose: PD would start with the settings that it runs with
     at: pd
-    run: check_pd_settings
+    run: |
+      check_pd_settings
+      key=${here.certs}/placement-driver.key user=$(systemctl show -P User placement-driver) || exit
+      for file in "$key" ${here.certs}/placement-driver.crt ${here.ca_file}; do
+        runuser -u "$${user:-root}" -- test -r "$file" || { echo "its user cannot read $file" >&2; exit 1; }
+      done
+      [ -z "$(find -L "$key" -perm /077 -newerct "$since")" ] || { echo "PD may refuse a key that others may read. Run: chmod 600 $key" >&2; exit 1; }
 
   stop_pd:
     act: Stop PD
@@ -100,6 +111,14 @@ steps:
     within: ${patience}
     every: 500ms
     steady: 2
+
+  pd_shows:
+    verify: PD shows its new certificate
+    when: $inputs.certs != ""
+    at: pd
+    run: |
+      shown=$(served_at ${here.pd_address}:${here.pd_port}) || exit
+      [ "$shown" = "$(openssl x509 -in ${here.certs}/placement-driver.crt)" ] || { echo "it shows another one" >&2; exit 1; }
 
   stores:
     for: { store: members }

@@ -157,7 +157,7 @@ findings:
     when: |
       [$steps.health.nodes[] | select(.ok) | .node] as $up
       | [$cluster.nodes[] | select(.state == "unreachable" or .listens == false).name] as $away
-      | [$steps.mesh.nodes[] | select((.ok | not) and (.node | IN($away[]) | not)) | {from: .node, to: .each, problem} | select(.to as $to | $up | any(. == $to))]
+      | [$steps.mesh.nodes[] | select(.denied and (.node | IN($away[]) | not)) | {from: .node, to: .each, problem} | select(.to as $to | $up | any(. == $to))]
     means: ${it.from} cannot reach ${it.to}
     evidence: $it.problem
     mend: ssh ${it.to} ss -ltn

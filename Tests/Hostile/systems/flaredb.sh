@@ -155,9 +155,99 @@ case_store_crashes_during_a_change_of_authority() {
   { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
   killed_after 'ok  *certificates.stores.n1.start.start' rotate-certs --set "certs=$PWD/new" --set authority=new --yes
   on n3 "systemctl stop $service"
-  belay 0 rollback last --yes
+  # PD and the store of n1 share ca.crt, and the store starts before PD's undo takes the new CA out of it.
+  belay 6 rollback last --yes
   says 'it must run again'
+  says 'n1 has started with the file of trust_both.pd_authorities'
   prints 3 eval 'running | wc -l'
+  belay 0 restart-node n1 --yes
+}
+
+case_pd_with_another_certificate() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n1 'cd /etc/centra-cloud && cp certs/placement-driver.crt certs/pd.crt && sed -i s/placement-driver.crt/pd.crt/ placement-driver.toml &&
+    sleep 1 && systemctl restart placement-driver'
+  eventually 30 "$program" status
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'it reads /etc/centra-cloud/certs/pd.crt'
+  belay 0,4 diagnose flaredb/tls --set days=9999
+  says 'the certificate of PD'
+}
+
+case_permissions_for_another_user() {
+  STANDIN_PROFILE=documented-tls start 0
+  drop_in n2 user User=nobody
+  belay 4 run flaredb/cert-permissions --yes
+  says 'runs as nobody'
+}
+
+case_rollback_of_a_finished_rotation() {
+  STANDIN_PROFILE=documented-tls start 0
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > both.crt
+  belay 0 run flaredb/trust --set "authorities=$PWD/both.crt" --yes
+  belay 0 rotate-certs --set "certs=$PWD/new" --yes
+  belay 4 rollback last --yes
+  says 'would only restart services'
+}
+
+case_pd_does_not_count_the_regions() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n1 'standin fault without emptying; standin fault stuck'
+  killed_after 'ok  *listed' remove-node n4 --yes --set patience=10s
+  local node
+  for node in n1 n2 n3 n4; do
+    on $node 'cat > /usr/local/bin/curl && chmod +x /usr/local/bin/curl' <<'END'
+#!/bin/sh
+case $* in *stats/region*) exit 7 ;; esac
+exec /usr/bin/curl "$@"
+END
+  done
+  belay 4,5,6,7,9 resume last
+  prints active on n4 'systemctl is-active flaredb'
+}
+
+case_certificates_with_a_start_that_would_fail() {
+  STANDIN_PROFILE=documented-tls start 0
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
+  on n3 'chmod 640 /etc/centra-cloud/certs/flaredb-node-3.key'
+  belay 4 restart-node n3 --yes
+  says 'others may read'
+  on n3 'chmod 600 /etc/centra-cloud/certs/flaredb-node-3.key'
+  on n1 'chmod 640 /etc/centra-cloud/certs/placement-driver.key'
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'a key that others may read'
+  on n1 'chmod 600 /etc/centra-cloud/certs/placement-driver.key'
+  belay 0 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  belay 0 diagnose flaredb/tls
+  on n2 'echo [storage] >> /etc/centra-cloud/flaredb.toml && echo [storage] >> /etc/centra-cloud/flaredb.toml'
+  belay 4 run flaredb/reissue-certs --set stores=n2 --set "certs=$PWD/new" --approve outage --yes
+  says 'twice'
+}
+
+case_diagnosis_without_its_programs() {
+  start 0
+  # shellcheck disable=SC2016 # the node expands it
+  on n2 'for program in nc ping; do echo "exit 127" > /usr/local/bin/$program && chmod +x /usr/local/bin/$program; done'
+  belay 10 diagnose flaredb/registration
+  never_says 'cannot reach PD'
+  belay 4,10 diagnose flaredb/timeouts
+  never_says 'does not answer a get'
+  never_says 'get lost'
+}
+
+case_full_store_cannot_take_regions() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n1 'standin fault disk n1 100'
+  eventually 30 eval "stores | jq -e 'any(.stores[]; .available == 0)'"
+  belay 4 remove-node n4 --yes
+  says 'less than 10 % free'
+  prints 4 member_count
 }
 
 case_removal_with_another_data_dir() {

@@ -12,8 +12,8 @@ extension FlareDBTable {
           what: "the user that FlareDB runs as is gone",
           trouble: [
             .run("sed -i.kept /^flaredb/d /etc/passwd", on: "n1", cure: "mv /etc/passwd.kept /etc/passwd")
-          ], exit: 5,
-          says: ["FAILED modes @n1", "invalid spec"], calls: ["flaredb-server": 0]),
+          ], exit: 4,
+          says: ["the user flaredb cannot read"], calls: ["flaredb-server": 0]),
         ProcedureFault(
           what: "the store does not start with these modes",
           trouble: [.run("systemctl restart flaredb", on: "n2")], more: ["--set", "patience=1m"], exit: 0,
