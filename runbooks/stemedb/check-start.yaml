@@ -5,13 +5,20 @@ inputs:
 
 steps:
   joins:
-    diagnose: ${node} has its cluster settings and its data
+    diagnose: ${node} has its cluster settings
     when: $before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name)
     at: ${node}
     run: |
-      cluster=$(sed -n '/^ *\[ *cluster *\]/,/^ *\[/p' ${node.config_file}) || exit
-      printf '%s\n' "$cluster" | grep -qE '^ *enabled *= *true' ||
+      joins_a_cluster ||
         { echo "it would serve alone. Write enabled = true under [cluster] in" ${node.config_file} >&2; exit 1; }
+
+  data:                                     # a node that serves alone is still empty, or has data to lose
+    diagnose: ${node} has its data
+    when: |
+      $before | if .agreed then .members else [.nodes[] | select(.spare | not)] end
+      | length as $count | any(.name == $inputs.node.name and ($count > 1 or (.assertion_count // 0) > 0))
+    at: ${node}
+    run: |
       [ -n "$(find -H ${node.data_dir}/db -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
         { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
       [ -e ${node.data_dir}/wal ] || { echo ${node.data_dir}/wal "is missing, or links to nothing. Mount its disk" >&2; exit 1; }

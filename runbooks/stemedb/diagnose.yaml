@@ -81,8 +81,8 @@ steps:
     diagnose: Read each member's gossip seeds
     needs: []
     at: members
-    run: '[ ! -e ${here.config_file} ] || grep -Eo "[0-9.]+:[0-9]+" -- ${here.config_file} | sort -u'
-    out: { named: 'split("\n") | map(select(endswith(":\($node.gossip_port)")))' }
+    run: seeds
+    out: { named: '[split("\n")[] | select(. != "") | split(" ")[1]]' }
     timeout: 10s
 
   log:

@@ -23,6 +23,17 @@ steps:
         - ["\($inputs.node.address):\($inputs.node.gossip_port)"]
     expect: '[$before.members[] | select(.name != $inputs.without) | .gossip | values] | length > 0'
 
+  known:                                    # such a table may protect the server
+    diagnose: The members have no settings that belay would leave out
+    needs: []
+    at: healthy
+    empty: ok
+    run: |
+      [ ! -e ${here.config_file} ] || sed -nE 's/^\s*\[+\s*([A-Za-z_][A-Za-z0-9_.-]*)\s*\].*/\1/p' ${here.config_file}
+    expect: split("\n") - ["", "cluster", "replication"] - ($inputs.node.may_differ | split(",")) == []
+    otherwise: |
+      "belay would write settings without its [\(split("\n") - ["", "cluster", "replication"] | join("], ["))]. To accept that, name them in may_differ in the inventory"
+
   wanted:                                   # compares checksums: the document names no command that prints the version
     diagnose: Read the checksum of the members' program, and their unit
     needs: []
@@ -44,7 +55,7 @@ steps:
 
   aside:
     act: Set the installed program aside, if there is one
-    needs: [before, seeds, wanted, present]
+    needs: [known, before, seeds, wanted, present]
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     move-aside: { path: "${node.binary}", missing: ok }

@@ -8,6 +8,11 @@ inputs:
   probe: { type: bool, default: true, help: whether to write one test assertion and read it on the new node }
 
 steps:
+  stopped:
+    diagnose: StemeDB does not run on the node
+    at: ${node}
+    run: '! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }'
+
   # belay: allow stop-without-effect because the node is not a member
   quiet:
     act: Make sure that StemeDB is stopped on the node

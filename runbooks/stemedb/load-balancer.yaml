@@ -22,9 +22,9 @@ steps:
     expect: $before.members | length > 0 and all(.healthy)
     out:
       nginx: |
-        [$before.members[] | "    server \(.address):\($inputs.balancer.api_port) weight=1 max_fails=3 fail_timeout=15s;  # \(.name)"] | join("\n")
+        [$before.members[] | "    server \(.address):\(.api_port) weight=1 max_fails=3 fail_timeout=15s;  # \(.name)"] | join("\n")
       envoy: |
-        [$before.members[] | {endpoint: {address: {socket_address: {address, port_value: $inputs.balancer.api_port}}}}] | tojson
+        [$before.members[] | {endpoint: {address: {socket_address: {address, port_value: .api_port}}}}] | tojson
 
   # nginx. The document's `check interval=…` needs a module that nginx does not come with: max_fails and fail_timeout do
   # nearly the same. Its `listen 443 ssl` had no certificate.
@@ -74,8 +74,9 @@ steps:
               proxy_read_timeout 30s;
           }
       }
-    expect: split("upstream stemedb_cluster {\n") | length == 2
-    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), and does not replace your file. Edit it yourself, or move it away"'
+    expect: |                               # belay reads one backend in each line
+      split("upstream stemedb_cluster {\n") | length == 2 and (.[1] | split("}")[0] | split("\n") | all(test("^[^#]*;\\s*server\\s") | not))
+    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), one in each line, and does not replace your file. Edit it yourself, or move it away"'
     out:
       text: |
         def backend: [scan("^\\s*server\\s+([^\\s;]+)")[0]][0];

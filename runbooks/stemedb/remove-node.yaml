@@ -11,6 +11,11 @@ steps:
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
 
+  heard:                                    # counts prove nothing if both sides have taken writes
+    diagnose: The node does not serve apart from the others
+    expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
+    otherwise: '"\($inputs.node.name) runs, but is cut off, so it may have assertions that the others lack. Repair the network, or give them up with belay force-remove"'
+
   listed:                                   # members that restart together forget one that is down
     diagnose: The members still know what the node holds
     expect: $before.members | any(.name == $inputs.node.name)

@@ -29,6 +29,12 @@ steps:
   others:                                   # otherwise they would contact the old address at their next start
     act: Replace the old node with the new one in the other members' seeds
     at: members - ${old}
-    run: sed -i "s/[\"']${old.address}:${old.gossip_port}[\"']/\"${new.address}:${new.gossip_port}\"/" ${here.config_file}
+    run: |
+      all=$(seeds) || exit
+      found=$(echo "$all" | grep -F " "${old.address}:${old.gossip_port} | cut -d ' ' -f 1)
+      [ -n "$found" ] || echo "not needed: the old node is not among its seeds"
+      for seed in $found; do
+        sed -i --follow-symlinks "s/[\"']$${seed}[\"']/\"${new.address}:${new.gossip_port}\"/" ${here.config_file} || exit
+      done
     rollback:
-      run: sed -i "s/[\"']${new.address}:${new.gossip_port}[\"']/\"${old.address}:${old.gossip_port}\"/" ${here.config_file}
+      run: sed -i --follow-symlinks "s/[\"']${new.address}:${new.gossip_port}[\"']/\"${old.address}:${old.gossip_port}\"/" ${here.config_file}

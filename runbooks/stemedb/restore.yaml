@@ -13,15 +13,20 @@ steps:
     diagnose: The node is not a member of a cluster
     at: ${node}
     run: |
-      [ -e ${node.config_file} ] || exit 0
-      settings=$(cat -- ${node.config_file}) || exit
-      ! printf '%s\n' "$settings" | grep -Eq '^[^#]*enabled.?\s*=\s*true' ||
+      ! joins_a_cluster ||
         { echo "a member gets its data from the others: belay replace-node" ${node} "--with SPARE" >&2; exit 1; }
 
   unlisted:
     diagnose: No other node lists it as a member
     expect: '[$cluster.nodes[] | select(.listed).name] | length < 2 or index($inputs.node.name) == null'
     otherwise: '"a member gets its data from the others: belay replace-node \($inputs.node.name) --with SPARE"'
+
+  unit:
+    diagnose: No server runs outside of its unit
+    at: ${node}
+    run: |
+      systemctl is-active --quiet ${node.service} || ! nc -z -w 3 ${node.address} ${node.api_port} ||
+        { echo ${node.service} "is stopped, and another server listens at its port. Correct service in the inventory" >&2; exit 1; }
 
   place:                                    # otherwise the server would start with its old data
     diagnose: The server keeps its data in ${node.data_dir}
@@ -89,7 +94,9 @@ steps:
   serves:
     verify: The node is healthy
     at: ${node}
-    run: curl -fsS --max-time 5 ${node.health_url}
+    run: |
+      systemctl is-active --quiet ${node.service} || { echo ${node.service} "does not run. See its log" >&2; exit 1; }
+      curl -fsS --max-time 5 ${node.health_url}
     parse: json
     expect: .status == "healthy"
     out: { count: .assertion_count, took: now - $steps.whole.began | floor }

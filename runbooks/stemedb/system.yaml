@@ -30,6 +30,7 @@ node:                       # defaults for every node; the inventory can overrid
   backup_dir: /var/backups/stemedb
   user: stemedb             # the user that the server runs as
   factor: 2                 # copies of each assertion
+  may_differ: ""            # tables in config_file that a new node may lack, with commas between them
   most_members: 3           # four and more are on StemeDB's roadmap
   counts: equal             # equal: every member ends with every assertion. shares: each has its part, as factor says
   move_done: done           # rebalance_status of a shard that has moved
@@ -44,6 +45,20 @@ node:                       # defaults for every node; the inventory can overrid
 before_run: |
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
+  joins_a_cluster() {
+    [ -e ${here.config_file} ] || return 1
+    found=$(awk '{ sub(/#.*/, ""); gsub(/[ \t\r"\047]/, "") } /^\[[A-Za-z_]/ { table = $0 }
+      table == "[cluster]" && /^enabled=true/ || table == "" && /^cluster.*enabled=true/' ${here.config_file}) || exit
+    [ -n "$found" ]
+  }
+  seeds() {                 # each gossip address in its settings: as it is written, and with a name resolved
+    [ -e ${here.config_file} ] || return 0
+    text=$(sed 's/#.*//' ${here.config_file}) || exit
+    for seed in $(printf '%s\n' "$text" | grep -oE '[[:alnum:]_.-]+:[0-9]+' | grep ':'${here.gossip_port}'$' | sort -u); do
+      host=$(getent ahostsv4 "$${seed%:*}" | head -n 1 | cut -d ' ' -f 1)
+      echo "$seed $${host:-$${seed%:*}}:$${seed#*:}"
+    done
+  }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
     members=$(curl -fsS --max-time 10 ${here.members_url}) || exit
@@ -102,7 +117,7 @@ observe:
             factor: [$lines[] | select(startswith("factor=")) | .[7:] | tonumber][0],
             identified: ($alone or $id != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
-            address: $node.address, gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
+            address: $node.address, api_port: ($node.api_port | tonumber), gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
             trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
             quorum: (if $alone then true else $quorum.quorum end), counts: ($members | map({key: .id, value: .assertion_count}) | from_entries),
             whole: ($alone or ($quorum.quorum == true and $quorum.status == "healthy" and ($members | all(.status == "UP")))),
@@ -134,9 +149,11 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: stemedb/check-start }
+  alone: { on: start, use: stemedb/check-alone, except: [stemedb/bootstrap] }
   readable: { on: start, use: common/check-toml }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

@@ -34,6 +34,17 @@ case_late_rollback_of_a_restore() {
   data_is_whole
 }
 
+case_rollback_of_a_restore_behind_a_bootstrap() {
+  lab 1 3
+  belay 0 backup n1 --yes
+  belay 0 restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup'
+  local run
+  run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}.jsonl' <<<"$said" | head -n 1)
+  belay 0 bootstrap n1 n2 n3 --yes
+  belay 4 rollback "${run%.jsonl}" --yes --confirm 'roll back across start'
+  says 'cannot get its old data back'
+}
+
 case_late_rollback_of_a_bootstrap() {
   lab 1 3
   belay 0 bootstrap n1 n2 n3 --yes
@@ -46,10 +57,56 @@ case_late_rollback_of_a_bootstrap() {
 case_second_removal_during_a_drain() {
   start 0
   on n1 'standin fault drain-stuck'
-  sed -i -E 's|vars: [{]|vars: {"factor":1,|' "$BELAY_INVENTORY"
   belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  belay 4 rollback last --yes
+  says 'belay cannot undo that'
   belay 4 remove-node n2 --yes --set patience=2s --deny ask
   says 'n3 is still leaving'
+}
+
+case_what_a_replacement_would_lack() {
+  start 1
+  on n4 "rm -f /etc/systemd/system/$service.service && systemctl mask $service"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'has masked'
+  on n4 "systemctl unmask $service"
+  on n1 'cp /etc/stemedb/cluster.toml /root && printf "[auth]\nenabled = true\n" >> /etc/stemedb/cluster.toml'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'without its [auth]'
+  on n1 "echo $(address n3) db3 >> /etc/hosts && sed 's/$(address n3):/db3:/' /root/cluster.toml > /etc/stemedb/cluster.toml && grep db3 /etc/stemedb/cluster.toml"
+  belay 0,4,10 diagnose lab
+  never_says 'has the seed'
+  belay 0 replace-node n3 --with n4 --yes
+  on n1 '! grep db3 /etc/stemedb/cluster.toml'
+}
+
+case_removal_of_a_member_that_is_cut_off() {
+  start 0
+  hold_back n3
+  fault n1 drop-from n3
+  fault n2 drop-from n3
+  eventually 60 prints 2 eval "ask n1 18181/cluster/members | jq '[.members[] | select(.status == \"UP\")] | length'"
+  belay 4 remove-node n3 --yes
+  says 'runs, but is cut off'
+}
+
+case_balancer_with_another_port() {
+  start 0
+  sed -i -E '/^ +n4: /s|vars: [{]|vars: {"api_port":8080,|' "$BELAY_INVENTORY"
+  belay 0 load-balancer n4 --set kind=envoy --yes
+  on n4 'grep -q 18180 /etc/envoy/stemedb-cds.json && ! grep -q 8080 /etc/envoy/stemedb-cds.json'
+}
+
+case_standalone_node_without_its_disk() {
+  lab 1 1
+  write orders
+  on n1 'mv /data/db /data/db.hidden && mkdir /data/db'
+  belay 4 backup n1 --yes
+  says 'there is no data in /data'
+  on n1 'rmdir /data/db && mv /data/db.hidden /data/db && mkdir -p /etc/stemedb && printf "[cluster]\nenabled = true\n" > /etc/stemedb/cluster.toml'
+  belay 4 backup n1 --yes
+  says 'it would look for a cluster'
+  prints n1 running
 }
 
 case_last_copy_of_a_shard() {

@@ -89,7 +89,9 @@ enum StemeDBEdgeTable {
       ProcedureFault(
         what: "the node is a member of a cluster",
         trouble: [
-          .run("echo 'enabled = true' >/etc/stemedb/cluster.toml", on: "n1", cure: "rm /etc/stemedb/*")
+          .run(
+            "printf '[cluster]\\nenabled = true\\n' >/etc/stemedb/cluster.toml", on: "n1",
+            cure: "rm /etc/stemedb/*")
         ], exit: 4, says: ["belay replace-node n1 --with SPARE"]),
       ProcedureFault(
         what: "the server does not start, because its data is lost",
