@@ -54,6 +54,11 @@ steps:
     otherwise: |
       "Redis would move it to a master whose replica has failed. Repair or replace \([$before.members[] | select(.failed).name] | join(", ")) first"
 
+  snapshot:
+    use: common/check-redis-snapshot
+    when: $inputs.role == "replica"
+    with: { beside: "${beside}" }
+
   room:                                     # as a master, it would drop keys or refuse writes
     diagnose: Its maxmemory is enough for the data
     when: $inputs.role == "replica"

@@ -19,16 +19,22 @@ steps:
       [ -n "$id" ] && ! is_running || exit 0
       replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}") waiting=
       for replica in $replicas; do
-        case $(at "$replica" role 2>&1) in master*) exit 0 ;; *'Could not connect'* | *'no answer') ;; *) waiting=$replica ;; esac
+        case $(at "$replica" role 2>&1) in master*) exit 0 ;; *'Could not connect'*) ;;
+          *'no answer') client 3 '' '' "$replica" -r 0 ping >/dev/null 2>&1; [ $? = 124 ] || waiting=$replica ;;    # one that hangs accepts a connection
+          *) waiting=$replica ;; esac
       done
       log=$(setting ${node.config_file} appenddirname) name=$(setting ${node.config_file} appendfilename) snapshot=$(setting ${node.config_file} dbfilename)
-      appends=$(setting ${node.config_file} appendonly) remedy="First run CLUSTER FAILOVER FORCE on that replica"
+      appends=$(setting ${node.config_file} appendonly) remedy="If that replica has followed it to the end, first run CLUSTER FAILOVER FORCE there"
       if [ "$appends" != yes ] || [ ! -s "$${log:-appendonlydir}/$${name:=appendonly.aof}.manifest" ]; then
         [ -z "$replicas" ] || fail "it is a master without an append-only file, and could replace newer data on" $replicas". $remedy"
         [ "$appends" != yes ] || [ -s "$name" ] || [ ! -s "$${snapshot:-dump.rdb}" ] ||
           fail "with appendonly yes and no append-only file, it would ignore its snapshot and start empty. Start it with appendonly no"
       fi
-      [ -z "$waiting" ] || fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
+      [ -n "$waiting" ] || exit 0
+      info=$(at "$waiting" info replication) && down=$(field master_link_down_since_seconds "$info") || down=
+      [ -z "$down" ] || { [ "$down" != -1 ] && [ -z "$(find "$${log:-appendonlydir}" -name '*.aof' -newermt "$((down - 5)) seconds ago")" ]; } ||
+        remedy="But it may also have missed writes, so do not promote it unseen. To keep the files here, stop Redis there and try again"
+      fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 

@@ -16,6 +16,14 @@ steps:
     out: { names: split("\n") }
     timeout: 10s
 
+  hidden:                                   # a failover of both masters erases the marks of a half-moved slot
+    diagnose: Look for keys in the slots of other masters
+    needs: []
+    at: members
+    run: is_replica || strays
+    out: { slots: '[scan("(?m)^[0-9]+")]' }
+    timeout: 3m
+
 findings:
   no_agreement:
     severity: critical
@@ -49,6 +57,11 @@ findings:
     means: a slot of ${it.name} is half moved
     evidence: $it.slots
     mend: redis-cli --cluster fix ADDRESS:PORT
+  keys_hidden:
+    when: 'if $cluster.members | any(.moving == true) then [] else [$steps.hidden.nodes[] | select(.ok and .slots != [])] end'
+    means: ${it.node} has keys that clients do not see, in slots of other masters
+    evidence: '"slots \($it.slots[:10] | join(", ")). If a move was interrupted they are the only copy, and otherwise they are old"'
+    mend: redis-cli CLUSTER GETKEYSINSLOT SLOT 100
   no_persistence:
     when: '[$steps.saved.nodes[] | select(.ok and (.persistent | not))]'
     means: ${it.node} saves nothing. If it restarts as a master, its replicas delete their data too

@@ -48,12 +48,13 @@ steps:
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
-        { for (i = 9; i <= NF; i++) if ($i ~ /^\[/) moving = moving "," (substr($i, 2) + 0) }
-        END { print "moving:" moving; print "shard:" shard; print "slots:" slots[shard] + 0 }'
+        { for (i = 9; i <= NF; i++) if ($i ~ /^\[/) { moving = moving "," (substr($i, 2) + 0); marks = marks $i } }
+        END { print "moving:" moving; print "marks:" marks; print "shard:" shard; print "slots:" slots[shard] + 0 }'
     parse: keys
     out:
       shard: .shard
       moving: .moving
+      marks: .marks
       slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
@@ -103,6 +104,11 @@ steps:
     out:
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
+      moves: |                              # SLOT,FROM,TO with the new masters
+        $steps.copies.nodes as $all | def master($shard): [$all[] | select(.shard == $shard)] | max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node as $name
+          | $inputs.left[] | select(.name == $name) | "\(.address):\(.port)";
+        [$all[] | .shard as $own | .marks // "" | scan("([0-9]+)-([<>])-([0-9a-f]+)")
+         | if .[1] == ">" then "\(.[0]),\(master($own)),\(master(.[2]))" else "\(.[0]),\(master(.[2])),\(master($own))" end] | unique | join(" ")
       # An empty replica may have come from another shard, and never have copied this one.
       slots_without_copy: '16384 - ($steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset]) | select(.master or .keys > 0).slots) | add // 0)'
 
@@ -150,14 +156,31 @@ steps:
     act: Make the newest replica of each lost master a master
     at: ${left}
     serial: 1
-    # belay: allow text-may-run because the value has only names of nodes
+    # belay: allow text-may-run because the values have only names of nodes, numbers and addresses
     run: |
       echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || { echo "not needed: it stays a replica"; exit; }
-      if is_replica; then redis cluster failover takeover; else echo "not needed: it is a master"; fi
+      is_replica || { echo "not needed: it is a master"; exit; }
+      redis cluster failover takeover || exit
+      # Before it serves. The next step marks the slots whose other master is not ready yet.
+      echo ${steps.newest.moves} | mark_moves 2>/dev/null || true
     idempotent: true
     retries: 3
     rollback: none
     because: clients write to the new masters from then on
+
+  point:                                    # a master without the mark would take a key that has moved for a new one
+    act: Tell the new masters of each half-moved slot
+    when: $steps.newest.moves != ""
+    at: ${left}
+    # belay: allow text-may-run because the values have only names of nodes, numbers and addresses
+    run: |
+      [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || { echo "not needed: another master does it"; exit; }
+      echo ${steps.newest.moves} | mark_moves
+    idempotent: true
+    retries: 20
+    every: 300ms
+    rollback: none
+    because: clients could not see these keys before
 
   follow:                                   # a replica cannot forget its own master
     verify: The other replicas follow the new masters
@@ -214,13 +237,7 @@ steps:
     # belay: allow text-may-run because the value has only numbers
     run: |
       if is_replica; then echo "not needed: it is a replica"; exit; fi
-      nodes=$(redis cluster nodes) || exit
-      others=$(echo "$nodes" | awk '$3 !~ /myself/ {
-        for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) print s, $1 } }')
-      secret=$(password) || exit
-      counts=$(echo "$others" | awk 'NF { print "cluster countkeysinslot", $1 }' | client 120 ${here.user} "$secret" ${here.address}:${here.port}) || exit
-      [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
-      strays=$(printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0')
+      strays=$(strays) || exit
       [ -n "$strays" ] || { echo "not needed: it has only keys of its own slots"; exit; }
       # A replica that has missed a whole move has old keys. They must not replace those of the owner.
       echo "$strays" | while read -r slot owner; do
@@ -246,7 +263,7 @@ steps:
       if cluster check >/dev/null; then echo "not needed: each key is on the master of its slot"; exit; fi
       said=$(cluster fix) && said=$(cluster check) && exit
       case $said in *'Value check failed'* | *'different values'*)
-        fail "A half-moved key is on two masters. The one that imported it has the newer value; read it after ASKING, and delete the key on the other." \
+        fail "A half-moved key is on two masters. Clients may have written to both. Read it on each, after ASKING on the one that imports it, and delete one." \
           "$(echo "$said" | grep -E '^\s+(- |Source|Target)|Fixing open slot' | head -n 12 | tr -s ' \n' ' ')" ;;
       esac
       fail "$(echo "$said" | sed '/^$/d; s/, with args.*//' | tail -n 3)"

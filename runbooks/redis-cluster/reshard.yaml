@@ -16,7 +16,7 @@ steps:
 
   whole:                                    # a master that is full may give slots away
     diagnose: All nodes are healthy, and no slot is half moved
-    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and .trouble == null and (.moving | not)))
+    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and .trouble == null and (.moving | not) and (.unseen // []) == []))
     otherwise: |
       if $before.members | any(.moving) then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
 

@@ -63,11 +63,12 @@ before_run: |                 # the password stays on the node
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
       # With an aclfile, Redis ignores requirepass.
-      case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting ${here.config_file} requirepass | tr -d '\n' | sha256sum)" ;; esac
+      case "$user,$line,$rules" in default,,on*) line=" " known=$([ -n "$file" ] || setting ${here.config_file} requirepass)
+        if [ -n "$known" ]; then known="#$(printf %s "$known" | sha256sum)"; else known=nopass; fi ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # A password that an operator has revoked must not come back.
-      [ "$line" = " " ] || for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
+      for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
@@ -189,6 +190,24 @@ before_run: |                 # the password stays on the node
     awk '/^[0-9]+$/ { answers++; sum += $1; sample += $1 < 1000 ? $1 : 1000 }
       END { printf "{\"answers\": %d, \"sum\": %.0f, \"sample\": %d}\n", answers, sum, sample }'
   }
+  strays() {                  # SLOT OWNER for each slot of another master in which this one has keys
+    nodes=$(redis cluster nodes) && secret=$(password) || exit
+    others=$(echo "$nodes" | awk '$3 !~ /myself/ {
+      for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) print s, $1 } }')
+    counts=$(echo "$others" | awk 'NF { print "cluster countkeysinslot", $1 }' | client 120 ${here.user} "$secret" ${here.address}:${here.port}) || exit
+    [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
+    printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0'
+  }
+  mark_moves() (              # reads SLOT,FROM,TO of each half-moved slot
+    for move in $(cat); do
+      set -- $(echo "$move" | tr , ' ')
+      said=$({ source=$(at "$2" cluster myid) && target=$(at "$3" cluster myid) &&
+        at "$2" cluster setslot "$1" migrating "$target" && at "$3" cluster setslot "$1" importing "$source" &&
+        at "$3" cluster setslot "$1" node "$source"; } 2>&1) ||    # a master ignores the gossip about a slot that it imports
+        case $said in *'the owner'*) ;; *) problem=$said ;; esac    # that move has ended
+    done
+    [ -z "$problem" ] || fail "$problem"
+  )
   forget() {                  # ADDRESS:PORT. All nodes must forget it within 60 s, or gossip brings it back
     nodes=$(redis cluster nodes) || exit
     pairs=
@@ -223,7 +242,7 @@ observe:
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
-        lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
+        lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
           cluster-allow-replica-migration cluster-migration-barrier 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
@@ -264,6 +283,8 @@ observe:
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
             then "clients cannot find it: it has no cluster-announce-hostname"
+            elif $info["cluster-preferred-endpoint-type"] == "hostname" and ($masters | any(.id != $self.id and .hostname == ""))
+            then "it cannot send clients to a master that has no cluster-announce-hostname"
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif [$self.slots | scan("-<-([0-9a-f]+)")[0]] - [$masters[].id] != []
             then "clients do not find the keys that it has imported, because their master has changed. On the new one, run CLUSTER SETSLOT … MIGRATING \($self.id)"
@@ -275,6 +296,9 @@ observe:
           has_skipped: $has_skipped, run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
+          counts: (if $info.role != "master" or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
+            | select((.lag | tonumber) <= ($info["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
           # Redis moves a replica to a master that has none.
           migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
@@ -303,6 +327,7 @@ guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }
 
@@ -322,7 +347,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
     because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
-    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped, run CLUSTER FAILOVER FORCE on its replica instead. If it has none, start it with systemctl" end
+    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped, and its replica has followed it to the end, run CLUSTER FAILOVER FORCE there instead. If it has none, start it with systemctl" end
     overridable: false
   room:                       # a replica ignores its maxmemory until it is the master
     on: transfer-leadership
@@ -374,8 +399,10 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove, wipe]
     require: |
       $target.member as $own | ([$cluster.members[] | select(.shard == $own.shard) | .needs_replicas // 0] | max // 0) as $needed
-      | $needed == 0 or $own.healthy != true or $own.shard_slots == ""
-      or ([$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .shard == $own.shard))] | length) > $needed
+      | [$cluster.members[] | select(.shard == $own.shard).counts | values][0] as $counted
+      | $needed == 0 or $own.healthy != true and ($own.place | IN($counted[]?) | not) or $own.shard_slots == ""
+      or ([$cluster.members[] | select(.healthy and .name != $target.name and (.joining or .shard == $own.shard))
+           | select($counted == null or .joining or .role != "slave" or (.place | IN($counted[])))] | length) > $needed
     because: without ${target}, its shard would have fewer replicas than min-replicas-to-write, and refuse writes. Add one first (belay add-node SPARE --set beside=${target})
   replica_stays:
     on: [stop, remove, wipe]

@@ -33,6 +33,8 @@ steps:
 
   sentinel_address: { use: common/check-redis-address, with: { node: "${node}", file: "${node.sentinel_file}" } }
 
+  snapshot: { use: common/check-redis-snapshot }
+
   databases: { use: redis/check-databases, with: { node: "${node}" } }
 
   reach:

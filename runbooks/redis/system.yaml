@@ -92,11 +92,12 @@ before_run: |                 # passwords stay on the node
       [ -n "$user" ] || continue
       line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
       # With an aclfile, Redis ignores requirepass.
-      case "$user,$line,$rules" in default,,on*) line=" " known="#$([ -n "$file" ] || setting "$1" requirepass | tr -d '\n' | sha256sum)" ;; esac
+      case "$user,$line,$rules" in default,,on*) line=" " known=$([ -n "$file" ] || setting "$1" requirepass)
+        if [ -n "$known" ]; then known="#$(printf %s "$known" | sha256sum)"; else known=nopass; fi ;; esac
       for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
       for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
       # A password that an operator has revoked must not come back.
-      [ "$line" = " " ] || for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
+      for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
       # Redis rewrites categories of commands, so single commands count only in a line without them.
       [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
         *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
@@ -424,7 +425,7 @@ observe:
       parse: keys
     settings:
       run: |
-        for name in save replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write stop-writes-on-bgsave-error notify-keyspace-events; do
+        for name in save replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -495,6 +496,9 @@ observe:
         own: {
           role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
+          # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
+          counts: (if $master != $self or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
+            | select((.lag | tonumber) <= ($settings["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
           rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
@@ -539,6 +543,7 @@ guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 
@@ -636,5 +641,7 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove, wipe]
     require: |
       ([$cluster.members[].needs_replicas // 0] | max) as $needed
-      | $needed == 0 or $target.member.healthy != true or ([$cluster.members[] | select(.healthy and .name != $target.name)] | length) > $needed
+      | [$cluster.members[].counts | values][0] as $counted
+      | $needed == 0 or $target.member.healthy != true and ($target.member.id | IN($counted[]?) | not)
+      or ([$cluster.members[] | select(.healthy and .name != $target.name and ($counted == null or .joining or .role != "slave" or (.id | IN($counted[]))))] | length) > $needed
     because: without ${target}, the master would have fewer replicas than min-replicas-to-write, and refuse writes

@@ -162,6 +162,92 @@ case_master_refuses_writes() {
   says 'cannot save its data'
 }
 
+case_replica_that_its_master_does_not_count() {
+  lab 4 1
+  belay 0 add-node n5 --set beside=n1 --yes
+  local node
+  for node in n1 n4 n5; do redis "$node" config set min-replicas-to-write 1 min-replicas-max-lag 2 repl-timeout 600; redis "$node" config rewrite; done
+  belay 0 plan remove-node n4
+  on n5 "iptables -A OUTPUT -d $(address n1) -p tcp --dport 6379 -j DROP"
+  eventually 30 eval 'redis n1 info replication | grep -x min_slaves_good_slaves:1'
+  belay 4 remove-node n4 --yes
+  says min-replicas-to-write
+  takes_writes
+}
+
+case_revoked_password_of_the_default_user() {
+  lab 4 0
+  local node
+  for node in n1 n2 n3 n4; do
+    on "$node" 'echo "user ops on >ops ~* &* +@all" >> /etc/redis/redis.conf && printf ops > /root/ops'
+    redis "$node" "acl setuser ops on '>ops' '~*' '&*' +@all"
+  done
+  sed -i -E '/^ +n[0-9]: /s|vars: \{\}|vars: { user: ops, password_file: /root/ops }|' "$BELAY_INVENTORY"
+  belay 0 plan restart-node n4
+  redis n4 "acl setuser default '<lab'"
+  belay 4 restart-node n4 --yes
+  says user=default
+}
+
+case_hidden_keys_and_a_master_without_a_name() {
+  lab 3 0
+  redis n1 cluster setslot 15495 importing "$(redis n3 cluster myid)"
+  on n1 'printf "asking\nset a 1\ncluster setslot 15495 stable\n" | REDISCLI_AUTH=lab redis-cli'
+  belay 4 diagnose lab
+  says 'n1 has keys that clients do not see'
+  redis n1 config set cluster-announce-hostname one cluster-preferred-endpoint-type hostname
+  belay 4 status
+  says 'cannot send clients to a master'
+}
+
+case_replica_that_has_missed_writes() {
+  start 0
+  redis n1 config set appendonly yes
+  redis n1 config rewrite
+  on n4 "systemctl stop $service"
+  redis n1 set b 1
+  eventually 30 eval 'redis n1 info persistence | grep -x aof_rewrite_in_progress:0'
+  on n1 "systemctl stop $service"
+  on n4 "systemctl start $service"
+  belay 4 restart-node n1 --yes
+  says 'do not promote it unseen'
+  on n4 "systemctl kill --signal STOP $service"
+  mkdir -p runbooks/redis-cluster
+  printf '%s\n' 'runbook: redis-cluster/start' 'summary: Start n1.' 'steps:' \
+    "  start: { act: Start it, at: n1, effect: { start: n1 }, service: { name: $service, state: started } }" >runbooks/redis-cluster/start.yaml
+  belay 4 run redis-cluster/start --yes
+  says 'still runs'
+}
+
+case_master_without_room_for_a_snapshot() {
+  lab 3 1
+  redis n1 config set repl-diskless-sync no
+  on n1 'mount -t tmpfs -o size=256k tmpfs /var/lib/redis'
+  belay 4 add-node n4 --set beside=n1 --yes
+  says 'too small for a snapshot'
+  belay 0 plan add-node n4 --set beside=n2
+}
+
+case_recover_without_the_source_of_a_half_moved_slot() {
+  start 0
+  local node
+  redis n1 set '{b}moved' 1
+  redis n2 cluster setslot 3300 importing "$(redis n1 cluster myid)"
+  redis n1 cluster setslot 3300 migrating "$(redis n2 cluster myid)"
+  redis n1 migrate "$(address n2)" 6379 '{b}moved' 0 5000 auth lab
+  redis n1 set w 1
+  redis n3 set a 1
+  sleep 2
+  for node in n1 n3; do on "$node" "systemctl stop $service" & done
+  wait
+  # The first answer that is no error must have the value.
+  # shellcheck disable=SC2016 # the node expands it
+  on n4 'for i in $(seq 2000); do REDISCLI_AUTH=lab redis-cli -c -e get {b}moved >/tmp/first 2>&1 && ! grep -q "[A-Z]" /tmp/first && break; sleep 0.1; done' &
+  belay 0 recover n2,n4,n5,n6 n1,n3 --yes --confirm 'go on without n1,n3 and lose what only they have'
+  wait
+  prints 1 on n4 'cat /tmp/first'
+}
+
 case_wrong_data_dir() {
   lab 4 0
   sed -i -E '/^ +n4: /s|vars: \{\}|vars: { data_dir: /srv }|' "$BELAY_INVENTORY"
@@ -206,6 +292,7 @@ case_recover_with_a_half_moved_slot() {
   for node in n2 n3; do fault "$node" stop-host & done
   wait
   belay 7 recover n1,n4,n5,n6 n2,n3 --yes --confirm 'go on without n2,n3 and lose what only they have'
+  says 'ok point'
   prints 200 redis n1 "eval 'local n = 0 for i = 1, 200 do n = n + redis.call(\"exists\", KEYS[1] .. i) end return n' 1 '{06S}'"
 }
 
