@@ -12,6 +12,17 @@ steps:
 
   restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
 
+  own_address: { use: patroni/check-address, with: { node: "${node}" } }
+
+  quorum:                                   # Patroni would promote the next leader without comparing it with the other replicas
+    diagnose: No write can be confirmed without the next leader
+    at: ${node}
+    run: |
+      sql -c "select current_setting('synchronous_standby_names') from pg_stat_replication where sync_state = 'quorum'
+        having count(*) > substring(current_setting('synchronous_standby_names') from '[0-9]+')::int"
+    expect: . == ""
+    otherwise: '"With \(.), a switchover can lose confirmed writes. Change synchronous_mode from quorum to true for this time, with patronictl edit-config"'
+
   databases: { use: patroni/check-databases, with: { nodes: "${to}" } }
 
   tls:

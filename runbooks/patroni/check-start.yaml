@@ -30,18 +30,7 @@ steps:
       [ -z "$data" ] || [ "$(realpath -m -- "$data")" = "$(realpath -m -- ${node.data_dir})" ] ||
         fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
 
-  address:                                  # a replica streams even if nobody can reach it
-    diagnose: It would listen where it tells clients to connect
-    at: ${node}
-    # belay: allow lost-failure because a name without an address matches nothing
-    run: |
-      all=$(configuration) && listen=$(configured postgresql.listen "$all") && told=$(configured postgresql.connect_address "$all") || exit
-      addresses() { for host in $(printf %s "$${1%:*}" | tr ',[]' '   '); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
-      case $listen in *:*) ;; *) listen=$listen:5432 ;; esac
-      [ "$${listen##*:}" = ${node.port} ] || fail "it would listen on $listen, but port in the inventory is" ${node.port}
-      case $listen in *'*'* | 0.0.0.0* | *,0.0.0.0* | *'[::]'* | :::*) exit 0 ;; esac
-      addresses "$listen" | grep -qxF "$(addresses "$${told:-$listen}")" ||
-        fail "it would listen on $listen, but tell clients to connect to $told. Correct postgresql.listen or postgresql.connect_address"
+  address: { use: patroni/check-address, with: { node: "${node}" } }
 
   own_writes:                               # Patroni would rewind it to the point where the next leader took over
     diagnose: It has no writes that the leader lacks

@@ -10,12 +10,13 @@ steps:
     run: |
       ask() { printf '%s\n' "$1" | sql -v ON_ERROR_STOP=1 -v member=${node.member_name}; }
       held="select count(*) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')"
-      own="from pg_replication_slots join pg_stat_replication on pid = active_pid where application_name = :'member'"
+      own="from pg_stat_replication left join pg_replication_slots on pid = active_pid where application_name = :'member'"
       found=$(ask "$held; select count(*) $own") || exit
-      [ "$(echo $found)" = '0 1' ] || { echo "not needed: it has no slot here, or belay keeps its log already"; exit; }
+      [ "$(echo $found)" = '0 1' ] || { echo "not needed: it does not stream from here, or belay keeps its log already"; exit; }
       # A temporary slot ends with its session, so that it cannot fill the disk.
       back="select pg_sleep(5); select count(*) > 0 as back from pg_stat_replication where application_name = :'member' and state = 'streaming' and backend_start > :'since'"
-      { printf '%s\n' "select now() as since, pg_copy_physical_replication_slot(slot_name, 'belay_' || md5(:'member'), true) $own \gset"
+      { printf '%s\n' "select now() as since, case when slot_name is null then (pg_create_physical_replication_slot('belay_' || md5(:'member'), true, true)).lsn
+          else (pg_copy_physical_replication_slot(slot_name, 'belay_' || md5(:'member'), true)).lsn end as place $own \gset"
         for _ in $(seq 720); do printf '%s\n' ':wait \gset \if :back \q \endif'; done
       } | (cd / && PGOPTIONS='-c search_path=pg_catalog -c statement_timeout=0' setsid -f runuser -u postgres -- \
         psql -XAtqw -p ${here.port} -d postgres -v ON_ERROR_STOP=1 -v member=${node.member_name} -v wait="$back" >/dev/null 2>&1)

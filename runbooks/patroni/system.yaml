@@ -91,14 +91,21 @@ before_run: |
       where (name, setting) in (('synchronous_standby_names', ''), ('synchronous_commit', 'local'), ('synchronous_commit', 'off'))
         or name = 'synchronous_commit' and source ~ 'user|database|client'") || exit    # such a value hides that of the server
     [ -n "$back" ] || return 0
-    trap 'echo "$back select pg_reload_conf()" | sql >/dev/null' EXIT; trap 'exit 1' HUP INT TERM
+    # An idle session reads the file only at its next command. So synchronous_commit stays there, until the server is back.
+    take_back() {
+      for _ in $(seq 120); do
+        echo "$back select pg_reload_conf()" | sql -v ON_ERROR_STOP=1 >/dev/null 2>&1 && return
+        case $back in *_commit*) sleep 1 ;; *) return ;; esac
+      done
+    }
+    trap take_back EXIT; trap 'exit 1' HUP INT TERM
     { case $back in *_names*) echo "alter system set synchronous_standby_names = :'name';" ;; esac
       case $back in *_commit*) echo "alter system set synchronous_commit = on;" ;; esac
       echo 'select pg_reload_conf()'; } | sql -v ON_ERROR_STOP=1 -v name="\"$1\"" >/dev/null || exit
     for _ in $(seq 25); do
       # After a checkpoint, every session obeys the settings.
       [ "$(sql -c "select count(*) > 0 from pg_stat_replication where sync_state in ('sync', 'quorum')")" != t ] ||
-        { echo "checkpoint; $back" | sql -v ON_ERROR_STOP=1 && trap 'sql -c "select pg_reload_conf()" >/dev/null 2>&1' EXIT; return; }
+        { { echo 'checkpoint;'; echo "$back" | grep _names; } | sql -v ON_ERROR_STOP=1; return; }
       sleep 0.2
     done
     fail "the next leader does not receive the newest writes from this leader, and they would be lost. Repair it, or choose another one with --to"
@@ -405,7 +412,9 @@ observe:
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
           last_rewind_or_copy: $file.copied, started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
-        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, tags, api_url, host, port}]
+        members: [$members[] | {id: .name, name, learner: false, role, state, timeline, api_url, host, port,
+          # For Patroni, each text is true, also "false".
+          tags: (.tags | if .clonefrom == null then . else . + {clonefrom: (.clonefrom | IN(false, 0, "") | not)} end)}]
       } end
   identify: $member.name == $node.member_name
   compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy}'
@@ -433,6 +442,7 @@ guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
   caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }

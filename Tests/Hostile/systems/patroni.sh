@@ -248,6 +248,33 @@ case_replica_outlives_patroni() {
   is_whole 2
 }
 
+case_switchover_with_a_quorum_of_replicas() {
+  start 0
+  local old
+  old=$(leader)
+  on "$old" "cp $config /root && sed -i -E '/^postgresql:/,\$ s/^( +listen: ).*/\\1127.0.0.1:5432/' $config"
+  belay 4 plan move-leader
+  says 'it would listen on 127.0.0.1'
+  on "$old" "cat /root/config.yml > $config"
+  # What Patroni 4 sets for synchronous_mode: quorum.
+  sql "$old" "alter system set synchronous_standby_names = 'ANY 1 (n1,n2,n3)'"
+  sql "$old" 'select pg_reload_conf()'
+  belay 4 move-leader --yes --override standby_names --because test
+  says 'a switchover can lose confirmed writes'
+}
+
+case_restart_without_slots() {
+  start 0
+  local node
+  node=$(follower)
+  configure '{"postgresql": {"use_slots": false}}'
+  eventually 60 prints 0 sql "$(leader)" 'select count(*) from pg_replication_slots where active'
+  eventually 60 "$program" status
+  belay 0 restart-node "$node" --yes
+  says 'ok drain.keep'
+  eventually 60 prints 0 sql "$(leader)" 'select count(*) from pg_replication_slots where temporary'
+}
+
 case_standby_names_set_by_hand() {
   start 0
   local node
@@ -379,10 +406,13 @@ case_commits_that_do_not_wait() {
   set_variable "$old" 'may_differ: synchronous_commit'
   sql "$old" 'alter system set synchronous_commit = local'
   sql "$old" 'select pg_reload_conf()'
-  on "$old" "runuser -u postgres -- sh -c 'for _ in \$(seq 200); do psql -XAtc \"select setting from pg_settings where name = (\$0)\"; sleep 0.1; done' \
+  on "$old" "runuser -u postgres -- sh -c 'for _ in \$(seq 900); do psql -XAtc \"select setting from pg_settings where name = (\$0)\"; sleep 0.1; done' \
     \"'synchronous_commit'\" > /tmp/seen 2>&1 &"
+  # An idle session gets its next command only when the new value has reached the others.
+  on "$old" "{ echo 'select 1;'; timeout 900 sh -c 'until grep -qsx on /tmp/seen; do sleep 0.1; done'; sleep 0.5; echo 'show synchronous_commit;'; } |
+    runuser -u postgres -- psql -XAt > /tmp/idle 2>&1 &"
   belay 0 move-leader --to "$new" --yes
-  on "$old" 'grep -x on /tmp/seen'
+  on "$old" 'grep -x on /tmp/seen && ! grep -x local /tmp/idle'
   prints local sql "$old" 'show synchronous_commit'
   prints '' sql "$old" 'show synchronous_standby_names'
 }
@@ -1526,7 +1556,7 @@ case_copy_from_and_for_other_replicas() {
   tag "$other" replicatefrom "\"$node\""
   belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
   says upstream
-  tag "$other" clonefrom true
+  tag "$other" clonefrom '"true"'
   eventually 60 "$program" plan reinit-node "$node"
   sql "$(leader)" checkpoint
   takes_writes
