@@ -25,6 +25,14 @@ steps:
     expect: '[$before.members[].claims] | add == 16384'
     otherwise: '"The masters claim \([$before.members[].claims] | add) of 16384 slots. See redis-cli --cluster check"'
 
+  strays:                                   # a master that loses its last slot becomes a replica, and drops them
+    diagnose: The first shard has no keys in the slots of another one
+    at: healthy
+    run: is_replica || strays
+    expect: . == "" or $here.member.shard != $inputs.from.member.shard
+    otherwise: '"It has keys that clients do not see, and a move could drop them. See belay diagnose"'
+    timeout: 3m
+
   shards:
     diagnose: The nodes belong to different shards
     expect: $inputs.from.member.shard != $inputs.to.member.shard

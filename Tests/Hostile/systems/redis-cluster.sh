@@ -195,6 +195,10 @@ case_hidden_keys_and_a_master_without_a_name() {
   on n1 'printf "asking\nset a 1\ncluster setslot 15495 stable\n" | REDISCLI_AUTH=lab redis-cli'
   belay 4 diagnose lab
   says 'n1 has keys that clients do not see'
+  belay 4 reshard n1 n2 --set slots=10 --yes
+  says 'a move could drop them'
+  redis n1 flushall
+  belay 0 reshard n1 n2 --set slots=10 --yes
   redis n1 config set cluster-announce-hostname one cluster-preferred-endpoint-type hostname
   belay 4 status
   says 'cannot send clients to a master'
