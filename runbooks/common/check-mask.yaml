@@ -12,4 +12,4 @@ steps:
     unreachable: skip
     run: '[ ! -d /run/systemd/system ] || systemctl show -P LoadState -- ${unit}'
     expect: . != "masked"
-    otherwise: '"Somebody has masked \($inputs.unit) there. Find out why, and run systemctl unmask"'
+    otherwise: '"An operator has masked \($inputs.unit) there. Find out why, and run systemctl unmask"'

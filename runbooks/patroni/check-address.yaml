@@ -4,7 +4,7 @@ inputs:
   node: { type: node, help: the member that starts }
 
 steps:
-  listens:                                  # a replica streams even if nobody can reach it
+  listens:                                  # a replica streams even if clients cannot reach it
     diagnose: It would listen where it tells clients to connect
     at: ${node}
     # belay: allow lost-failure because a name without an address matches nothing

@@ -151,6 +151,7 @@ guard_runbooks:
   next_start: { on: start, use: stemedb/check-start }
   alone: { on: start, use: stemedb/check-alone, except: [stemedb/bootstrap] }
   readable: { on: start, use: common/check-toml }
+  keys: { on: start, use: common/check-keys }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
