@@ -75,7 +75,7 @@ extension EndToEndTests.OnOneLab {
     }
 
     /// The disk has no room for the records of the first act, so belay refuses the act. The smallest has none for the plan.
-    @Test(.timeLimit(.minutes(10)), arguments: [(64, Int32(11)), (256, 4), (512, 4)])
+    @Test(.timeLimit(.minutes(10)), arguments: [(64, Int32(11)), (1024, 4), (2048, 4)])
     func aFullDiskUnderTheJournalStopsBeforeTheNextAct(
       kilobytes: Int, code: Int32
     ) async throws {

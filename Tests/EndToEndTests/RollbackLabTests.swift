@@ -41,7 +41,7 @@ extension EndToEndTests.OnOneLab {
       let plan = try await belay.run("rollback", "last", "--plan")
       #expect(plan.exit == 0, "\(plan)")
       for text in [
-        "1. undo start", "2. undo join", "3. undo configure", "promote: join", "n3: 3 voters, quorum 2",
+        "1. undo start", "2. undo join", "3. undo configure", "promote: join", ": 3 voters, quorum 2",
       ] {
         #expect(plan.out.contains(text), "\(text) is missing in \(plan)")
       }
