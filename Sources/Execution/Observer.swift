@@ -263,6 +263,13 @@ extension CommandResult {
   /// Why belay cannot use the output: the command failed, or its output is incomplete.
   var problem: String? { exit.isSuccess ? stdout.truncation : failureText }
 
+  /// A program that the command's own shell did not find. A complaint from a startup file begins with that file's name.
+  var missingProgram: Substring? {
+    guard stderr.total > 0 else { return nil }
+    let complaint = /(?m)^(?:sh|belay): (?:(?:line )?\d+: )?(?:eval: )?(\S+): (?:command )?not found$/
+    return stderr.text.firstMatch(of: complaint)?.1
+  }
+
   /// Why the command did not succeed, with its last lines: the very last one is often only a hint where to read more.
   package var failureText: String {
     let errors = lastLines(of: stderr.text, count: 5)

@@ -15,7 +15,7 @@ steps:
       sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2" | while read -r kind file; do
         runuser -u "$${user:-root}" -- test -r "$file" || echo "the user $${user:-root} cannot read $file"
         # A server that has started with this mode accepts it.
-        [ "$kind" != key ] || [ -z "$(find -L "$file" -perm /077 -newerct "$since" 2>/dev/null)" ] || echo "others may read $file now"
+        [ "$kind" != key ] || find -L "$file" -perm /077 -newerct "$since" -printf 'others may read %p now\n' || echo "belay could not check the mode of $file"
       done
     expect: . == ""
     otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'

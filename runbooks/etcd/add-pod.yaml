@@ -74,6 +74,7 @@ steps:
       effect: { stop: "${node}" }
       timeout: 6m
       run: |
+        type nc >/dev/null || exit
         [ ! -e ${directory}/manifests/etcd.yaml ] || mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.new || exit
         closed=
         for try in $(seq 300); do           # the kubelet may notice the change only after 20 s

@@ -30,7 +30,9 @@ before_run: |
   check_tls_paths() {         # of the store, or with `pd` of PD
     if [ "$1" = pd ]; then
       command=$(systemctl show -P ExecStart placement-driver) || exit
-      text=$(cat -- /dev/null $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml')) || exit
+      files=$(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml') ||
+        { echo "the unit placement-driver names no TOML file, so belay cannot tell which certificates PD reads" >&2; exit 1; }
+      text=$(cat -- $files) || exit
       set -- ca_file ${here.ca_file} cert_file ${here.certs}/placement-driver.crt key_file ${here.certs}/placement-driver.key
     else
       text=$(cat -- ${here.settings}) || exit

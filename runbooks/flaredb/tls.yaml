@@ -44,7 +44,7 @@ steps:
       [ ${here.scheme} = https ] || exit 0
       shown=$(served_at ${here.pd_address}:${here.pd_port}) && end=$(echo "$shown" | openssl x509 -noout -enddate | cut -d= -f2) || exit
       echo "end=$end"
-      echo "left=$(( ($(date -d "$end" +%s) - $(date +%s)) / 86400 ))"
+      echo "left=$(( ($(date -d "$end" +%s) - $(date +%s) + 86399) / 86400 ))"
     parse: keys
     out: { end: .end, left: '.left | tonumber? // null' }
     timeout: 15s

@@ -74,7 +74,8 @@ steps:
       for file in "$key" ${here.certs}/placement-driver.crt ${here.ca_file}; do
         runuser -u "$${user:-root}" -- test -r "$file" || { echo "its user cannot read $file" >&2; exit 1; }
       done
-      [ -z "$(find -L "$key" -perm /077 -newerct "$since")" ] || { echo "PD may refuse a key that others may read. Run: chmod 600 $key" >&2; exit 1; }
+      open=$(find -L "$key" -perm /077 -newerct "$since") || exit
+      [ -z "$open" ] || { echo "PD may refuse a key that others may read. Run: chmod 600 $key" >&2; exit 1; }
 
   stop_pd:
     act: Stop PD

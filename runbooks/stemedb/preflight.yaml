@@ -59,7 +59,7 @@ steps:
     run: |
       ! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }
       for port in ${node.api_port} ${node.gateway_port} ${node.rpc_port}; do
-        ! nc -z -w 2 ${node.address} "$port" 2>/dev/null || { echo "another program listens on its port $port" >&2; exit 1; }
+        ! nc -z -w 2 ${node.address} "$port" || { echo "another program listens on its port $port" >&2; exit 1; }
       done
       for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
         [ -z "$(ls -A -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory. Move it away, and give the node a node_id that was never used" >&2; exit 1; }
