@@ -6,6 +6,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
+  current:                                  # a member that is cut off lacks what the others have written since
+    diagnose: ${node} does not serve apart from the others
+    expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
+    otherwise: '"\($inputs.node.name) is cut off, so its backup would lack the newest assertions. Back up another member"'
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   stop:                                     # a copy of a running server's files is inconsistent

@@ -9,6 +9,12 @@ inputs:
   room: { type: size, default: 50GB, help: how much free space the data disk needs }
 
 steps:
+  role:
+    diagnose: The node is meant for a database
+    needs: []
+    expect: $inputs.node.role != "balancer"
+    otherwise: '"\($inputs.node.name) has the role balancer in the inventory. Choose another spare"'
+
   unique:
     diagnose: The node_id is valid and not in use
     needs: []

@@ -88,6 +88,26 @@ case_removal_of_a_member_that_is_cut_off() {
   eventually 60 prints 2 eval "ask n1 18181/cluster/members | jq '[.members[] | select(.status == \"UP\")] | length'"
   belay 4 remove-node n3 --yes
   says 'runs, but is cut off'
+  belay 4 backup n3 --yes
+  says 'would lack the newest assertions'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'has the role balancer'
+}
+
+case_key_that_the_server_cannot_read() {
+  start 0
+  on n2 'install -m 600 /dev/null /root/server.key && printf "\n[tls]\nkey_file = \"/root/server.key\"\n" >> /etc/stemedb/cluster.toml'
+  belay 4 backup n2 --yes
+  says 'cannot read /root/server.key'
+  prints 3 member_count
+}
+
+case_restore_without_nc() {
+  lab 1 1
+  belay 0 backup n1 --yes
+  on n1 'systemctl stop stemedb-api && mv /usr/bin/nc /root/'
+  belay 4 restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup'
+  says 'could not check this: nc'
 }
 
 case_balancer_with_another_port() {
