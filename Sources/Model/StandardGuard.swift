@@ -61,7 +61,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
       let stays =
         self == .connected ? "" : #" and ($effect == "transfer-leadership" or .name != $target.name)"#
       let cuts =
-        #"[$cluster.members[] | select(.healthy\#(stays))] as $all | [$all[] as $one | $all[] | select(.answered and (.id | IN($one.unseen[]?))) | "\($one.name) does not reach \(.name)"]"#
+        #"[$cluster.members[] | select(.healthy\#(stays))] as $all | [$all[] as $one | $all[] | select((.answered or .arbitrator) and (.id | IN($one.unseen[]?))) | "\($one.name) does not reach \(.name)"]"#
       return rule(
         on: self == .connected
           ? [.stop, .remove, .wipe, .join] : [.stop, .remove, .wipe, .transferLeadership],

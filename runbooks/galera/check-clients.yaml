@@ -43,9 +43,9 @@ steps:
   own_address:
     diagnose: It does not announce the address of another member
     at: ${node}
-    run: setting 'wsrep[_-]node[_-]address'
-    expect: split(":")[0] as $host | $before.members | all(.id != $host or .name == $inputs.node.name)
-    otherwise: '"Its wsrep_node_address \(.) belongs to another member. Correct it"'
+    run: setting 'wsrep[_-]node[_-]address' && setting 'wsrep[_-]node[_-]incoming[_-]address'
+    expect: '[split("\n")[] | split(":")[0]] as $hosts | $before.members | all(.name == $inputs.node.name or (.id | IN($hosts[]) | not))'
+    otherwise: '"Its wsrep_node_address or wsrep_node_incoming_address (\(split("\n") | join(", "))) belongs to another member. Correct it"'
 
   quorum:
     diagnose: It would refuse writes without a quorum

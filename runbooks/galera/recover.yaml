@@ -100,6 +100,15 @@ steps:
     otherwise: |
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
 
+  saved_role:                               # like the guard of that name, which needs a member that serves
+    diagnose: The restart undoes no SET GLOBAL that decides who writes
+    at: ${nodes}
+    run: runs=$(if_running) && { [ -z "$runs" ] || unsaved; }
+    expect: split("\n") | all(IN("read_only", "tx_read_only", "event_scheduler") | not)
+    otherwise: '"A restart of \($here.name) would undo SET GLOBAL of \(split("\n") | join(", ")). Write these values into its configuration"'
+    out:
+      todo: if . == "" then "" else "The restart of \($here.name) has undone SET GLOBAL of \(split("\n") | join(", "))" end
+
   next_start:                               # the guard `clients` compares a node only with members that run
     diagnose: They would accept their settings, find their tables, and begin no replication from another server
     at: ${nodes}

@@ -25,6 +25,9 @@ before_run: |
     configured=$(realpath -m -- "$${configured:-/var/lib/mysql}")
     [ "$configured" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "MariaDB keeps its data in $configured, but data_dir in the inventory is" ${here.data_dir}
+    home=$(setting 'wsrep[_-]data[_-]home[_-]dir') || exit
+    [ -z "$home" ] || [ "$(realpath -m -- "$home")" = "$configured" ] ||
+      fail "belay does not support wsrep_data_home_dir: grastate.dat must be beside the data that it describes"
   }
   other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir' && setting 'innodb.undo.directory'; }; }
   has_data() {                # prints yes or no. Operators delete grastate.dat to make a node start
@@ -198,10 +201,17 @@ observe:
         printf '%s\n' "$answer"
         hosts=$(peers) || exit
         echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
-        # Galera relays between two members that cannot connect, until the third one stops.
-        links=$(ss -Htn state established "( sport = :"${here.group_port}" or dport = :"${here.group_port}" )" 2>/dev/null)
-        echo UNSEEN=$(for host in $(printf '%s\n' "$answer" | sed -n '/^WSREP_INCOMING_ADDRESSES=/ { s/^[^=]*=//; s/:[0-9]*//g; s/,/ /gp; }'); do
-          case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;; *) connects "$host" ${here.group_port} 2>/dev/null || echo "$host" & ;; esac
+        # Galera relays between two members that have no link, until the third one stops. An open port is no link: the handshake may fail.
+        value() { printf '%s\n' "$answer" | sed -n "s/^$1=//p"; }
+        links=$(ss -HOtnpi state established "sport != :$(value PORT) and dport != :$(value PORT)" 2>/dev/null |
+          grep -E '"(mariadbd|mysqld)".* data_segs_in:([5-9]|[0-9]{2})')    # more than a handshake
+        lacks=0               # the links may use another network, and an arbitrator has no address, so they are counted
+        [ -z "$links" ] || lacks=$(($(value WSREP_CLUSTER_SIZE) - 1 - $(printf '%s\n' "$links" | wc -l)))
+        echo LACKS=$lacks
+        echo UNSEEN=$(for host in $(value WSREP_INCOMING_ADDRESSES | sed 's/:[0-9]*//g; s/,/ /g'); do
+          case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;;
+            *) [ $lacks -le 0 ] && connects "$host" ${here.group_port} 2>/dev/null || echo "$host" & ;;
+          esac
         done; wait)
         # Without wsrep_on, this session may read in every state of the node.
         rights=$(sql -NBe 'set session wsrep_on = off; show grants') || exit
@@ -219,7 +229,7 @@ observe:
         echo "FEEDS=$${feeds:+yes}"
         list=$(filters) || exit
         echo FILTERS=$list
-        list=$(find -H "$(printf '%s\n' "$answer" | sed -n 's/^DATADIR=//p')" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
+        list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
@@ -236,6 +246,7 @@ observe:
   view: |
     .status | . as $status | (.WSREP_INCOMING_ADDRESSES // "" | split(",")) as $all    # an arbitrator has no address
     | [$all[] | select(. != "") | split(":")[0]] as $list
+    | [range(($all | length) - ($list | length)) | "arbitrator-\(. + 1)"] as $arbitrators
     | def on: . != null and (ascii_downcase | IN("true", "yes", "on", "1"));
     if . == null then null
     elif .STARTING != null then {down: "MariaDB is starting"}
@@ -263,7 +274,8 @@ observe:
           filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
-          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID, unseen: (.UNSEEN // "" | split(" ")),
+          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
+          unseen: (.UNSEEN // "" | split(" ") | . + if ($status.LACKS // "0" | tonumber) > length then $arbitrators else [] end),
           events: (.EVENTS // "" | split("//") | sort), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "" | split("//") | sort),
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           usable: (.WSREP_READY == "ON" and .WSREP_REJECT_QUERIES == "NONE"),    # also as a donor, or with wsrep_desync
@@ -279,8 +291,7 @@ observe:
         # if two nodes join at the same moment, their lists may be incomplete
         members: (if "\($all | length)" != .WSREP_CLUSTER_SIZE then null
           elif $list | index($node.address) == null then error("no member has the address \($node.address) of the inventory")
-          else [$list[] | {id: ., name: .}] + [range(($all | length) - ($list | length)) | "arbitrator-\(. + 1)"
-            | {id: ., name: ., arbitrator: true, weight: ($node.arbitrator_weight | tonumber)}] end)
+          else [$list[] | {id: ., name: .}] + [$arbitrators[] | {id: ., name: ., arbitrator: true, weight: ($node.arbitrator_weight | tonumber)}] end)
       } end
   identify: $member.id == $node.address
   compare: '{state, weight, read_only, events}'

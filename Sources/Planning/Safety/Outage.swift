@@ -48,7 +48,10 @@ extension Membership {
 
   private func split(at member: Member) -> Outage? {
     let unseen = member.record["unseen"]?.arrayValue ?? []
-    let others = servingMembers.filter { $0.isSilent != true && unseen.contains(.string($0.id.rawValue)) }
+    let others = members.filter { other in
+      other.health == .healthy && (other.isSilent != true || other.isArbitrator)
+        && unseen.contains(.string(other.id.rawValue))
+    }
     let text = "\(member.label) does not reach \(others.map(\.label).joined(separator: ", "))"
     return others.isEmpty ? nil : (text, text)
   }

@@ -182,6 +182,41 @@ case_arbitrator() {
   is_whole 1
 }
 
+case_arbitrator_that_one_member_does_not_reach() {
+  lab 2 1
+  start_arbitrator n3 1
+  eventually 20 prints 3 wsrep n1 cluster_size
+  belay 0 status
+  fault n2 drop-from n3
+  fault n3 drop-from n2
+  eventually 60 eval "$program status | grep 'n2 does not reach arbitrator-1'"
+  belay 4 restart-node n1 --yes
+  takes_writes
+}
+
+case_recovery_of_a_node_that_was_made_read_only() {
+  start 0
+  as_root n1 'set global read_only = on'
+  lose_quorum
+  recover_all
+  eventually 60 prints OFF wsrep n1 ready
+  belay 4 "${words[@]}" --yes
+  says 'would undo SET GLOBAL of read_only'
+  on n1 "printf '[mysqld]\nread_only = ON\n' >> $config"
+  belay 0 "${words[@]}" --yes
+  prints 1 sql n1 'select @@read_only'
+}
+
+case_spare_with_a_copied_address_or_another_home() {
+  start 1
+  on n4 "printf '[mysqld]\nwsrep_node_incoming_address = $(address n1)\n' > ${config%/*}/99-own.cnf"
+  belay 4 add-node n4 --yes
+  says 'belongs to another member'
+  on n4 "printf '[mysqld]\nwsrep_data_home_dir = /var/lib/galera\n' > ${config%/*}/99-own.cnf"
+  belay 4 add-node n4 --yes
+  says 'does not support wsrep_data_home_dir'
+}
+
 case_arbitrator_without_weight() {
   lab 2 1
   write_data
@@ -347,6 +382,16 @@ case_member_that_relays() {
   eventually 60 eval "$program status | grep 'n2 does not reach n3'"
   belay 4 remove-node n1 --yes
   says 'n2 does not reach n3'
+  eventually 30 takes_writes
+}
+
+# The port is open, but the handshake fails, as with an expired certificate.
+case_members_that_connect_and_get_no_link() {
+  start 0
+  local pair
+  for pair in n2,n3 n3,n2; do on "${pair%,*}" "iptables -I INPUT -p tcp -s $(address "${pair#*,}") --tcp-flags PSH PSH -j DROP"; done
+  eventually 60 eval "$program status | grep 'n2 does not reach n3'"
+  belay 4 restart-node n1 --yes
   eventually 30 takes_writes
 }
 
