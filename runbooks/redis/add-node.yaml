@@ -114,9 +114,9 @@ steps:
       masters=$(table 'name ip port quorum down-after-milliseconds failover-timeout parallel-syncs' masters)
       [ -e "$file.before-"${run.id} ] || cp -p -- "$file" "$file.before-"${run.id}
       for name in $(values "$file" 'sentinel\s+monitor' | cut -d ' ' -f 1); do
-        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || sed -i --follow-symlinks -E "/^sentinel \S+ $name /d" "$file"
+        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || sed -i --follow-symlinks -E "/^sentinel \S+ $name /Id" "$file"
       done
-      sed -i --follow-symlinks -E '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /d' "$file"
+      sed -i --follow-symlinks -E '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /Id' "$file"
       echo "$masters" | while read -r name ip port quorum down failover parallel; do
         printf '\nsentinel %s' "monitor $name $ip $port $quorum" "down-after-milliseconds $name $down" \
           "failover-timeout $name $failover" "parallel-syncs $name $parallel" >> "$file"
@@ -146,7 +146,7 @@ steps:
       timeout: 10m
 
   known_too:                                # only in its file can a sentinel forget one node, and keep a dead one
-    act: Do nothing now; in a rollback while a member is down, restart each sentinel without the new node
+    act: Do nothing now; in a rollback while a server is down, restart each sentinel without the new node
     at: healthy
     serial: 1
     run: 'true'
@@ -156,8 +156,9 @@ steps:
         ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
         case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
         systemctl is-active --quiet ${here.sentinel_service} || exit 0
-        replicas=$(table 'ip place flags' replicas ${here.master}) || exit
-        [ -n "$(dead "$replicas" ${node.address})" ] || exit 0
+        masters=$(table 'ip name flags' masters) || exit
+        replicas=$(for name in $(echo "$masters" | cut -d ' ' -f 2); do table 'ip place flags' replicas "$name" || exit; done) || exit
+        [ -n "$(dead "$masters" ${node.address})$(dead "$replicas" ${node.address})" ] || exit 0
         sentinel flushconfig >/dev/null || exit
         without() { awk -v gone=${node.address} '!($1 == "sentinel" && $2 ~ /^known-/ && $4 == gone)' ${here.sentinel_file}; }
         [ "$(without)" != "$(cat ${here.sentinel_file})" ] || exit 0

@@ -81,6 +81,15 @@ steps:
     effect: { remove: "${node}" }
     service: { name: "${node.service}", state: stopped, enabled: false }
 
+  sentinels:                                # the guards have counted them before the stop, which may be long ago in a resumed run
+    verify: The other sentinels still run
+    expect: |
+      def stopped: [.members[] | select(.sentinel == "stopped").name];
+      [$before.members[].watches[]?.sentinels[]] - [$inputs.node.address, $cluster.members[].watches[]?.sentinels[]] == []
+      and ($cluster | stopped) - ($before | stopped) - [$inputs.node.name] == []
+    otherwise: '"Another sentinel has stopped, so too few may be left without that of \($inputs.node.name). See belay status"'
+    within: 10s
+
   # belay: allow stop-without-effect because `stop` or `quiet` has removed the node
   sentinel:
     act: Stop and disable its sentinel

@@ -198,7 +198,7 @@ before_run: |                 # passwords stay on the node
   )
   current_master() ( lines=$(sentinel get-master-addr-by-name ${here.master}) && echo "$lines" | paste -sd : - )
   # Sentinel elects the replica with the lowest priority above 0. So belay changes priorities for the time of a failover.
-  changed= hurried= calmed=
+  changed= hurried= calmed= pings=
   set_priority() {            # HOST:PORT OLD NEW
     changed="$changed $1,$2,$3"
     trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
@@ -220,8 +220,14 @@ before_run: |                 # passwords stay on the node
       (watcher=$one; sentinel set ${here.master} down-after-milliseconds 10000 >/dev/null) || exit
     done
   }
+  stop_pings() {              # the pause does not stop them. After one that the next master misses, each replica needs a full copy
+    pings=$(redis config get repl-ping-replica-period) || exit
+    trap restore_settings EXIT; trap 'exit 1' HUP INT TERM
+    redis config set repl-ping-replica-period 86400 >/dev/null
+  }
   restore_settings() {        # Sentinel has saved the changed priority in the configuration file
     status=$?
+    [ -z "$pings" ] || (redis config set $pings) >/dev/null 2>&1 || { echo "unless $self has restarted, run there: CONFIG SET" $pings >&2; status=1; }
     for one in $calmed; do
       watcher=$${one%,*}
       for _ in $(seq 25); do [ "$${new:-$self}" != "$self" ] && [ "$(current_master)" = "$self" ] || break; sleep 0.2; done
@@ -317,7 +323,7 @@ before_run: |                 # passwords stay on the node
       [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit
       case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
     done
-    await_sentinel "$1" && hurry && calm "$watcher" $peers && caught_up 10 $electable && reserve || exit
+    await_sentinel "$1" && hurry && calm "$watcher" $peers && caught_up 10 $electable && reserve && stop_pings || exit
     redis client pause 30000 write >/dev/null || exit
     # From here on it must outlast a stall of this server, which would wake up as a second master.
     paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null &&
@@ -370,12 +376,15 @@ before_run: |                 # passwords stay on the node
     for name in $(echo "$masters" | cut -d ' ' -f 1); do
       watcher=$first
       if ! echo "$masters" | grep -qxF "$name master"; then   # the sentinel would never find its replicas again
+        [ "$2" != all ] || ! table ip sentinels "$name" | grep -qxF "$1" || fail "$name has no working master, so its sentinels cannot forget $1"
         echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
         continue
       fi
-      others=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'place place flags' replicas "$name") || exit
-      down=$(dead "$replicas" "")
-      if [ "$name" != ${here.master} ] && [ -n "$down" ]; then
+      others=$(table 'ip place flags' sentinels "$name") || exit
+      # A new sentinel has never seen a server that was down before.
+      replicas=$(for watcher in $first $(running "$others" "$1"); do table 'place place flags' replicas "$name" || exit; done) || exit
+      down=$(dead "$replicas" "" | sort -u)
+      if [ "$name" != ${here.master} ] && [ -n "$down" ] && [ "$2" != all ]; then
         [ -z "$1" ] || { echo "to do: When" $down "of $name is back or gone for good, run SENTINEL RESET $name on one sentinel after the other."; continue; }
         echo "to do: The sentinels have forgotten" $down "of $name. Write replicaof into its configuration before it starts."
       fi
@@ -383,7 +392,7 @@ before_run: |                 # passwords stay on the node
         peers=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'ip place flags' replicas "$name") || exit
         [ -z "$1" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
         for other in $(dead "$replicas" "$1"); do
-          case "$name ,$2," in ${here.master}" ,all," | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;; esac
+          case "$name ,$2," in *" ,all," | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;; esac
         done
         sentinel reset "$name" >/dev/null || exit
         result="forgotten" tries=0

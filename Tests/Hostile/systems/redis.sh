@@ -252,6 +252,31 @@ case_settings_that_matter() {
   says 'refuses writes'
 }
 
+case_ping_during_a_failover() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis $node config set repl-ping-replica-period 1; done
+  for node in n2 n3 n1 n2; do
+    redis $node config resetstat
+    belay 0 move-leader --to $node --yes
+    redis $node info stats | grep -x sync_full:0
+  done
+  for node in n1 n2 n3; do redis $node config get repl-ping-replica-period | grep -x 1; done
+}
+
+# n3 takes its link for up, but the master hears nothing from it.
+case_replica_whose_acknowledgements_are_lost() {
+  start 0
+  redis n1 config set min-replicas-to-write 1 min-replicas-max-lag 3
+  local port
+  port=$(redis n1 client list type replica | sed -n "s/.* addr=$(address n3):\([0-9]*\) .*/\1/p")
+  on n1 "iptables -I INPUT -p tcp -s $(address n3) --sport $port -j DROP"
+  eventually 20 eval 'redis n1 info replication | grep -x min_slaves_good_slaves:1'
+  belay 4 restart-node n2 --yes
+  says 'fewer replicas than min-replicas-to-write'
+  takes_writes
+}
+
 case_another_server_in_the_directory() {
   start 1
   on n4 'cd /var/lib/redis && runuser -u redis -- redis-server --port 6380 --dbfilename sessions.rdb --daemonize yes'
@@ -574,15 +599,42 @@ case_removal_of_a_replica_that_the_master_still_lists() {
   prints 1 watched n2 orders num-slaves
 }
 
-case_dead_server_of_a_second_master() {
-  start 0
+lose_a_server_of_a_second_master() {
   local node server='redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes'
   on n1 "$server"
   on n2 "$server --replicaof $(address n1) 6380"
   for node in n1 n2 n3; do sentinel "$node" monitor sessions "$(address n1)" 6380 2; sentinel "$node" set sessions down-after-milliseconds 2000; done
   for node in n1 n2 n3; do eventually 40 prints 1 watched "$node" sessions num-slaves; done
   on n2 'redis-cli -p 6380 shutdown nosave'
-  belay 0 remove-node n3 --yes
+}
+
+case_rollback_beside_a_dead_server_of_a_second_master() {
+  start 1
+  lose_a_server_of_a_second_master
+  # As in Debian's own file.
+  on n4 'printf "sentinel monitor mymaster 127.0.0.1 6379 2\nSENTINEL master-reboot-down-after-period mymaster 0\n" >> /etc/redis/sentinel.conf'
+  local node
+  for node in n1 n2 n3; do on "$node" "redis-cli -p 26379 acl setuser app on '>pw' +@all"; done
+  belay 5 add-node n4 --yes
+  says ':26379 lacks ACL users'
+  for node in n1 n2 n3; do prints 2 watched "$node" sessions num-other-sentinels; done
+  prints 1 watched n1 sessions num-slaves
+}
+
+case_sentinel_that_stops_before_a_removal_is_resumed() {
+  start 0
+  killed_after 'ok  *stop' remove-node n3 --yes
+  on n2 'systemctl stop redis-sentinel'
+  belay 6 resume last
+  says 'Another sentinel has stopped'
+  sentinel n1 ckquorum orders | grep '^OK'
+}
+
+case_dead_server_of_a_second_master() {
+  start 1
+  lose_a_server_of_a_second_master
+  # The new sentinel never sees that server.
+  belay 0 replace-node n3 --with n4 --yes
   says 'SENTINEL RESET sessions'
   prints 1 watched n1 sessions num-slaves
 }
