@@ -137,3 +137,8 @@ steps:
     within: ${patience}
     every: 500ms
     steady: 2
+
+  pd_shows:
+    verify: PD shows its new certificate
+    at: pd
+    run: check_pd_certificate

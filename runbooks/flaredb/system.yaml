@@ -52,6 +52,10 @@ before_run: |
     timeout 10 openssl s_client -connect "$1" -cert ${here.cert_file} -key ${here.key_file} </dev/null 2>/dev/null | openssl x509 2>/dev/null ||
       { echo "it shows no certificate at $1" >&2; return 1; }
   }
+  check_pd_certificate() {    # on PD's machine: it shows the one in its file
+    shown=$(served_at ${here.pd_address}:${here.pd_port}) || exit
+    [ "$shown" = "$(openssl x509 -in ${here.certs}/placement-driver.crt)" ] || { echo "it shows another one" >&2; exit 1; }
+  }
   check_pd_settings() {
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do

@@ -117,9 +117,7 @@ steps:
     verify: PD shows its new certificate
     when: $inputs.certs != ""
     at: pd
-    run: |
-      shown=$(served_at ${here.pd_address}:${here.pd_port}) || exit
-      [ "$shown" = "$(openssl x509 -in ${here.certs}/placement-driver.crt)" ] || { echo "it shows another one" >&2; exit 1; }
+    run: check_pd_certificate
 
   stores:
     for: { store: members }
