@@ -51,7 +51,7 @@ func installation(against complaint: String) -> String? {
   let program = String(match.1)
   let packages = [
     "etcdctl": "etcd-client", "redis-cli": "redis-tools", "mariadb": "mariadb-client",
-    "psql": "postgresql-client", "rabbitmqctl": "rabbitmq-server", "nc": "netcat-openbsd",
+    "psql": "postgresql-client", "rabbitmqctl": "rabbitmq-server", "nc": "netcat-openbsd", "ss": "iproute2",
   ]
   return
     "install \(program) on the node; for Debian and Ubuntu: apt-get install \(packages[program] ?? program)"

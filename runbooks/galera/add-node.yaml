@@ -63,9 +63,19 @@ steps:
     expect: (.[0].Available | tonumber) as $free | $steps.room.bytes | . != null and $free > . * 1.1
     otherwise: '"\(.[0].Available) bytes are free, and the data has \($steps.room.bytes // "an unknown number of") bytes"'
 
+  method:
+    diagnose: Check whether the copy blocks the only member with the data
+    needs: [donor, reach, strangers, fits]
+    at: ${node}
+    run: setting 'wsrep[_-]sst[_-]method'
+    out: { blocks: '(contains("backup") | not) and ([$before.members[] | select(.healthy and .arbitrator != true)] | length == 1)' }
+
+  blocked_writes:
+    approve: Only one member has the data, and it takes no writes during the copy. wsrep_sst_method=mariabackup avoids that. Start now?
+    when: $steps.method.blocks
+
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
-    needs: [donor, reach, strangers, fits]
     steps:
       one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
 

@@ -25,7 +25,7 @@ steps:
 
   donor:                                    # only a backup tool copies while the donor goes on
     diagnose: Copying the data does not block the only member that takes writes
-    when: $steps.position.is_cached != true
+    when: $steps.position.is_cached != true and ([$before.members[] | select(.healthy and .arbitrator != true)] | length != 1)    # see the guard `only_donor`
     at: ${node}
     run: |
       method=$(setting 'wsrep[_-]sst[_-]method') && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
@@ -33,8 +33,8 @@ steps:
       printf 'method=%s\ndonors=%s\n' "$method" "$donors"
     parse: keys
     expect: |
-      [$before.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
-      | (.method | contains("backup")) or ($writers | length) != 1 or ($all | length) == 1
+      [$before.members[] | select(.healthy and .arbitrator != true and .closed == null)] as $writers
+      | (.method | contains("backup")) or ($writers | length) != 1
       or .donors != "" and (.donors | split(",") | all(IN("", $writers[0].id, $writers[0].node_name) | not))
     otherwise: |
       "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="

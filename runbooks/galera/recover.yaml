@@ -205,15 +205,18 @@ steps:
     at: ${nodes}
     run: last_members "concat(node_uuid, ' ', node_incoming_address)"
     parse: { lines: '^(?<process>\S+) (?<address>.*)$' }
-    out: { addresses: '[.[].address]', processes: '[.[].process]' }
+    out:                                    # an arbitrator has no address and no data, and may have been on both sides of a fork
+      addresses: '[.[].address | select(. != "")]'
+      processes: '[.[] | select(.address != "").process]'
+      arbitrators: '[.[] | select(.address == "").process]'
     timeout: 10m
 
-  unnamed:                                  # an arbitrator has no address
+  unnamed:
     diagnose: Find the members that have served as long as the newest node
     out:
       addresses: |
         [$steps.last_members.nodes[] | select(.node == $steps.first.name) | range(.processes | length) as $index
-          | select(.processes[$index] | IN($steps.check_data.nodes[].self) | not).addresses[$index]] - ["", $inputs.nodes[].address, $inputs.lost[]?.address]
+          | select(.processes[$index] | IN($steps.check_data.nodes[].self) | not).addresses[$index]] - [$inputs.nodes[].address, $inputs.lost[]?.address]
 
   all_named:
     diagnose: You named each of them
@@ -231,7 +234,7 @@ steps:
         | [$steps.check_data.nodes[] | select(.node != $first.node)
           | select(.was_last or .ran_alone or .voted_out or $first.voted_out or $first.half_done and (.half_done | not)
             or if .view == [] then .node | IN($together[]) | not
-              else .view | all(. != $first.self) and (length < $all or (any(IN($witnesses[])) | not)) end).node]
+              else .view - [$steps.last_members.nodes[].arbitrators[]] | all(. != $first.self) and (length < $all or (any(IN($witnesses[])) | not)) end).node]
 
   no_fork:
     diagnose: It has all that the others have

@@ -11,6 +11,7 @@ node:                         # defaults for every node; the inventory can overr
   data_dir: /var/lib/mysql
   config_dir: /etc/mysql      # belay looks for `wsrep_cluster_address` in the .cnf files below it
   arbitrator_weight: 1        # `pc.weight` of garbd, which belay cannot ask
+  arbitrator_port: ${group_port}    # where garbd listens
   may_differ: ""              # settings in which a node may differ from the members, with commas between them
 
 before_run: |
@@ -203,10 +204,11 @@ observe:
         echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
         # Galera relays between two members that have no link, until the third one stops. An open port is no link: the handshake may fail.
         value() { printf '%s\n' "$answer" | sed -n "s/^$1=//p"; }
-        links=$(ss -HOtnpi state established "sport != :$(value PORT) and dport != :$(value PORT)" 2>/dev/null |
-          grep -E '"(mariadbd|mysqld)".* data_segs_in:([5-9]|[0-9]{2})')    # more than a handshake
-        lacks=0               # the links may use another network, and an arbitrator has no address, so they are counted
-        [ -z "$links" ] || lacks=$(($(value WSREP_CLUSTER_SIZE) - 1 - $(printf '%s\n' "$links" | wc -l)))
+        links=$(ss -Htnpi state established "( sport = :"${here.group_port}" or dport = :"${here.group_port}" or dport = :"${here.arbitrator_port}" )") || exit
+        # A link has carried more than a handshake. Old kernels do not count that.
+        links=$(printf '%s\n' "$links" | awk '/^[0-9]/ { line = $0; next } line !~ /"garbd"/ && line != "" && (!/ segs_out:/ || / data_segs_in:([5-9]|[0-9][0-9])/) { print line }')
+        # The links may use another network, and an arbitrator has no address, so they are counted.
+        lacks=$(($(value WSREP_CLUSTER_SIZE) - 1 - $(printf '%s\n' "$links" | grep -c .)))
         echo LACKS=$lacks
         echo UNSEEN=$(for host in $(value WSREP_INCOMING_ADDRESSES | sed 's/:[0-9]*//g; s/,/ /g'); do
           case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;;
@@ -406,3 +408,9 @@ guards:                       # `stop` includes `restart`
       | $own.copy_blocks != true or length != 1 or (.[0] as $writer | $own.donors | . != [] and all(IN("", $writer.id, $writer.node_name) | not))
     because: if ${target} needs a full copy after its start, that can block the only other member that takes writes
     evidence: '"its wsrep_sst_method is not mariabackup"'
+  only_donor:                 # for the restart of a member that is down. `add-node` asks the operator
+    on: stop
+    severity: warning
+    require: $target.member != null or ([$cluster.members[] | select(.healthy and .arbitrator != true)] | length != 1 or .[0].copy_blocks != true)
+    because: if ${target} needs a full copy, that blocks the only member with the data until the copy ends
+    evidence: '"wsrep_sst_method of that member is not mariabackup"'

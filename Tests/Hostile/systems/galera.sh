@@ -187,11 +187,51 @@ case_arbitrator_that_one_member_does_not_reach() {
   start_arbitrator n3 1
   eventually 20 prints 3 wsrep n1 cluster_size
   belay 0 status
+  # Another connection of the server is no link.
+  on n2 "printf '[mysqld]\nextra_port = 3307\n' >> $config && systemctl restart mariadb"
+  on n2 "systemd-run -u client sh -c 'for _ in \$\$(seq 300); do echo do 1\;; sleep 1; done | mariadb -n -h $(address n2) -P 3307 -uapp -plab'"
+  eventually 20 on n2 'ss -Htni state established sport = :3307 | grep -E "data_segs_in:[0-9]{2}"'
   fault n2 drop-from n3
   fault n3 drop-from n2
   eventually 60 eval "$program status | grep 'n2 does not reach arbitrator-1'"
   belay 4 restart-node n1 --yes
+  on n2 'mv /usr/bin/ss /root/'
+  belay 4,10 status
+  says 'ss: not found'
   takes_writes
+}
+
+case_copy_from_the_only_member_with_data() {
+  lab 2 2
+  write_data
+  start_arbitrator n4 1
+  eventually 20 prints 3 wsrep n1 cluster_size
+  on n2 'systemctl stop mariadb'
+  belay 0 plan restart-node n2
+  says 'blocks the only member with the data'
+  belay 4 replace-node n2 --with n3 --yes --deny join.blocked_writes
+  says 'takes no writes during the copy'
+  belay 0 replace-node n2 --with n3 --yes --approve join.blocked_writes
+  is_whole 2
+}
+
+case_arbitrator_on_both_sides_of_a_fork() {
+  lab 2 1
+  start_arbitrator n3 1
+  eventually 20 prints 3 wsrep n1 cluster_size
+  crash n1
+  eventually 30 prints 2 wsrep n2 cluster_size
+  write_data n2
+  crash n2
+  on n1 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  for _ in $(seq 8); do sql n1 'replace into writes values (0); delete from writes'; done
+  as_root n1 "set global wsrep_provider_options = 'gmcast.peer_addr=add:tcp://$(address n3):4567'"
+  eventually 60 prints 2 wsrep n1 cluster_size
+  crash n1
+  on n3 'systemctl kill -s KILL arbitrator'
+  recover n1,n2
+  belay 7 "${words[@]}" --yes
+  says '--set overwrite=n2'
 }
 
 case_recovery_of_a_node_that_was_made_read_only() {
