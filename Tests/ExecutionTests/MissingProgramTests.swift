@@ -8,7 +8,7 @@ import Transport
 /// A check that lacks a program says neither yes nor no.
 @Suite struct MissingProgramTests {
   private func attempt(_ command: String, _ judging: String = "") async throws -> StepChecker.Attempt {
-    let bench = try Bench("check: { verify: Nobody listens, at: n1, run: '\(command)'\(judging) }")
+    let bench = try Bench("check: { verify: The port is closed, at: n1, run: '\(command)'\(judging) }")
     let step = try #require(try bench.plan().steps.first)
     return await StepChecker(transport: bench.transport(), observer: nil).attempt(
       step, step.tasks[0], in: Scope(nodes: [:], inputs: [:], before: nil, now: nil))

@@ -85,7 +85,7 @@ steps:
     verify: The other sentinels still run
     expect: |
       def stopped: [.members[] | select(.sentinel == "stopped").name];
-      [$before.members[].watches[]?.sentinels[]] - [$inputs.node.address, $cluster.members[].watches[]?.sentinels[]] == []
+      [$before.members[].watches[]?.sentinels[]] - [$inputs.node.address, $inputs.forget[]?.address, $cluster.members[].watches[]?.sentinels[]] == []
       and ($cluster | stopped) - ($before | stopped) - [$inputs.node.name] == []
     otherwise: '"Another sentinel has stopped, so too few may be left without that of \($inputs.node.name). See belay status"'
     within: 10s

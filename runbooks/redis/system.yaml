@@ -363,6 +363,7 @@ before_run: |                 # passwords stay on the node
       systemctl stop --no-block ${here.service} && systemctl kill -s KILL ${here.service} || fail "it may be a second master. Stop it now"
       fail "$new is the master. belay has stopped the old one, which would be a second master"
     fi
+    ! redis config set $pings >/dev/null 2>&1 || pings=    # now, because the clients may use up maxclients after the pause
     insist client kill type normal && insist client kill type pubsub && insist client unpause
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
