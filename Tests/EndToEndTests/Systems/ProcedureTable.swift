@@ -19,7 +19,7 @@ struct Procedure: Sendable, CustomTestStringConvertible {
 
 /// How the test shows that a procedure's acts can be undone.
 enum Rollback: Sendable {
-  /// A failure is rehearsed after the last act: exit 5, and everything is as it was.
+  /// A failure is rehearsed after the last act that belay may undo: exit 5, and everything is as it was.
   case rehearsed(String)
   /// The fault of this name strikes after the last act.
   case shown(by: String)

@@ -43,7 +43,7 @@ extension ChainfireTable {
       command: [
         "restore", "{follower}", "--set", "patience=4s", "--set", "stalled=2s", "--set", "same_voters=true",
       ],
-      prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("start"),
+      prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("setting"),
       faults: [
         ProcedureFault(
           what: "the backup is damaged",
