@@ -223,7 +223,9 @@ package struct Observer: Sendable {
     }
     let result = try await transport.run(
       CommandRequest(node: node, command: command, timeout: system.observe.timeout))
-    if let complaint = result.problem { return Answer(question: question.name, complaint: complaint) }
+    if let complaint = result.problem ?? result.ignoredError {
+      return Answer(question: question.name, complaint: complaint)
+    }
     do {
       return Answer(question: question.name, value: try question.parse.parse(result.stdout.bytes))
     } catch {
@@ -257,34 +259,4 @@ package struct Observer: Sendable {
       return (try? identify.isTrue(.null, bindings)) == true
     }
   }
-}
-
-extension CommandResult {
-  /// Why belay cannot use the output: the command failed, or its output is incomplete.
-  var problem: String? { exit.isSuccess ? stdout.truncation : failureText }
-
-  /// A program that the command's own shell did not find. A complaint from a startup file begins with that file's name.
-  var missingProgram: Substring? {
-    guard stderr.total > 0 else { return nil }
-    let complaint = /(?m)^(?:sh|belay): (?:(?:line )?\d+: )?(?:eval: )?(\S+): (?:command )?not found$/
-    return stderr.text.firstMatch(of: complaint)?.1
-  }
-
-  /// Why the command did not succeed, with its last lines: the very last one is often only a hint where to read more.
-  package var failureText: String {
-    let errors = lastLines(of: stderr.text, count: 5)
-    let said = errors.isEmpty ? lastLines(of: stdout.text, count: 1) : errors
-    let how =
-      switch exit {
-      case .status(let status): "exit status \(status)"
-      case .signal(let signal): "killed by \(signal)"
-      case .unknown(let reason): reason
-      }
-    return said.isEmpty ? how : "\(how): \(said)"
-  }
-}
-
-func lastLines(of text: String, count: Int) -> String {
-  text.split(whereSeparator: \.isNewline).withoutRepetitions.suffix(count).map { $0.prefix(600) }.joined(
-    separator: "\n")
 }

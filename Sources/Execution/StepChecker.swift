@@ -127,11 +127,11 @@ package struct StepChecker: Sendable {
           timeout: .seconds(step.timeoutSeconds),
           rootFor: command.become))
       var attempt = judge(step, task, result, in: scope)
-      // `! nc …` and `nc … || echo closed` also succeed without nc.
-      if let program = result.missingProgram {
-        (attempt.isDenied, attempt.output.out) = (false, [:])
-        if result.exit.isSuccess { attempt.fail(for: "belay could not check this: \(program): not found") }
+      if let error = result.ignoredError {
+        attempt = Attempt(outcome: .done, output: TaskOutput(result))
+        attempt.fail(for: "belay could not check this: \(error)")
       }
+      if result.lacksProgram { attempt.isDenied = false }
       // A check changes nothing, so its unknown outcome is only a missing answer.
       if case .unknown(let reason) = attempt.outcome {
         attempt.outcome = .failed(reason: reason)

@@ -16,7 +16,8 @@ extension CommandRequest {
   /// The request as sshd gets it. Read its result with `CommandResult.afterStart`.
   func forLoginShell(becoming other: OtherUser.Way?, isTrial: Bool = false) -> CommandRequest {
     var request = self
-    request.command = printsStartMark + script
+    // An error of a startup file must not count as one of the command.
+    request.command = "\(printing(errorMark)) >&2; \(printing(startMark)) || exit\n" + script
     request = other?.wrapping(request, isTrial: isTrial) ?? request
     request.command = loginShellLine(running: request.command, below: other?.words ?? [])
     request.outputLimit = min(max(0, outputLimit), .max - greetingLimit) + greetingLimit
@@ -25,27 +26,38 @@ extension CommandRequest {
 }
 
 private let startMark = "belay: the command starts:"
+private let errorMark = "belay: its errors start:"
 /// The mark is in two parts, because a startup file may print the script.
-private let printsStartMark = "printf '\(startMark.dropLast())%s' \(startMark.suffix(1)) || exit\n"
+private func printing(_ mark: String) -> String { "printf '\(mark.dropLast())%s' \(mark.suffix(1))" }
 private let greetingLimit = 1 << 16
+
+extension CapturedOutput {
+  var lastError: String? { lastLine(of: text.replacing(errorMark, with: "\n")) }
+
+  fileprivate func end(of text: String) -> Int? {
+    // Most nodes print no greeting, and the search is slow.
+    let mark = text.utf8
+    return bytes.starts(with: mark) ? mark.count : bytes.firstRange(of: mark)?.upperBound
+  }
+
+  fileprivate func part(from start: Int, limit: Int) -> CapturedOutput {
+    CapturedOutput(bytes: Array(bytes[start...].prefix(max(0, limit))), total: total - start)
+  }
+}
 
 extension CommandResult {
   /// The command's own result, without the greeting. Nil if the node has not confirmed that the command started.
   func afterStart(outputLimit: Int) -> CommandResult? {
-    // Most nodes print no greeting, and the search is slow.
-    let mark = startMark.utf8
-    guard
-      let start = stdout.bytes.starts(with: mark) ? mark.count : stdout.bytes.firstRange(of: mark)?.upperBound
-    else { return nil }
-    let limit = max(0, outputLimit)
+    guard let start = stdout.end(of: startMark) else { return nil }
     return CommandResult(
-      exit: exit,
-      stdout: CapturedOutput(bytes: Array(stdout.bytes[start...].prefix(limit)), total: stdout.total - start),
-      stderr: CapturedOutput(bytes: Array(stderr.bytes.prefix(limit)), total: stderr.total))
+      exit: exit, stdout: stdout.part(from: start, limit: outputLimit),
+      stderr: stderr.part(from: stderr.end(of: errorMark) ?? 0, limit: outputLimit))
   }
 
   /// The last line that the node printed, preferably as an error.
-  var lastWords: String? { lastLine(of: stderr.text) ?? lastLine(of: stdout.text) }
+  var lastWords: String? {
+    stderr.lastError ?? lastLine(of: stdout.text)
+  }
 }
 
 /// A command line that makes `sh` run the script, below a program such as sudo. It means the same in sh, bash, zsh, fish

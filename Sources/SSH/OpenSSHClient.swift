@@ -223,10 +223,9 @@ actor OpenSSHClient {
     let exit: CommandExit
     switch result.exit {
     case .status(255):
-      let text = result.stderr.text
-      if text.contains(Self.noConnection), result.stdout.total == 0 { return nil }
+      if result.stderr.text.contains(Self.noConnection), result.stdout.total == 0 { return nil }
       let why = "the connection to \(endpoint.place) was lost, or the command itself ended with 255"
-      exit = .unknown(reason: "ssh ended with 255: \(lastLine(of: text) ?? why)")
+      exit = .unknown(reason: "ssh ended with 255: \(result.stderr.lastError ?? why)")
     case .status(let status): exit = .status(Int(status))
     case .signal(let signal): exit = .unknown(reason: "ssh was ended by signal \(signal)")
     case .timedOut: exit = .unknown(reason: "no exit within \(durationText(request.timeout))")

@@ -39,6 +39,13 @@ extension SSHTests {
       #expect(result.stdout == CapturedOutput(bytes: Array("abcd".utf8), total: 7))
     }
 
+    @Test(arguments: [Client.libssh, .openSSH])
+    func anErrorOfAStartupFileIsNotOneOfTheCommand(client: Client) async throws {
+      let server = try server(running: "cat /no/motd; exec sh -c \"$SSH_ORIGINAL_COMMAND\"")
+      let result = try await server.transport(client).run("echo own >&2")
+      #expect(result.stderr == CapturedOutput(bytes: Array("own\n".utf8), total: 4))
+    }
+
     @Test func aCommandThatIsTooLongIsRefusedBeforeItIsSent() async throws {
       let server = try SSHDFixture()
       let transport = server.transport()

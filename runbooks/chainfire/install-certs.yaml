@@ -68,13 +68,13 @@ steps:
       if systemctl is-active --quiet ${node.unit}; then
         url=${node.client_url}
         if ! grep -q '^\[network.tls\]' ${node.config}; then tls= url=http://${node.address}:${node.client_port}
-        elif ! openssl verify -CAfile ${node.certs}/ca.crt -untrusted ${node.certs}/chainfire-node-${node.node_id}.crt ${node.certs}/chainfire-node-${node.node_id}.crt && are_loaded; then url=; fi >&2
+        elif ! openssl verify -CAfile ${node.certs}/ca.crt -untrusted ${node.certs}/chainfire-node-${node.node_id}.crt ${node.certs}/chainfire-node-${node.node_id}.crt && are_loaded; then url=; fi >/dev/null 2>&1
         # A member with an invalid certificate cannot answer.
         [ -z "$url" ] || status "$url" | grep -qw 'leader: none' ||
           { echo "it runs and does not say \"leader: none\": use belay rotate-certs if it serves, else stop it first" >&2; exit 1; }
       fi
       [ -e ${node.config} ] && echo "settings: yes" || echo "settings: no"
-      { systemctl is-active --quiet ${node.unit} || systemctl is-enabled --quiet ${node.unit}; } && echo "runs: yes" || echo "runs: no"
+      { systemctl is-active --quiet ${node.unit} || systemctl is-enabled --quiet ${node.unit} 2>/dev/null; } && echo "runs: yes" || echo "runs: no"
     parse: keys
     out: { settings: .settings, runs: .runs }
 

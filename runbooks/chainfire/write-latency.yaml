@@ -11,9 +11,9 @@ steps:
     at: leader
     # belay: allow fixed-sleep because a rate needs two readings a known time apart
     run: |
-      curl --silent --show-error --fail --max-time 5 ${leader.metrics_url} || exit 0
+      curl --silent --fail --max-time 5 ${leader.metrics_url} || exit 0
       sleep ${over}
-      curl --silent --show-error --fail --max-time 5 ${leader.metrics_url} || exit 0
+      curl --silent --fail --max-time 5 ${leader.metrics_url} || exit 0
     parse: prometheus
     out:                                    # without metrics or without writes, the latency is unknown, not zero
       p99: >-

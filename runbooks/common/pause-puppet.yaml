@@ -15,13 +15,13 @@ steps:
     rollback:
       run: |
         PATH=$PATH:/opt/puppetlabs/bin
-        ! grep -qs ${run.id} "$(puppet config print agent_disabled_lockfile)" || puppet agent --enable
+        lock=$(puppet config print agent_disabled_lockfile) && { ! grep -qs ${run.id} "$lock" || puppet agent --enable; }
 
   ended:
     verify: The agent is not running
     at: ${node}
     run: |
       PATH=$PATH:/opt/puppetlabs/bin
-      test ! -e "$(puppet config print agent_catalog_run_lockfile)"
+      lock=$(puppet config print agent_catalog_run_lockfile) && test ! -e "$lock"
     within: ${patience}
     every: 5s

@@ -9,7 +9,7 @@ steps:
     at: ${node}
     run: |
       PATH=$PATH:/opt/puppetlabs/bin
-      ! grep -qs ${run.id} "$(puppet config print agent_disabled_lockfile)" || puppet agent --enable
+      lock=$(puppet config print agent_disabled_lockfile) && { ! grep -qs ${run.id} "$lock" || puppet agent --enable; }
     idempotent: true
     rollback:
       run: |

@@ -62,7 +62,7 @@ steps:
     diagnose: Check whether flaredb-client gets an answer from PD
     needs: []
     at: any(members)
-    run: if flaredb-client --endpoint ${here.pd_endpoint} cluster-status >&2; then echo works; else echo fails; fi
+    run: if flaredb-client --endpoint ${here.pd_endpoint} cluster-status >/dev/null 2>&1; then echo works; else echo fails; fi
     out: { works: . == "works" }
 
   client_auth:

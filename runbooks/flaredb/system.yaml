@@ -68,7 +68,7 @@ before_run: |
   }
   time_get() {                # in ms. The key may be absent, so a failed get counts too, if the client can reach PD
     begun=$(date +%s%3N)
-    timeout 35 flaredb-client --endpoint ${here.store_url} get test-key >&2 || [ $? = 124 ] || failed=yes
+    timeout 35 flaredb-client --endpoint ${here.store_url} get test-key >/dev/null 2>&1 || [ $? = 124 ] || failed=yes
     ended=$(date +%s%3N)
     [ -z "$failed" ] || flaredb-client --endpoint ${here.pd_endpoint} cluster-status >&2 || return
     echo $((ended - begun))

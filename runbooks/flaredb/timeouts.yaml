@@ -16,7 +16,7 @@ steps:
     at: members
     run: |
       nc -z -w 3 ${here.address} ${here.store_port} || { [ $? = 1 ] && echo closed; exit; }
-      time_get || echo unknown
+      time_get 2>/dev/null || echo unknown
     out: { ms: 'tonumber? // null', closed: . == "closed" }
     timeout: 40s
 

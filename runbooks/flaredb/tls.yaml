@@ -11,7 +11,7 @@ steps:
     at: members
     run: |
       for file in ${here.cert_file} ${here.key_file} ${here.ca_file}; do
-        stat -L -c '%n %a' -- "$file" || echo "$file missing"
+        stat -L -c '%n %a' -- "$file" 2>/dev/null || echo "$file missing"
       done
     parse: { lines: '^(?<path>/\S+) (?<mode>\d+|missing)$' }
     out:

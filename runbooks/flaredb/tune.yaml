@@ -31,7 +31,7 @@ steps:
     diagnose: Check whether belay can time a get with flaredb-client
     needs: []
     at: any(members)
-    run: if time_get >&2; then echo works; else echo fails; fi
+    run: if time_get >/dev/null 2>&1; then echo works; else echo fails; fi
     out: { works: . == "works" }
 
   rolling:

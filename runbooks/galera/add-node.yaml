@@ -58,7 +58,7 @@ steps:
   fits:
     diagnose: The disk of the new node is large enough
     at: ${node}
-    run: df -PB1 -- ${node.data_dir} || df -PB1 -- $(dirname -- ${node.data_dir})
+    run: df -PB1 -- ${node.data_dir} 2>/dev/null || df -PB1 -- $(dirname -- ${node.data_dir})
     parse: table
     expect: (.[0].Available | tonumber) as $free | $steps.room.bytes | . != null and $free > . * 1.1
     otherwise: '"\(.[0].Available) bytes are free, and the data has \($steps.room.bytes // "an unknown number of") bytes"'

@@ -9,8 +9,8 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     run: |
-      now=$(sql -NBre "select 'now', variable_name, global_value_origin, replace(ifnull(global_value, ''), '\n', ' ') from information_schema.system_variables") ||
-        { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      ! is_stopped || exit 0
+      now=$(sql -NBre "select 'now', variable_name, global_value_origin, replace(ifnull(global_value, ''), '\n', ' ') from information_schema.system_variables") || exit
       next=$(try_settings) || exit 0        # the guard `next_start` says why
       options=$(my_print_defaults --mysqld) || exit
       printf '%s\n' "$options" "$now" "$next" | awk -F '\t' '
@@ -75,8 +75,8 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     run: |
-      files=$(sql -NBe "select distinct concat(@@plugin_dir, '/', plugin_library) from information_schema.plugins where plugin_status = 'ACTIVE' and plugin_library <> ''") ||
-        { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      ! is_stopped || exit 0
+      files=$(sql -NBe "select distinct concat(@@plugin_dir, '/', plugin_library) from information_schema.plugins where plugin_status = 'ACTIVE' and plugin_library <> ''") || exit
       options=$(my_print_defaults --mysqld && plugins) && user=$(systemctl show -P User ${node.service}) || exit
       for file in $files; do
         name=$(basename "$file" .so)

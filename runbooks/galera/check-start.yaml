@@ -15,7 +15,8 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .peers != null)
     at: ${node}
     run: |
-      now=$(sql -NBe 'show global variables') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      ! is_stopped || exit 0
+      now=$(sql -NBe 'show global variables') || exit
       has() { printf '%s\n' "$now" | sed -n "s/^$1\t//p"; }
       next=$(setting datadir) && names=$(try_settings | sed -n 's/^lower-case-table-names *//p') || exit
       [ "$${next:-/var/lib/mysql}" -ef "$(has datadir)" ] || fail "it serves from $(has datadir), and would start from $${next:-/var/lib/mysql}. Correct its datadir"
@@ -114,7 +115,7 @@ steps:
     run: |
       options=$(my_print_defaults --mysqld) || exit
       printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
-      answer=$(galera) || { [ "$(systemctl show -P MainPID ${node.service})" = 0 ]; exit; }
+      answer=$(galera 2>&1) || { [ "$(systemctl show -P MainPID ${node.service})" = 0 ] || fail "$answer"; exit; }
       printf '%s\n' "$answer" | grep -qx SLAVES_RUNNING=0 ||
         fail "with skip-slave-start, a restart ends its replication from another server. Run STOP SLAVE there first, and START SLAVE afterwards"
 
@@ -125,7 +126,8 @@ steps:
     run: |
       options=$(my_print_defaults --mysqld) || exit
       ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
-      feeds=$(sql -Ee 'show all slaves status') || { [ "$(systemctl show -P SubState ${node.service})" != running ]; exit; }
+      ! is_stopped || exit 0
+      feeds=$(sql -Ee 'show all slaves status') || exit
       case $feeds in *'_Running: No'*) fail "a restart would resume its replication from another server. Run RESET SLAVE ALL there, or set skip-slave-start" ;; esac
 
   unknown_feed:

@@ -15,7 +15,6 @@ node:                         # defaults for every node; the inventory can overr
   may_differ: ""              # settings in which a node may differ from the members, with commas between them
 
 before_run: |
-  fail() { echo "$*" >&2; exit 1; }
   sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
@@ -30,7 +29,7 @@ before_run: |
     [ -z "$home" ] || [ "$(realpath -m -- "$home")" = "$configured" ] ||
       fail "belay does not support wsrep_data_home_dir: grastate.dat must be beside the data that it describes"
   }
-  other_data_dirs() { ! type my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir' && setting 'innodb.undo.directory'; }; }
+  other_data_dirs() { ! command -v my_print_defaults >/dev/null || { setting 'innodb.log.group.home.dir' && setting 'innodb.data.home.dir' && setting 'innodb.undo.directory'; }; }
   has_data() {                # prints yes or no. Operators delete grastate.dat to make a node start
     check_data_dir
     found=$([ ! -d ${here.data_dir} ] || { cd ${here.data_dir} &&
@@ -63,8 +62,8 @@ before_run: |
   ask_stopped() (             # SELECT, for a server that is stopped
     place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
     echo "$1 into outfile '$place/list';" |
-      runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" >&2
-    runuser -u mysql -- cat "$place/list" || echo unknown
+      runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" 2>&1 | sed 's/^/log: /' >&2
+    runuser -u mysql -- cat "$place/list" 2>/dev/null || echo unknown
   )
   last_members() {            # COLUMN. A clean stop deletes gvwstate.dat, but the data has the same list
     rows=$(ask_stopped "select $1 from mysql.wsrep_cluster_members") && printf '%s\n' "$rows" | cut -d : -f 1
@@ -182,6 +181,10 @@ before_run: |
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
+  }
+  is_stopped() {
+    substate=$(systemctl show -P SubState ${here.service}) || exit
+    [ "$substate" != running ] && ! sql -e '' 2>/dev/null
   }
   if_running() {              # like `galera`, but prints nothing for a server that is stopped or starts
     if said=$(galera 2>&1); then printf '%s\n' "$said"; return; fi
@@ -381,7 +384,7 @@ guards:                       # `stop` includes `restart`
       | [$cluster.members[] | select(.healthy and .arbitrator != true)] as $all | [$all[] | select(.closed == null)] as $writers
       | $old.position == null or ($all | any(.cached_from != null and .cached_from <= $old.position + 1) or all(.position <= $old.position))
       or ($all | all((.events // []) == [] or .server_id != $old.server_id))
-        and ($old.copy_blocks != true or ($writers | length) != 1 or ($all | length) == 1
+        and ($old.copy_blocks != true or ($writers | length) != 1
           or $old.donors != [] and ($old.donors | all(IN("", $writers[0].id, $writers[0].node_name) | not)))
     because: ${target} needs a full copy now, which could run scheduled events twice or block the only member that takes writes. `belay add-node ${target}` says what to change
     evidence: '"its server_id is \([$before.members[]? | select(.name == $target.name)][0].server_id)"'

@@ -23,7 +23,7 @@ steps:
     at: leader
     run: |
       [ -n "$pod" ] || command -v nc >/dev/null || { echo "nc is not installed on ${leader.name}" >&2; exit 1; }
-      if { command -v nc >/dev/null && nc -z -w 3 ${node.address} ${node.rpc_port}; } || rpc ${node.rpc} ledger.v1.HealthService/Check; then
+      if { command -v nc >/dev/null && nc -z -w 3 ${node.address} ${node.rpc_port}; } || rpc ${node.rpc} ledger.v1.HealthService/Check 2>/dev/null; then
         echo "${leader.name} still reaches it: it may only be slow; belay remove-node ${node.name} removes it" >&2
         exit 1
       fi

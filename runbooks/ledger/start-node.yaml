@@ -19,7 +19,7 @@ steps:
     at: leader
     run: |
       du -sk -- ${leader.data_dir} || exit
-      inferadb-ledger --version || true
+      inferadb-ledger --version 2>/dev/null || true
     parse: { lines: '^((?<used>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
     out: { used: '[.[].used // empty] | first | tonumber', version: '[.[].version // empty] | first' }
 
@@ -65,7 +65,7 @@ steps:
     at: ${node}
     run: |
       df -Pk -- ${node.data_dir} 2>/dev/null || df -Pk -- "$(dirname -- ${node.data_dir})" || exit
-      inferadb-ledger --version || true
+      inferadb-ledger --version 2>/dev/null || true
     parse: { lines: '^(\S+\s+\d+\s+\d+\s+(?<free>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
     expect: >-
       ([.[].free // empty] | first | tonumber) >= $steps.size.used * 2

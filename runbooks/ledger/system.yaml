@@ -43,7 +43,6 @@ before_run: |
     echo "the answer of ${here.name} cannot be read:" $members >&2
     exit 1
   }
-  fail() { echo "$*" >&2; exit 1; }
   start_mode() {            # NAME WORDS…: until the next boot, the unit starts with these words in place of its own mode
     unit=$(systemctl cat ledger) && name=$1 && shift || exit
     command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |

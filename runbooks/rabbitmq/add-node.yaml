@@ -11,7 +11,6 @@ steps:
     diagnose: RabbitMQ is installed there, is not running, and has no data
     at: ${node}
     run: |
-      fail() { echo "$*" >&2; exit 1; }
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first

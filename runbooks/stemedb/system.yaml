@@ -94,7 +94,9 @@ observe:
     health: { run: "curl -fsS --max-time 4 ${here.health_url}", parse: json }
     members: { run: "curl -fsS --max-time 4 ${here.members_url}", parse: json, optional: true }
     quorum:                 # a node that is alone has no gateway
-      run: curl -fsS --max-time 4 ${here.quorum_url} || { ! curl -fs --max-time 1 ${here.members_url} >/dev/null && echo null; }
+      run: |
+        said=$(curl -fsS --max-time 4 ${here.quorum_url} 2>&1) || { ! curl -fs --max-time 1 ${here.members_url} >/dev/null || fail "$said"; said=null; }
+        printf %s "$said"
       parse: json
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json, optional: true }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }

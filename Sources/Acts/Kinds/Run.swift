@@ -111,14 +111,23 @@ func differingLines(_ old: String, _ new: String) -> (old: String, new: String) 
   return zip(lines(old), lines(new)).first { $0 != $1 }.map { (String($0), String($1)) } ?? (old, new)
 }
 
+/// What `fail` prints before its sentence, unless the caller handles the failure and redirects the error output.
+package let failureMark = "belay: failed: "
+
+private let failFunction = """
+  fail() { if [ /proc/self/fd/2 -ef /proc/$$/fd/2 ]; then set -- "\(failureMark)$*"; fi; printf '%s\\n' "$*" >&2; exit 1; }
+
+  """
+
 /// The system's `before_run`, ready to stand before a command.
 package func preamble(
   _ beforeRun: String?, known: [String: String] = [:], values: (any LateValues)?, programs: [String]?
 ) throws -> String {
   guard let beforeRun else { return "" }
-  return try render(beforeRun, known, values?.forBeforeRun, programs) {
+  let own = try render(beforeRun, known, values?.forBeforeRun, programs) {
     "nothing is at ${\($0)}, which before_run needs"
-  } + "\n"
+  }
+  return failFunction + own + "\n"
 }
 
 private func render(
