@@ -31,7 +31,11 @@ extension Diagnosis.Report {
 
   private func line(for step: Diagnosis.StepReport, _ paint: Paint) -> String {
     let head = "\(step.step.id): \(visible(step.step.title))\n"
-    guard step.problem != nil else { return "  " + paint("ok      ", .good) + head }
+    guard step.problem != nil else {
+      // Only the findings judge such values. “ok” would confirm a title such as “There is room for the data”.
+      let onlyCollects = step.step.expect == nil && !step.step.out.isEmpty
+      return "  " + (onlyCollects ? paint("asked   ", .quiet) : paint("ok      ", .good)) + head
+    }
     let problems = step.answers.compactMap { answer in
       answer.problem.map { problem in
         // Transport errors already start with the node's name.

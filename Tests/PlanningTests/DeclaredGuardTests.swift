@@ -91,7 +91,7 @@ import Testing
       "gone: { act: x, at: n1, run: x, effect: { remove: n3 }, rollback: none, because: x }",
       system: system(odd))
     #expect(plan.isApplicable)
-    #expect(plan.warnings == ["gone: odd: four are no safer than three ($after.members | length % 2 is 0)"])
+    #expect(plan.warnings == ["gone: odd: four are no safer than three"])
   }
 
   @Test func aGuardThatCannotBeEvaluatedRefusesEvenAsAWarning() throws {

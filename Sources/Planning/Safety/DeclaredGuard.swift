@@ -71,15 +71,9 @@ extension PlannedGuard {
       "before": require.contains("$before") ? before.map(value) ?? .null : .null,
     ]
     func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String) -> DeclaredVerdict {
-      var seen = evidence.map { query in
+      let seen = evidence.map { query in
         (try? Query.compile(query).firstValue(.null, bindings)).map { $0.asText ?? "null" } ?? "unknown"
       }.filter { !$0.isEmpty }
-      if seen.isEmpty, decision != .allow,
-        let findings = try? Query.compile(require).findings(.null, bindings),
-        !findings.isEmpty
-      {
-        seen = [findings]
-      }
       return DeclaredVerdict(guardName: name, decision: decision, reason: reason, evidence: seen)
     }
     do {
