@@ -28,6 +28,11 @@ import Testing
     (
       ["'own':{'routes':'a'}", "'own':{'routes':'b'}"], "n1 and n2 disagree on which member serves which data"
     ),
+    (["'own':{'followers':2}"], nil),
+    (
+      ["'own':{'followers':1}"],
+      "not all of the 2 other healthy voters follow n1. One may serve another cluster"
+    ),
     (["'groups':[{'name':'q','members':['n1','n2','n3'],'down':['n3']}]"], nil),
     (["'groups':[{'name':'q','members':['n1','gone','lost']}]"], "q: 1 of 3 copies work, and it needs 2"),
     (

@@ -53,10 +53,7 @@ steps:
     diagnose: If ${node} is down, the leader has no follower that belay does not know
     when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and .health == "unhealthy"))
     at: leader
-    run: |
-      facts=$(ask mntr) || exit
-      echo "$facts" | awk '$1 == "zk_synced_followers" { all = $2 } $1 == "zk_synced_non_voting_followers" { new = $2 }
-        END { if (all == "") exit 1; print all - new }' || fail "it does not tell how many followers it has"
+    run: followers
     expect: tonumber < ([$cluster.members[] | select(.health != "unhealthy" and (.learner | not))] | length)
     otherwise: '"The leader has \(.) followers, and belay finds fewer. Correct the address of \($inputs.node.name) in the inventory"'
     within: 1m                              # the leader drops a dead follower after syncLimit

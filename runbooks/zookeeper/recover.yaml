@@ -76,7 +76,7 @@ steps:
     unreachable: skip
     run: |
       directories
-      [ "$(cat ${here.data_dir}/myid)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
+      [ "$(cat ${here.data_dir}/myid 2>/dev/null)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
       [ -e "$snapshots/currentEpoch" ] || [ -e "$logs" ] || { echo "none 0"; exit; }
       epoch=$(cat "$snapshots/currentEpoch") && files=$(ls "$snapshots" "$logs") || exit
       echo "epoch $epoch"
@@ -119,7 +119,7 @@ steps:
       [ -n "$newest" ] || exit 0
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
       ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"
-        for log in $(find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||
+        for log in $([ ! -e "$logs" ] || find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||
         fail "with jute.maxbuffer=$buffer, it could not read its data again. Raise this Java property"
     timeout: 10m
 

@@ -21,14 +21,18 @@ node:                         # defaults for every node; the inventory can overr
 data_programs: [save, keep, use_members_file]
 
 before_run: |
-  fail() { echo "$*" >&2; exit 1; }
-  ask() {                     # with a line break, the answer can get lost
+  ask() (                     # with a line break, the answer can get lost
     answer=$(printf %s "$1" | nc -w 3 ${here.address} ${here.port})
     case $answer in
-      '') echo "ZooKeeper does not answer $1 on port" ${here.port} >&2; return 1 ;;
-      *'not in the whitelist'*) echo "ZooKeeper refuses $1: add srvr, conf and mntr to 4lw.commands.whitelist" >&2; return 1 ;;
+      '') fail "ZooKeeper does not answer $1 on port" ${here.port} ;;
+      *'not in the whitelist'*) fail "ZooKeeper refuses $1: add srvr, conf and mntr to 4lw.commands.whitelist" ;;
     esac
     echo "$answer"
+  )
+  followers() {               # with a vote; nothing unless it leads
+    facts=$(ask mntr) || exit
+    echo "$facts" | awk '$1 == "zk_server_state" { leads = $2 == "leader" } $1 == "zk_synced_followers" { all = $2 } $1 == "zk_synced_non_voting_followers" { new = $2 }
+      END { if (leads && all == "") exit 1; if (leads) print all - new }' || fail "it does not tell how many followers it has"
   }
   has_other_count() {         # of znodes than the leader, twice at the same transaction. On a busy ensemble, the digests tell
     counts() { sed -n 's/^Zxid: //p; s/^Node count: //p' | xargs; }
@@ -231,6 +235,7 @@ observe:
   ask:                        # these run on every member, in parallel
     state: { run: ask srvr }
     members: { run: ask conf, parse: { lines: '^(?<key>[\w.]+)=(?<value>.*)' } }
+    synced: { run: followers }
     links:                    # the voters that it could not follow. Only the leader listens at this port, so the others refuse
       run: |
         conf=$(ask conf) || exit
@@ -276,7 +281,7 @@ observe:
         words=$({ grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n')
         case $words in *-Dzookeeper.leaderServes=no*) echo leaderServes=no ;; esac
         echo "buffer=$(buffer_in "$words")"
-        echo "saved=$(saved_members)"
+        echo "saved=$(saved_members 2>/dev/null)"    # without its list, it counts as unsaved
         ! is_edited || echo edited=yes
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
@@ -303,6 +308,7 @@ observe:
                trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
                  elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
                  elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
+               followers: (.synced // "" | if . == "" then null else tonumber end),
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
                oracle: (($file.oraclePath // "") != ""),
                static: (if $file == null then null else ($file.reconfigEnabled // "" | ascii_downcase) != "true" end),
@@ -353,6 +359,13 @@ guards:
     require: $target.member.joining or ($cluster.members | all(.differs != true))
     because: the members have different data, and belay cannot tell whose is right. Compare them. Then remove the wrong ones with this guard overridden, and add them again
     evidence: '[$cluster.members[] | "\(.name) has \(.znodes // "an unknown number of") znodes"] | join(", ")'
+  one_ensemble:               # ZooKeeper has no name for an ensemble, and each one has the servers 1, 2 and 3
+    on: [stop, join, remove]
+    require: |
+      ([$cluster.members[] | select(.mode == "follower" and .healthy and (.learner | not))] | length) as $count
+      | $cluster.members | all(.followers == null or .followers >= $count)
+    because: a member follows another leader, so it would not vote here. Compare the `server` lines of the members, and their addresses in the inventory
+    evidence: '[$cluster.members[] | select(.followers != null) | "followers of \(.name): \(.followers)"] | join(", ")'
   same_ports:                 # only the leader's peer port is in use, so a difference shows in an election
     on: [stop, remove]
     require: |

@@ -80,7 +80,17 @@ extension Membership {
     let noWriter: Outage = ("writes", "no member takes writes: \(closed.joined(separator: ", "))")
     let forked: Outage = ("data", "the members have different data: \(diverged.joined(separator: ", "))")
     return (isClosed ? [noWriter] : []) + (diverged.isEmpty ? [] : [forked]) + troubles + splits
-      + conflictingRoutes(of: serving) + stopped.prefix(5)
+      + conflictingRoutes(of: serving) + serving.compactMap(missingFollowers) + stopped.prefix(5)
+  }
+
+  /// A server of another cluster can have the same number, and list the same numbers.
+  private func missingFollowers(of leader: Member) -> Outage? {
+    let others = servingMembers.count { $0.isVoter && $0.id != leader.id }
+    guard let count = leader.record["followers"]?.numberValue, count < Double(others) else { return nil }
+    return (
+      "followers",
+      "not all of the \(others) other healthy voters follow \(leader.label). One may serve another cluster"
+    )
   }
 
   private func conflictingRoutes(of serving: [Member]) -> [Outage] {

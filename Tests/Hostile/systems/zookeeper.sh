@@ -990,3 +990,21 @@ case_directory_given_away_after_an_edit() {
   belay 4 remove-node n4 --yes
   says 'has changed since its start'
 }
+
+# Both ensembles have the servers 1, 2 and 3.
+case_member_that_follows_another_ensemble() {
+  start 2
+  local pair
+  on n3 "systemctl stop $service"
+  for pair in n4,1 n5,2 n3,3; do
+    [ $pair != n3,3 ] || eventually 90 serves n4
+    on ${pair%,*} "rm -rf /var/lib/zookeeper/version-2; echo ${pair#*,} > /var/lib/zookeeper/myid
+      sed -i '/^dynamicConfigFile/d; /^server\./d' $config
+      printf 'server.%s:2888:3888;2181\n' 1=$(address n4) 2=$(address n5) 3=$(address n3) >> $config; systemctl start $service"
+  done
+  eventually 60 prints follower mode n3
+  belay 4 status
+  says 'One may serve another cluster'
+  belay 4 restart-node n1 --yes
+  says 'follows another leader'
+}
