@@ -10,7 +10,11 @@ steps:
     unreachable: skip
     run: |
       info=$(redis info 2>&1) || case $info in
-        *'Connection refused'* | *'no answer') exit 0 ;;    # a server that is dead or hangs must stay removable
+        *'Connection refused'*) exit 0 ;;
+        *'no answer')                       # systemd kills a server that hangs, so it writes no last snapshot
+          process=$(systemctl show -P MainPID ${node.service}) && log=$(setting ${node.config_file} appendonly) || exit
+          [ "$process" = 0 ] || [ "$log" = yes ] || fail "it does not answer, and may have keys only in its memory. To give them up, stop Redis there, and try again"
+          exit 0 ;;
         *) fail "belay could not check whether it has keys only in its memory: $info" ;;
       esac
       [ -n "$(field 'db[0-9]*' "$info")" ] && [ "$(field master_link_status "$info")" != up ] && [ "$(field aof_enabled "$info")" = 0 ] || exit 0

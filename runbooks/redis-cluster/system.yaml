@@ -19,7 +19,6 @@ dialects:
   valkey: { node: { product: valkey } }
 
 before_run: |                 # the password stays on the node
-  fail() { echo "$*" >&2; exit 1; }
   values() {                  # FILE KEY: also from included files
     [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
@@ -241,7 +240,7 @@ observe:
         [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
-        if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
+        if is_paused; then echo paused:yes; fi
         lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
           cluster-allow-replica-migration cluster-migration-barrier 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;

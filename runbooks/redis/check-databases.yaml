@@ -12,7 +12,7 @@ steps:
     max_failures: 100%                      # a member that has failed since must not keep this one from starting
     empty: ok
     run: |
-      if lines=$(redis config get databases); then echo "$lines" | sed 1d; exit; fi
+      if lines=$(redis config get databases 2>/dev/null); then echo "$lines" | sed 1d; exit; fi
       count=$(setting ${here.config_file} databases) && echo "$${count:-16}"
     out: { count: tonumber }
 

@@ -69,6 +69,8 @@ steps:
               | "On \(.name), run SENTINEL SET \($inputs.node.master) failover-timeout \($old | timeout)"),
             (select(down_after == "10000" and ($old | down_after | . != null and . != "10000"))
               | "On \(.name), run SENTINEL SET \($inputs.node.master) down-after-milliseconds \($old | down_after)"),
+            (select(.ping_period == "86400" and $old.ping_period != "86400")
+              | "On \(.name), run CONFIG SET repl-ping-replica-period \($old.ping_period)"),
             (select(.priority != null and $old.priority != null and .priority != $old.priority)
               | "On \(.name), replica-priority is \(.priority), and was \($old.priority)"))] | join(". ")
 

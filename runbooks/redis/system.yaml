@@ -23,7 +23,6 @@ dialects:
   valkey: { node: { product: valkey } }
 
 before_run: |                 # passwords stay on the node
-  fail() { echo "$*" >&2; exit 1; }
   values() {                  # FILE KEY: also from included files
     [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
     sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
@@ -377,7 +376,8 @@ before_run: |                 # passwords stay on the node
     for name in $(echo "$masters" | cut -d ' ' -f 1); do
       watcher=$first
       if ! echo "$masters" | grep -qxF "$name master"; then   # the sentinel would never find its replicas again
-        [ "$2" != all ] || ! table ip sentinels "$name" | grep -qxF "$1" || fail "$name has no working master, so its sentinels cannot forget $1"
+        others=$(table ip sentinels "$name") || exit
+        [ "$2" != all ] || ! echo "$others" | grep -qxF "$1" || fail "$name has no working master, so its sentinels cannot forget $1"
         echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
         continue
       fi
@@ -431,11 +431,11 @@ observe:
         [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
-        if [ "$(field role "$info")" = master ] && is_paused; then echo paused:yes; fi
+        if is_paused; then echo paused:yes; fi
       parse: keys
     settings:
       run: |
-        for name in save replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events; do
+        for name in save repl-ping-replica-period replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -515,6 +515,7 @@ observe:
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
+          ping_period: $settings["repl-ping-replica-period"],
           always_writable: ($settings["replica-read-only"] == "no"),
           hidden: ($info.replica_announced == "0" and $info.slave_priority != "0"),
           persistent: (if $settings == null then null else $info.aof_enabled == "1" or $settings.save != "" end),
@@ -533,7 +534,7 @@ observe:
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
       } end
   identify: $member.id == "\($node.address):\($node.port)"
-  compare: '{priority, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum, failover_timeout}] | sort_by(.name) end)}'
+  compare: '{priority, ping_period, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum, failover_timeout, down_after}] | sort_by(.name) end)}'
 
 unsupported:
   hidden_replica:

@@ -53,6 +53,8 @@ case_replica_stalled() {
   redis n2 config set replica-priority 10
   redis n2 client pause 600000 write
   write_data
+  belay 4 status
+  says 'n2: writes wait'
   belay 4,5 move-leader n1 --yes
   redis n2 client unpause
   is_whole 3
@@ -1303,4 +1305,26 @@ case_more_failovers_after_a_move() {
   redis n2 replicaof no one
   belay 5,6 resume last
   says 'Writes may be lost'
+}
+
+case_server_that_hangs_with_keys_in_its_memory() {
+  start 0
+  write_data
+  on n3 "echo appendonly no >> /etc/redis/redis.conf && systemctl kill -s STOP $service"
+  belay 4 remove-node n3 --yes --confirm 'n3 is lost'
+  says 'keys only in its memory'
+  on n3 "systemctl kill -s CONT $service"
+  prints 1000 redis n3 scard orders
+}
+
+# The question for the users stands in `$(…)`, where the shell drops its failure.
+case_recovery_that_cannot_list_the_users() {
+  start 0
+  redis n3 "acl setuser default '-acl|users'"
+  lose_quorum
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'could not check this'
+  says NOPERM
+  prints slave role n3
 }
