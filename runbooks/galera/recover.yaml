@@ -138,7 +138,8 @@ steps:
     act: Stop MariaDB on all of them
     at: ${nodes}
     run: |                                  # the acts above may take long
-      if galera | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
+      state=$(if_running) || exit
+      if printf '%s\n' "$state" | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
       # A clean stop deletes this evidence of a fork, and a second `recover` needs it.
       cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop --no-block ${here.service} || exit
       idle=0

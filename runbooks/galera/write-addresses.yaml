@@ -23,7 +23,8 @@ steps:
       line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=.*gcomm://'
       grep -rlZ --include='*.cnf' "$line" ${here.config_dir} |
         xargs -0r sed -i --follow-symlinks "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
-      [ "$(peers)" != "$known" ] || fail "No .cnf file below" ${here.config_dir} "sets wsrep_cluster_address. Set config_dir in the inventory"
+      now=$(peers) || exit
+      [ "$now" != "$known" ] || fail "No .cnf file below" ${here.config_dir} "sets wsrep_cluster_address. Set config_dir in the inventory"
     idempotent: true
     rollback:
       run: |

@@ -1327,3 +1327,13 @@ case_changes_that_no_variable_shows() {
   belay 4 remove-node n1 --yes
   says two_copies
 }
+
+case_late_rollback_that_would_block_the_last_member() {
+  lab 2 0
+  belay 0 remove-node n2 --yes --override two_copies --because 'a test'
+  as_root n1 'create table lab.large (id int primary key, text longtext)'
+  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  belay 4,6 rollback last --yes
+  says 'n2 needs a full copy now'
+  prints n1 running
+}
