@@ -28,6 +28,9 @@ steps:
     out:
       initial_cluster: >-
         [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")
+      listen: |                             # clients may use another address of the machine, such as a virtual one
+        $inputs.node | if [$before.members[] | select(.healthy)] | all(.listens_everywhere) then "\(.scheme)://0.0.0.0:\(.client_port)"
+        else "\(.client_url),\(.scheme)://127.0.0.1:\(.client_port)" end
 
   configure:
     act: Write the new member's configuration
@@ -41,7 +44,7 @@ steps:
         ETCD_NAME: ${node.member_name}
         ETCD_DATA_DIR: ${node.data_dir}
         ETCD_LISTEN_PEER_URLS: ${node.peer_url}
-        ETCD_LISTEN_CLIENT_URLS: ${node.client_url},${node.scheme}://127.0.0.1:${node.client_port}
+        ETCD_LISTEN_CLIENT_URLS: ${steps.seeds.listen}
         ETCD_ADVERTISE_CLIENT_URLS: ${node.client_url}
         ETCD_INITIAL_ADVERTISE_PEER_URLS: ${node.peer_url}
         ETCD_INITIAL_CLUSTER: ${steps.seeds.initial_cluster}
@@ -74,7 +77,7 @@ steps:
     rollback:                               # data from a failed start would block the next join
       effect: { stop: "${node}" }
       run: |
-        systemctl disable --now etcd
+        systemctl disable --now etcd || exit
         [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.set-aside-${run.id}
 
   caught_up:

@@ -12,7 +12,7 @@ steps:
       [ ! -e "$1" ] || exit 0
       set -- ${here.data_dir}/member/wal/*.wal
       [ $# = 1 ] || { echo $(($# * 128000000)); exit; }
-      for used in $(seq 64); do ! cmp -s -i $((used * 1000000)):0 -n 1000000 -- "$1" /dev/zero || break; done
+      used=$(megabytes_in "$1")
       [ "$used" = 1 ] || echo $((used * 2000000))
     out: { bytes: . }
 

@@ -20,16 +20,20 @@ steps:
         fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
+      as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )
+      [ -z "$user" ] || for file in "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}"; do
+        # With DynamicUser, only the unit has a way there.
+        [ "$(stat -Lc %U -- "$file")" != root ] || as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
+      done
       [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | grep -iE '(key|cert|ca|crl).file')"
           path_of priv-key "$all"; path_of pub-key "$all"); do
-        runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- test -r "$file" ||
-          fail "it would not start: the user $user cannot read $file"
+        as_server test -r "$file" || fail "it would not start: the user $user cannot read $file"
       done
       size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && printf 'size=%s\nquota=%s\n' "$size" "$quota"
     parse: keys
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
-    out: { quota: .quota | tonumber }
+    out: { quota: .quota | tonumber, size: .size | tonumber }
 
   # belay: allow lost-answer because the next step needs an answer from one member
   sizes:
@@ -49,3 +53,30 @@ steps:
     otherwise: |
       [$steps.sizes.nodes[]?.bytes] | if . == [] then "No member says how much data it has" else
       "The members have \(max) bytes of data, and \($inputs.node.name) would start with a quota of \($steps.check.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES" end
+
+  # belay: allow lost-answer because the next step needs its answer, and that of one member
+  logs:                                     # the others may have deleted much since, and it applies each write before the compaction
+    diagnose: Read how much log it has missed
+    when: $steps.check.quota >= 0 and [$steps.sizes.nodes[]?] != []
+    at: ["${node}", healthy]
+    max_failures: 100%
+    run: log_files
+    parse: { lines: '^(?<name>\S+) (?<age>-?[0-9]+) (?<megabytes>[0-9]+)$' }
+    out: { files: 'map({name, age: (.age | tonumber), megabytes: (.megabytes | tonumber)})' }
+
+  missed:
+    diagnose: Compare the logs
+    when: $steps.check.quota >= 0 and [$steps.sizes.nodes[]?] != []
+    out:
+      megabytes: |
+        [$steps.logs.nodes[]? | select(.node == $inputs.node.name).files | max_by(.name)][0] as $own
+        | [$steps.logs.nodes[]? | select($own != null and .node != $inputs.node.name)
+           | [.files[] | select(.age <= $own.age) | .megabytes - if .name == $own.name then $own.megabytes else 0 end] | add // 0] | min
+
+  replay:
+    diagnose: Its quota is enough for that log
+    when: $steps.check.quota >= 0 and [$steps.sizes.nodes[]?] != []
+    expect: $steps.missed.megabytes | . != null and $steps.check.size + . * 2000000 < $steps.check.quota
+    otherwise: |
+      $steps.missed.megabytes | if . == null then "belay could not read the log files of \($inputs.node.name) and of another member" else
+      "It may replay \(.) MB of log, and its alarm could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=\($steps.check.size + (. + 64) * 2000000) there, until it has caught up" end

@@ -33,11 +33,11 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir}
+    run: all=$(settings) && df -P -- ${here.data_dir} $(path_of wal.dir "$all")
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
-      used: .[0].used | tonumber
-      mount: .[0].mount
+      used: map(.used | tonumber) | max
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
   clock:

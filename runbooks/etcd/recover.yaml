@@ -63,7 +63,7 @@ steps:
     at: ["${keep}", "${lost}"]
     unreachable: skip
     run: |                                  # the next step refuses a member that has data and prints nothing
-      etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields | sed -n 's/^"RaftIndex" : //p'
+      etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null | sed -n 's/^"RaftIndex" : //p'
     out: { index: . }
 
   most:
@@ -122,11 +122,13 @@ steps:
       data=${keep.data_dir} program=$(systemctl show -P ExecStart etcd | sed -n 's|^{ path=\([^ ]*/etcd\) .*|\1|p')
       check_stopped
       owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
+      mark=$data/forced-${run.id}             # for the undo: a reboot from now on starts a cluster of one
+      [ -e "$mark" ] || { cat /proc/sys/kernel/random/boot_id > "$mark" && sync "$mark"; } || exit
       env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$${program:-etcd}" --data-dir "$data" \
         --force-new-cluster --snapshot-count 1 --quota-backend-bytes=-1 \
         --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > "$log" 2>&1 &
       server=$!
-      trap 'kill $server 2>/dev/null; wait; rm -r -- "$place" "$log"' EXIT
+      trap 'kill $server 2>/dev/null; wait; echo ended >> "$mark"; rm -r -- "$place" "$log"' EXIT
       for _ in $(seq 1200); do
         grep -q 'ready to serve client' "$log" && [ -n "$(find "$data/member/snap/" -name '*.snap' -newer began)" ] && exit
         kill -0 $server 2>/dev/null || break
@@ -140,6 +142,13 @@ steps:
       cd ${keep.data_dir} || exit
       [ -e member.before-${run.id} ] || exit 0
       check_stopped
+      mark=forced-${run.id}
+      if [ -e "$mark" ]; then
+        changed=$(! grep -qx ended "$mark" || find member/wal -name '*.wal' -newer "$mark") || exit
+        [ -z "$changed" ] && grep -qxFf /proc/sys/kernel/random/boot_id "$mark" ||
+          fail "etcd may have served from this data since, and the old data lacks those writes. To keep them, start etcd. To give them up, delete $PWD/$mark, and roll back again"
+        rm -- "$mark" || exit
+      fi
       { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
 
   alone:                                    # for one start only: the next one would force a new cluster again
@@ -150,7 +159,9 @@ steps:
   start:
     act: Start it as a cluster of its own; etcd drops the last writes unless it has heard that they are committed
     at: ${keep}
-    run: systemctl start etcd || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start. Repair that, keep ETCD_FORCE_NEW_CLUSTER, and resume this run"; }
+    run: |
+      rm -f -- ${keep.data_dir}/forced-${run.id}
+      systemctl start etcd || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start. Repair that, keep ETCD_FORCE_NEW_CLUSTER, and resume this run"; }
     timeout: 5m
     idempotent: true
     # belay: allow stop-without-effect because belay runs this undo only while no node serves

@@ -4,6 +4,7 @@ inputs:
   certs: { type: string, pattern: '/[\w./-]+', help: a directory on this machine with NODE.crt and NODE.key for each member }
   path: { type: string, default: /etc/etcd/pki/server, pattern: '/[\w./-]+', help: "the files on the members, without .crt and .key" }
   drop_names: { type: string, default: "", help: "names and addresses that the new certificates may lack, with commas" }
+  new_authority: { type: bool, default: false, help: "accept another authority of the members' CA file, because all clients trust it too" }
 
 steps:
   pairs:
@@ -48,6 +49,26 @@ steps:
     for: { peer: members }
     steps:
       one: { use: common/check-names, with: { node: "${peer}", old: "${path}.crt", new: "${certs}/${peer.name}.crt", drop: "${drop_names}", login: true } }
+      new:
+        diagnose: Read the new certificate of ${peer}
+        at: controller
+        run: sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' ${certs}/${peer.name}.crt
+        out: { chain: . }
+      authority:                            # the members may also trust the authority of their clients, which no client does
+        diagnose: It has the same root as the old one
+        when: $inputs.new_authority | not
+        at: ${peer}
+        run: |
+          new=$(cat) && old=$(cat ${path}.crt) && lines=$(grep -n 'BEGIN CERTIFICATE' ${peer.ca}) || exit
+          signs() {                         # LINE of the root, CHAIN
+            tail -n +"$1" ${peer.ca} | openssl x509 | { echo "$2" | { echo "$2" |
+              openssl verify -no_check_time -trusted /dev/fd/3 -untrusted /dev/fd/4 -untrusted ${peer.ca} >/dev/null 2>&1; } 4<&0; } 3<&0
+          }
+          for line in $(echo "$lines" | cut -d : -f 1); do
+            if signs "$line" "$old" && signs "$line" "$new"; then exit 0; fi
+          done
+          fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
+        stdin: "${steps.new.chain}\n"
 
 rolling:                                    # open connections keep the old certificate
   service: etcd

@@ -30,7 +30,6 @@ before_run: |
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
   }
-  fail() { echo "$*" >&2; exit 1; }
   # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
   contents() {
     for file; do
@@ -72,6 +71,16 @@ before_run: |
       sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
     [ "$${bytes:-0}" != 0 ] || bytes=2147483648
     echo "$bytes"
+  }
+  megabytes_in() {            # FILE of the log. Each one has 64 MB, also while it is empty
+    for used in $(seq 64); do ! cmp -s -i $((used * 1000000)):0 -n 1000000 -- "$1" /dev/zero || break; done
+    echo "$used"
+  }
+  log_files() {               # prints the name, the age in seconds and the megabytes of each one
+    all=$(settings) && data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1) || exit
+    [ -n "$data" ] || data=${here.data_dir}
+    files=$(find -H "$${log:-$data/member/wal}" -ignore_readdir_race -name '*.wal' -printf '%f %Ts %p\n') || exit
+    printf '%s\n' "$files" | while read -r name time file; do echo "$name $(($(date +%s) - time)) $(megabytes_in "$file")"; done
   }
   expired_certificates() {    # open connections outlive them
     all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g') || return
@@ -199,6 +208,7 @@ observe:
         }
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
         printf '%s\n' "$s"
+        ! grep -qsE ": 0+:$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || echo '"Listens" : everywhere'
         case $s in *'"IsLearner" : true'*) metrics >/dev/null 2>&1 || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
@@ -241,6 +251,7 @@ observe:
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
         own: {version: $facts.Version, alarms: $alarms, full: [$alarms | scan("memberID:([0-9]+) +alarm:NOSPACE")[0] | hex], trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
+              listens_everywhere: ($facts.Listens == "everywhere"),
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }

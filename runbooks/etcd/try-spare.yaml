@@ -30,7 +30,7 @@ steps:
       runs || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start on" ${node.name}; }
       systemctl stop etcd || exit
       [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
-      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi
+      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}
     stdin: |
 
@@ -50,5 +50,5 @@ steps:
       [ -e "$file".trial-${run.id} ] || exit 0
       systemctl stop etcd || exit
       [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
-      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi
+      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}

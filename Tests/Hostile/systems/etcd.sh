@@ -627,7 +627,7 @@ case_what_a_new_node_or_certificate_lacks() {
   done
   belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
   says 'lacks 127.0.0.1'
-  belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1
+  belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1 --set new_authority=true
   openssl req -x509 -key certs/n1.key -subj /CN=other -addext "subjectAltName=IP:$(address n1)" -out certs/n1.crt
   belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set drop_names=127.0.0.1
   says 'lacks CN=server.'
@@ -1434,4 +1434,83 @@ case_rollback_on_the_controller_behind_a_new_member() {
   belay 2,4 rollback "$run" --yes
   says 'roll back behind'
   test -e machine
+}
+
+case_new_member_that_does_not_stop() {
+  start 1
+  on n4 "mkdir -p /etc/systemd/system/etcd.service.d && printf '[Unit]\nRefuseManualStop=yes\n' > /etc/systemd/system/etcd.service.d/stay.conf && systemctl daemon-reload"
+  belay 6 add-node n4 --yes --rehearse-failure start:after
+  says 'refuse manual'
+  on n4 'test -z "$(find /var/lib/etcd -name "member.set-aside-*")"'
+}
+
+case_stopped_member_that_would_replay_deleted_data() {
+  start 0
+  local node
+  on n3 'systemctl stop etcd; echo ETCD_QUOTA_BACKEND_BYTES=12000000 >> /etc/default/etcd'
+  eventually 30 takes_writes
+  for _ in $(seq 20); do printf %0900000d 1 | etcd n1 put big; done
+  etcd n1 compact --physical "$(etcd n1 del big -w json | jq .header.revision)"
+  for node in n1 n2; do etcd $node defrag; done
+  belay 4 restart-node n3 --yes
+  says 'It may replay'
+  on n3 "echo $(grep -oE 'ETCD_QUOTA_BACKEND_BYTES=[0-9]+' <<<"$said" | tail -n 1) >> /etc/default/etcd"
+  belay 0 restart-node n3 --yes
+  takes_writes
+}
+
+case_members_that_listen_on_all_addresses() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on $node 'echo ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:2379 >> /etc/default/etcd; systemctl restart etcd'; done
+  eventually 30 prints 3 member_count
+  belay 0 replace-node "$(follower)" --with n4 --yes
+  on n4 'nc -z 127.0.1.1 2379'
+}
+
+case_rollback_of_a_recovery_that_has_served() {
+  start 0
+  write_data
+  lose_quorum
+  for node in n2 n3; do on "$node" 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  killed_after 'ok  *compact' "${words[@]}" --yes
+  on n1 'systemctl start etcd'
+  eventually 30 etcd n1 put late 1
+  on n1 'systemctl stop etcd'
+  belay 6 rollback last --yes
+  says 'may have served from this data'
+  on n1 'systemctl start etcd'
+  eventually 30 prints 1 etcd n1 get late --print-value-only
+  prints 1 member_count
+}
+
+case_certificate_of_the_authority_for_clients() {
+  start 0
+  local node
+  mkdir certs
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=clients -keyout ca.key -out ca.crt
+  for node in n1 n2 n3; do
+    on $node 'cat >> /etc/etcd/pki/ca.crt && systemctl restart etcd' <ca.crt
+    on $node 'cat /etc/etcd/pki/server.key' >certs/$node.key
+    openssl req -x509 -key certs/$node.key -CA ca.crt -CAkey ca.key -subj /CN=server -addext "subjectAltName=IP:$(address $node),IP:127.0.0.1" -out certs/$node.crt
+  done
+  eventually 30 prints 3 member_count
+  belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --yes
+  says 'another authority has signed'
+  for node in n1 n2 n3; do on $node 'cat /etc/etcd/pki/server.crt' >certs/$node.crt; done
+  belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs"
+}
+
+case_full_disk_for_the_log_and_data_of_root() {
+  start 0
+  on n3 'mkdir /srv/wal && mount -t tmpfs -o size=1m wal /srv/wal && head -c 1000000 /dev/zero > /srv/wal/full && echo ETCD_WAL_DIR=/srv/wal >> /etc/default/etcd'
+  belay 4 diagnose lab
+  says '% of /srv/wal'
+  says 'asked disk'
+  on n2 'chown root /var/lib/etcd/default/member/snap/db'
+  belay 4,5 restart-node n2 --yes
+  says 'cannot write'
+  prints 3 member_count
 }

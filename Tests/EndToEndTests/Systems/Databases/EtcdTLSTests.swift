@@ -78,7 +78,8 @@ extension EndToEndTests.Databases {
       _ = try await lab.whileWriting {
         for (authority, exit, served) in [("stranger", 5, "server"), ("ca", 0, "renewed")] {
           for node in lab.members { _ = try await lab.output(node.name, "standin renew \(authority)") }
-          try await belay.run(command, exits: exit)
+          if exit != 0 { try await belay.run(command, exits: 4) }
+          try await belay.run(command + " --set new_authority=\(exit != 0)", exits: exit)
           for node in lab.members {
             let ask = "openssl s_client -connect \(node.address):2379 < /dev/null 2>&1 | grep ^subject"
             #expect(try await lab.output(node.name, ask).contains(served))
