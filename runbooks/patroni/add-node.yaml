@@ -32,29 +32,16 @@ steps:
       files=$([ ! -e ${node.data_dir} ] || ls -A ${node.data_dir}) && sockets=$(ss -Hltn "sport = :${node.port}") || exit
       [ -z "$files" ] || fail "there is data in" ${node.data_dir}: move it away first
       [ -z "$sockets" ] || fail "port ${node.port} is taken"
-      all=$(configuration) || exit
-      log=$(printf '%s\n' "$all" | sed -nE 's|^postgresql.basebackup.*waldir[^/]*(/[[:alnum:]_./-]+).*|\1|p')
+      log=$(log_dir) || exit
       [ ! -d "$log" ] || [ -z "$(ls -A -- "$log")" ] || fail "there is data in its waldir $log: move it away first"
-      echo "$log"
-    out: { log_dir: . }
 
   finds: { use: patroni/check-start, with: { node: "${node}", effect: add-voter } }
 
   size:
-    diagnose: Read the size of the data and the version of PostgreSQL
-    needs: []
-    at: leader
-    run: |
-      sql -c "
-        select json_build_object(
-          'log', (select sum(size) from pg_ls_waldir()),
-          'tablespaces', (select string_agg(pg_tablespace_size(oid) || ' ' || pg_tablespace_location(oid), ',') from pg_tablespace),
-          'version', current_setting('server_version_num')::int / 10000,
-          'senders', current_setting('max_wal_senders')::int - (select count(*) from pg_stat_replication))"
-    parse: json
-    out: { log: .log, version: .version, tablespaces: .tablespaces }
-    expect: .senders >= 3                   # copying takes two, streaming one
-    otherwise: '"The leader has \(.senders) free WAL senders, and a new replica needs 3. Raise max_wal_senders"'
+    use: patroni/check-copy
+    needs: [vacant]
+    with: { node: "${node}" }
+    out: { version: $steps.size.version, tablespaces: $steps.size.tablespaces }
 
   tablespaces:                              # remove-node sets only the data directory aside
     diagnose: The directories of the tablespaces are empty there
@@ -67,30 +54,14 @@ steps:
 
   version:
     diagnose: It has the same version of PostgreSQL
-    needs: [tablespaces, vacant]
     at: ${node}
     run: ${node.bin_dir}/postgres -V
     expect: test("[)] \($steps.size.version)[^0-9]")
     otherwise: '"It has \(.), and needs version \($steps.size.version)"'
 
-  room:
-    diagnose: Each of its disks has room for its part of the data
-    at: ${node}
-    run: |
-      echo ${steps.size.log} ${steps.vacant.log_dir},${steps.size.tablespaces} | tr , '\n' | while read -r bytes place; do
-        [ -n "$place" ] || place=${node.data_dir}
-        for _ in $(seq 20); do [ -d "$place" ] || place=$(dirname -- "$place"); done
-        disk=$(df -B1 --output=avail,target -- "$place") || exit
-        echo "$bytes" $(printf '%s\n' "$disk" | tail -n 1)
-      done
-    parse: { lines: '^(?<bytes>[0-9]+) (?<free>[0-9]+) (?<disk>.+)$' }
-    expect: . != [] and (group_by(.disk) | all((.[0].free | tonumber) > (map(.bytes | tonumber) | add) * 1.2))
-    otherwise: |
-      [group_by(.disk)[] | "\(.[0].disk) has \(.[0].free) free bytes, and needs \((map(.bytes | tonumber) | add) * 1.2 | floor)"] | join("; ")
-
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
-    needs: [whole, reach, finds, room]
+    needs: [whole, reach, finds, version]
     at: ${node}
     effect: { join: "${node}" }
     run: systemctl enable --now ${node.service}
@@ -101,7 +72,8 @@ steps:
         systemctl disable --now ${node.service} || exit
         # If Patroni stops while it starts PostgreSQL, it leaves PostgreSQL running.
         control() { as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
-        if control status >/dev/null 2>&1; then control stop -m immediate || exit; fi
+        said=$(control status 2>&1)
+        case $? in 0) control stop -m immediate || exit ;; 3 | 4) ;; *) [ ! -e ${node.data_dir}/postmaster.pid ] || fail "belay could not check whether PostgreSQL still runs: $said" ;; esac
         [ ! -e ${node.data_dir} ] || mountpoint -q ${node.data_dir} ||
           mv -- ${node.data_dir} ${node.data_dir}.set-aside-${run.id}
 

@@ -13,6 +13,13 @@ steps:
       addresses() { for host in $(printf %s "$${1%:*}" | tr ',[]' '   '); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
       case $listen in *:*) ;; *) listen=$listen:5432 ;; esac
       [ "$${listen##*:}" = ${node.port} ] || fail "it would listen on $listen, but port in the inventory is" ${node.port}
-      case $listen in *'*'* | 0.0.0.0* | *,0.0.0.0* | *'[::]'* | :::*) exit 0 ;; esac
-      addresses "$listen" | grep -qxF "$(addresses "$${told:-$listen}")" ||
-        fail "it would listen on $listen, but tell clients to connect to $told. Correct postgresql.listen or postgresql.connect_address"
+      [ -n "$told" ] || exit 0
+      case $told in *:*) ;; *) told=$told:5432 ;; esac
+      refuse() { fail "it would listen on $listen, but tell clients to connect to $told. Correct postgresql.listen or postgresql.connect_address"; }
+      # A proxy or NAT may lead here from another address or port.
+      is_forwarded() { ${node.bin_dir}/pg_isready -q -h "$(printf %s "$${told%:*}" | tr -d '[]')" -p "$${told##*:}"; }
+      [ "$${told##*:}" = ${node.port} ] || is_forwarded || refuse
+      case $listen in
+        *'*'* | 0.0.0.0* | *,0.0.0.0* | *'[::]'* | :::*) addresses "$(hostname -I) localhost "${node.address}: | grep -qxF "$(addresses "$told")" || is_forwarded ;;
+        *) addresses "$listen" | grep -qxF "$(addresses "$told")" ;;
+      esac || refuse

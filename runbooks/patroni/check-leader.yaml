@@ -37,16 +37,8 @@ steps:
       [ -z "$list" ] || { end=$(openssl crl -noout -nextupdate -in "$list") && case $end in *NONE) ;; *) [ "$(date -d "$${end#*=}" +%s)" -gt "$(date +%s)" ] ;; esac; } ||
         fail "its revocation list $list has expired, or is missing. Clients with a certificate could not log in"
 
-  room:                                     # a replica with a full disk streams until a client writes there
-    diagnose: Each disk of the next leader has room
-    at: ${to}
-    run: cd ${here.data_dir} && df --output=avail,target -m . pg_wal/ $(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ')
-    parse: { lines: '^ *(?<free>[0-9]+) (?<disk>.+)$' }
-    expect: . != [] and all(.free | tonumber >= 32)
-    otherwise: '"\(map("\(.disk) has \(.free) MiB free") | unique | join(", ")), so writes would fail. Make room there"'
-
   hook:
-    diagnose: The next leader has the scripts for its promotion and its archive
+    diagnose: The next leader could commit, and has the scripts for its promotion and its archive
     at: ${to}
     run: |
       command=$(sql -c "select current_setting('archive_command')") && has_scripts archive_command "$command" || exit
@@ -57,13 +49,6 @@ steps:
     at: healthy - ${node} - ${to}
     empty: ok
     run: check_restore
-
-  standby_names:                            # ALTER SYSTEM wins over Patroni
-    diagnose: Patroni can choose the synchronous replicas of the next leader
-    at: ${to}
-    run: sql -c "select count(*) from pg_file_settings where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'"
-    expect: . == "0"
-    otherwise: '"Writes could wait for a replica that does not exist. Run ALTER SYSTEM RESET synchronous_standby_names there, and reload it"'
 
   archive:                                  # as a replica, it no longer archives what is left
     diagnose: The old leader can archive its log

@@ -3,6 +3,7 @@ summary: Check that nodes could replicate from other ones. They log in as Patron
 inputs:
   from: { type: nodes, help: the nodes that would follow }
   to: { type: nodes, help: the members that would lead }
+  restarts: { type: bool, default: false, help: whether Patroni reads its configuration again before that }
 
 steps:
   login:                                    # an open connection outlives a password that has expired or changed
@@ -10,16 +11,25 @@ steps:
     at: ${from}
     each: { next: "${to}" }
     run: |
-      [ ${here.name} != ${next.name} ] || exit 0
+      reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time()) where not pg_is_in_recovery()' 2>/dev/null)
       like_the_unit
       export PGHOST=${next.member.host} PGPORT=${next.member.port}
-      said=$(with_patroni - ${here.config_file} 2>&1) || fail "it could not follow" ${next.name}": $said"
+      said=$(with_patroni - ${here.config_file} ${restarts} "$reloaded" ${here.name} ${next.name} 2>&1) || fail "it could not follow" ${next.name}": $said"
     stdin: |
-      import os, subprocess, sys
+      import os, re, subprocess, sys
       from patroni.config import Config
-      config = Config(sys.argv[1], validator=None)
+      file, restarts, reloaded, own, other = sys.argv[1:]
+      config = Config(file, validator=None)
       login = config["postgresql"]["authentication"]["replication"]
       names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
+      # Patroni writes the password that it has loaded into this file. On the leader, that is from its time as a replica.
+      kept = config["postgresql"].get("pgpass") or os.path.expanduser("~/pgpass")
+      if restarts == "false" and os.path.isfile(kept) and os.stat(file).st_ctime > float(reloaded or 0):
+          fields = [re.sub(r"\\(.)", r"\1", field) for field in re.findall(r"(?:\\.|[^:\n])+", open(kept).readline())]
+          if fields[3:-1] == [names["PGUSER"]] and fields[-1] != names.get("PGPASSWORD", fields[-1]):
+              sys.exit("Patroni has not loaded the password in its configuration. Run patronictl reload")
+      if own == other:
+          sys.exit()
       result = subprocess.run(["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"],
                               env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
       # A cascading replica may have no way to the leader. But all members have the same passwords.

@@ -78,4 +78,4 @@ steps:
       one:
         use: patroni/check-login
         when: $inputs.effect | IN("start", "join") | not
-        with: { from: "${node}", to: "${source}" }
+        with: { from: "${node}", to: "${source}", restarts: true }

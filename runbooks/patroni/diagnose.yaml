@@ -124,7 +124,7 @@ findings:
     when: |
       ($steps.store.nodes | any(.ok) and all(.ok and .role == "replica"))
       or $cluster.leader == null and ($cluster.nodes | any(.state == "down") and all(.state == "down" or .state == "unreachable"))
-    means: no reachable member is the leader, so writes fail
+    means: no reachable member takes writes
     evidence: '[$cluster.nodes[] | "\(.name): \(.why // .state)"]'
     mend: journalctl -u patroni -n 50
   paused:

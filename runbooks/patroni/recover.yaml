@@ -120,7 +120,7 @@ steps:
       + "To accept that, remove the slot with patronictl edit-config, and let its client copy the data anew afterwards"
 
   hooks:
-    diagnose: It has the scripts for its promotion
+    diagnose: It could commit, and has the scripts for its promotion
     at: ${left}
     # belay: allow text-may-run because the function gets no value
     run: '[ ${here.name} != ${steps.first.name} ] || check_promotion'

@@ -22,7 +22,6 @@ node:                         # defaults for every node; the inventory can overr
 
 data_programs: [rest]
 before_run: |
-  fail() { echo "$*" >&2; exit 1; }
   rest() {                    # curl's own --fail hides what Patroni says
     answer=$(curl -sS --proto =http,https --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
       fail "$(printf '%s\n' "$answer" | head -n 1)"
@@ -35,7 +34,7 @@ before_run: |
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
   # With the usual search_path, a function of any role that may create one could run as the superuser.
-  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0' && shift && cd / && as_postgres psql -XAtqw -p ${here.port} "$@" )
+  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 -c default_transaction_isolation=read\ committed' && shift && cd / && as_postgres psql -XAtqw -p ${here.port} "$@" )
   sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
@@ -75,6 +74,7 @@ before_run: |
       *) fail "belay could not read its log: $said" ;;
     esac
   }
+  log_dir() { all=$(configuration) && printf '%s\n' "$all" | sed -nE 's|^postgresql.basebackup.*waldir[^/]*(/[[:alnum:]_./-]+).*|\1|p'; }   # of the next copy
   last_copy() { find ${here.data_dir}/ -maxdepth 1 -name backup_label.old -printf '%TF %TT'; }   # pg_rewind and each base backup leave this file
   check_tls() {               # after a reload with a bad key, `ssl` is on, and the server has no TLS
     uses=$(sql -c 'show ssl') || exit
@@ -150,8 +150,9 @@ before_run: |
   each_database() {           # QUERY
     names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
     printf '%s\n' "$names" | while read -r name; do
-      printf '%s\n' "$1" | sql_in "$name" -v ON_ERROR_STOP=1 || echo "cannot open the database $name"
-    done
+      said=$(printf '%s\n' "$1" | sql_in "$name" -v ON_ERROR_STOP=1 2>&1 >&3) ||
+        echo "cannot open the database $name ($(printf '%s\n' "$said" | sed -nE 's/.*(ERROR|FATAL): +//p' | head -n 1))"
+    done 3>&1
   }
   sort_samples() {            # prints a digest for each collation that the schema uses or defines
     each_database "select format('select md5(string_agg(word, chr(10) order by word collate %s, word collate \"C\")) || %L
@@ -179,7 +180,24 @@ before_run: |
       case $word in ssh | */ssh | docker | */docker) exit ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
     done
   )
+  read_only_disk() {          # prints the first one. A replica streams until a client writes there
+    for place in ${here.data_dir}/ ${here.data_dir}/pg_wal/ ${here.data_dir}/pg_tblspc/*/; do
+      [ ! -d "$place" ] || [ -w "$place" ] || { realpath -- "$place"; return; }
+    done
+  }
+  can_commit() (              # as the leader
+    place=$(read_only_disk) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
+    [ -z "$place" ] || fail "the disk of $place is read-only, so writes would fail. Repair it"
+    disks=$(df --output=avail,itotal,iavail,target -m . pg_wal/ $spaces) || exit
+    full=$(echo "$disks" | awk 'NR == 1 { next } $1 < 32 { print $4, "has", $1, "MiB free"; exit } $2 + 0 > 0 && $3 < 16 { print $4, "has", $3, "inodes free"; exit }')
+    [ -z "$full" ] || fail "$full, so writes would fail. Make room there"
+    # ALTER SYSTEM wins over Patroni.
+    count=$(sql -c "select count(*) from (select name, sourcefile from pg_file_settings union select name, sourcefile from pg_settings) saved_or_loaded
+      where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'") || exit
+    [ "$count" = 0 ] || fail "writes could wait for a replica that does not exist. Run ALTER SYSTEM RESET synchronous_standby_names there, and reload it"
+  )
   check_promotion() {         # HOOKS…, besides those without which a member holds the lock and never takes writes
+    can_commit || exit
     all=$(configuration) && user=$(systemctl show -P User ${here.service}) && at_the_end=$(sql -c "select current_setting('recovery_end_command', true)") || exit
     for hook in pre_promote recovery_end_command "$@"; do
       command=$(configured "postgresql[.](recovery_conf[.])?$hook" "$all")
@@ -294,7 +312,7 @@ observe:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
           printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})" &&
-          echo "copied=$(last_copy 2>/dev/null)"
+          echo "copied=$(last_copy 2>/dev/null)" && echo "read_only=$(read_only_disk)"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
@@ -386,6 +404,7 @@ observe:
           barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
+            elif ($file.read_only // "") != "" then "has a read-only disk"
             elif $only_local then "listens only on \($postgres.listen)"
             elif $postgres.read_only == "on" then "has default_transaction_read_only"
             elif $synchronous_mode and ($can_be_synchronous | not) then "cannot be synchronous" else null end),
@@ -399,6 +418,7 @@ observe:
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
             elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
+            elif ($file.read_only // "") != "" then "the disk of \($file.read_only) is read-only"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server"
@@ -445,6 +465,7 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
+  can_copy: { on: wipe, use: patroni/check-copy }
   caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }
 
 guards:                       # `stop` includes `restart`
@@ -500,6 +521,11 @@ guards:                       # `stop` includes `restart`
     on: stop
     require: $target.member.postpones != true
     because: after a start, ${target} would get no changes until its recovery_min_apply_delay has passed. To accept that, override this guard, and give it as much patience
+  delayed_follower:           # a new leader also ends its connection
+    on: transfer-leadership
+    require: $target.member.leads != true or ($cluster.members | all(.postpones != true or .receiver != "streaming"))
+    because: a delayed replica would get no changes from the next leader until its recovery_min_apply_delay has passed. To accept that, override this guard
+    evidence: '[$cluster.members[] | select(.postpones == true).name] | join(", ")'
   next_synchronous:           # a switchover restarts PostgreSQL on the old leader
     on: transfer-leadership
     require: |

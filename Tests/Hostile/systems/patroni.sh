@@ -1593,3 +1593,92 @@ case_setting_that_patroni_does_not_know_of() {
   belay 0 rolling-restart --set only=pending --yes
   prints 900 sql "$node" 'show max_files_per_process'
 }
+
+case_switchover_beside_a_delayed_replica() {
+  start 0
+  local first delayed
+  first=$(leader) delayed=$(follower)
+  on "$delayed" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config"
+  tag "$delayed" nofailover true
+  eventually 30 prints 1h sql "$delayed" 'show recovery_min_apply_delay'
+  takes_writes
+  belay 4 move-leader --yes
+  says delayed_follower
+  prints "$first" leader
+  belay 0 move-leader --yes --override delayed_follower --because 'a test'
+  takes_writes
+}
+
+case_copy_without_a_free_slot() {
+  start 1
+  local first node
+  first=$(leader) node=$(follower)
+  write_data
+  configure '{"ignore_slots": [{"type": "physical"}]}'
+  sleep 5
+  sql "$first" "select pg_create_physical_replication_slot('other' || n) from generate_series((select count(*) + 1 from pg_replication_slots), 10) n"
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node" --set patience=30s
+  says '0 free replication slots'
+  belay 4 add-node n4 --yes --set patience=30s
+  says '0 free replication slots'
+  prints 30000 sql "$node" 'select count(*) from orders'
+  sql "$first" "select pg_drop_replication_slot('other10')"
+  belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
+  is_whole 3
+}
+
+case_password_that_patroni_has_not_loaded() {
+  start 0
+  local node
+  eventually 60 prints 3 member_count
+  sql "$(leader)" "alter role replicator password 'n:ew'"
+  sql "$(leader)" 'alter database template1 set default_transaction_isolation = serializable'
+  for node in n1 n2 n3; do on $node "sed -i 's/replicator, password: lab/replicator, password: \"n:ew\"/' $config"; done
+  belay 4 move-leader --yes
+  says 'has not loaded the password'
+  for node in n1 n2 n3; do on $node 'systemctl reload patroni'; done
+  sleep 8
+  belay 0 move-leader --yes
+  prints 3 member_count
+}
+
+case_wrong_connect_address_of_a_server_that_listens_everywhere() {
+  start 1
+  local node told
+  node=$(follower)
+  for told in "$(address n4):5432" "$(address "$node"):5433" "$(address "$node"):5432"; do
+    on "$node" "sed -i -E 's/listen: .*:5432.*/listen: 0.0.0.0:5432/; s/connect_address: .*:543.*/connect_address: $told/' $config"
+    [ "$told" != "$(address "$node"):5432" ] || break
+    belay 4 restart-node "$node" --yes
+    says "tell clients to connect to $told"
+  done
+  belay 0 restart-node "$node" --yes
+}
+
+case_next_leader_that_could_not_commit() {
+  start 0
+  local old next other node
+  old=$(leader) next=$(follower) other=$(followers | tail -n 1)
+  for node in n1 n2 n3; do on $node 'mkdir /srv/cold && mount -t tmpfs cold /srv/cold && chown postgres /srv/cold'; done
+  sql "$old" "create tablespace cold location '/srv/cold'"
+  eventually 20 on "$next" 'ls -d /srv/cold/PG*'
+  on "$next" 'mount -o remount,ro /srv/cold'
+  belay 4 status
+  says '/srv/cold is read-only'
+  belay 4 move-leader --to "$next" --yes
+  on "$next" 'mount -o remount,rw /srv/cold'
+  # Patroni does not promote a replica that was not synchronous.
+  tag "$next" nosync true
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints "$other" listed '.role == "sync_standby"'
+  sql "$next" "alter system set synchronous_standby_names = '$old'"
+  for node in "$other" "$old"; do on "$node" 'systemctl kill -s KILL patroni; systemctl stop patroni'; done
+  sleep 30
+  words=(recover "$next" "$old,$other" --yes --confirm "go on without $old,$other and lose what only they have")
+  belay 4 "${words[@]}"
+  says 'ALTER SYSTEM RESET synchronous_standby_names'
+  sql "$next" 'alter system reset all'
+  sql "$next" 'select pg_reload_conf()'
+  belay 0 "${words[@]}"
+  takes_writes
+}

@@ -1,0 +1,48 @@
+runbook: patroni/check-copy
+summary: Check that a node could copy the data of the leader. belay runs it before a replica gives up its own.
+inputs:
+  node: { type: node, help: the node that gets the copy }
+  effect: { type: string, default: join, help: what happens to it }
+
+steps:
+  size:
+    diagnose: Read the size of the data and the version of PostgreSQL
+    at: leader
+    run: |
+      sql -c "
+        select json_build_object(
+          'log', (select sum(size) from pg_ls_waldir()),
+          'tablespaces', (select string_agg(pg_tablespace_size(oid) || ' ' || pg_tablespace_location(oid), ',') from pg_tablespace),
+          'version', current_setting('server_version_num')::int / 10000,
+          'slots', current_setting('max_replication_slots')::int - (select count(*) from pg_replication_slots),
+          'senders', current_setting('max_wal_senders')::int - (select count(*) from pg_stat_replication))"
+    parse: json
+    out: { log: .log, version: .version, tablespaces: .tablespaces }
+    # Copying takes two senders and a slot. A new replica needs one more of each.
+    expect: (if $inputs.effect == "wipe" then 0 else 1 end) as $more | .senders >= 2 + $more and .slots >= 1 + $more
+    otherwise: '"The leader has \(.senders) free WAL senders and \(.slots) free replication slots, too few for a copy. Raise max_wal_senders or max_replication_slots"'
+
+  log:
+    diagnose: Read where it would keep its log
+    at: ${node}
+    run: log_dir
+    out: { directory: . }
+
+  room:
+    diagnose: Each of its disks has room for its part of the data
+    at: ${node}
+    run: |
+      { echo ${steps.size.tablespaces} | tr , '\n'
+        # Patroni deletes the old data first. The leader may keep much log for a broken replica, which a copy does not need.
+        if [ ${effect} != wipe ]; then echo ${steps.size.log} ${steps.log.directory}
+        else du -sB1 -- ${node.data_dir}/ ${node.data_dir}/pg_tblspc/*/ 2>/dev/null | while read -r used place; do printf '%s %s\n' "-$used" "$place"; done; fi
+      } | while read -r bytes place; do
+        [ -n "$place" ] || place=${node.data_dir}
+        for _ in $(seq 20); do [ -d "$place" ] || place=$(dirname -- "$place"); done
+        disk=$(df -B1 --output=avail,target -- "$place") || exit
+        echo "$bytes" $(printf '%s\n' "$disk" | tail -n 1)
+      done
+    parse: { lines: '^(?<bytes>-?[0-9]+) (?<free>[0-9]+) (?<disk>.+)$' }
+    expect: . != [] and (group_by(.disk) | all((.[0].free | tonumber) > (map(.bytes | tonumber) | add) * 1.2))
+    otherwise: |
+      [group_by(.disk)[] | "\(.[0].disk) has \(.[0].free) free bytes, and needs \((map(.bytes | tonumber) | add) * 1.2 | floor)"] | join("; ")
