@@ -11,7 +11,7 @@ steps:
     at: ${from}
     each: { next: "${to}" }
     run: |
-      reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time()) where not pg_is_in_recovery()' 2>/dev/null)
+      reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null)
       like_the_unit
       export PGHOST=${next.member.host} PGPORT=${next.member.port}
       said=$(with_patroni - ${here.config_file} ${restarts} "$reloaded" ${here.name} ${next.name} 2>&1) || fail "it could not follow" ${next.name}": $said"
@@ -22,7 +22,7 @@ steps:
       config = Config(file, validator=None)
       login = config["postgresql"]["authentication"]["replication"]
       names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
-      # Patroni writes the password that it has loaded into this file. On the leader, that is from its time as a replica.
+      # This file has the password with which it has last connected. A reload of Patroni also reloads PostgreSQL.
       kept = config["postgresql"].get("pgpass") or os.path.expanduser("~/pgpass")
       if restarts == "false" and os.path.isfile(kept) and os.stat(file).st_ctime > float(reloaded or 0):
           fields = [re.sub(r"\\(.)", r"\1", field) for field in re.findall(r"(?:\\.|[^:\n])+", open(kept).readline())]
