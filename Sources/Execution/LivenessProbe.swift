@@ -13,7 +13,7 @@ struct LivenessProbe: Sendable {
   private static let witnessLimit = 5
 
   func service(on node: NodeName) -> String? { nodes[node].flatMap { rules.service?.rendered(for: $0) } }
-  private func port(of node: NodeName) -> String? { nodes[node].flatMap { rules.port?.rendered(for: $0) } }
+  func port(of node: NodeName) -> String? { nodes[node].flatMap { rules.port?.rendered(for: $0) } }
 
   /// The evidence that the node's own service manager gives; nil if the database may run.
   func reasonToCallStopped(_ node: NodeName) async -> String? {

@@ -36,6 +36,15 @@ extension Plan {
     guard view.isHealthy else { return nil }
     let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
     let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
+    // A new cluster of one has no other member that could give it away.
+    let earlier = before?.reports.compactMap(\.view) ?? []
+    let names =
+      earlier.flatMap { $0.members ?? [] }.map(\.name) + nodes.flatMap { [$0.name.rawValue, $0.address] }
+    if !earlier.isEmpty, !(earlier.map(\.cluster) + [now?.membership?.cluster]).contains(view.cluster),
+      let own = view.members?.first(where: { $0.id == view.selfID }), !names.contains(own.name)
+    {
+      return own
+    }
     return view.members?.first { other in
       if other.id == view.selfID || members.contains(where: { $0.name == other.name }) { return false }
       // Before a recovery, only the inventory may know the members. Otherwise it is no evidence: ids repeat among clusters.

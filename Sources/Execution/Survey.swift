@@ -45,7 +45,9 @@ package struct Survey: Sendable {
     }
     let planner = Planner(
       runbook: runbook, cluster: observer.cluster, system: observer.system,
-      inputs: call.inputs(units: observer.units),
+      inputs: call.inputs(
+        unit: observer.liveness.service(on: call.effect.node),
+        port: observer.liveness.port(of: call.effect.node)),
       origin: Plan.Origin(runbook: name, inventories: []), sources: [:])
     do {
       return try await plan(with: planner, PlanningFacts(observation: call.observation)).refusals.first?

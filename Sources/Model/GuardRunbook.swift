@@ -9,6 +9,8 @@ package struct GuardRunbook: Sendable {
     case effect
     /// `observe.service` of the node; empty if the system has none.
     case unit
+    /// `observe.port` of the node; empty if the system has none.
+    case port
     /// Whether the node was a healthy member before the run.
     case served
   }

@@ -3,6 +3,7 @@ summary: Check that a stop of its systemd unit would stop a member, and no other
 inputs:
   node: { type: node, help: the member that stops or leaves }
   unit: { type: string, help: its systemd unit }
+  port: { type: string, default: "", help: a port of the database }
 
 steps:
   runs:                                     # a container needs no unit
@@ -15,27 +16,27 @@ steps:
     expect: .ActiveState | IN("active", "reloading")
     otherwise: '"It serves, but the unit \($inputs.unit) is \(.ActiveState), so belay could not stop it. Let systemd run it, or correct the unit in the inventory"'
 
-  alone:                                    # also through a target or a socket
-    diagnose: No other service on ${node} stops with ${unit}
-    when: $before.members | any(.name == $inputs.node.name and .answered)
+  owns:                                     # a machine may run two clusters of the same database
+    diagnose: No other unit than ${unit} listens at its port
+    when: $inputs.port != "" and ($inputs.node | [.container, .pod] | all(IN(null, "")))
     at: ${node}
-    # belay: allow text-may-run because the value is the unit from system.yaml
+    unreachable: skip
+    # belay: allow text-may-run because the values are the unit and the port from system.yaml
     run: |
-      [ -d /run/systemd/system ] || exit 0
-      seen= next=${unit}
-      for depth in $(seq 20); do
-        [ -n "$next" ] || break
-        found=$(systemctl show -p RequiredBy -p BoundBy -p ConsistsOf -p PropagatesStopTo -- $next) || exit
-        next=
-        for other in $(printf '%s\n' "$found" | cut -d = -f 2-); do
-          case "$seen "${unit}" "${unit}".service " in *" $other "*) continue ;; esac
-          systemctl is-active --quiet -- "$other" || continue
-          seen="$seen $other" next="$next $other"
-          case $other in *.service) echo "$other" ;; esac
-        done
-      done
+      [ -d /run/systemd/system ] && command -v ss >/dev/null || exit 0
+      own=$(systemctl show -P ControlGroup -- ${unit}) && sockets=$(ss -Hltnp "sport = :"${port}) || exit
+      [ -n "$own" ] || exit 0
+      groups=$(for process in $(echo "$sockets" | grep -oE 'pid=[0-9]+' | cut -d = -f 2); do grep -sE '^0::|name=systemd' "/proc/$process/cgroup"; done)
+      case $groups in *"$own"*) exit 0 ;; esac
+      # A container has another group than the unit that starts it.
+      echo "$groups" | sed -nE '/(docker|containerd)[.]service$/d; s,.*/([^/]+[.]service)$,\1,p' | head -n 1
     expect: . == ""
-    otherwise: '"systemd would stop \(split("\n") | join(", ")) together with \($inputs.unit), and belay may not start it again. Stop it yourself first, or use Wants= in its unit"'
+    otherwise: '"\(.) listens at its port \($inputs.port), so belay would stop another server with \($inputs.unit). Correct the unit or the port in the inventory"'
+
+  alone:
+    use: common/check-dependents
+    when: $before.members | any(.name == $inputs.node.name)
+    with: { node: "${node}", unit: "${unit}" }
 
   others:                                   # a member serves until its stop is complete
     diagnose: No other member is about to stop

@@ -10,6 +10,8 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
+  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: etcd } }
+
   spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}" } }
 
   no_pods:
@@ -26,6 +28,10 @@ steps:
     run: |
       check_log_dir
       [ -d ${keep.data_dir}/member/wal ] || fail "there is no data in" ${keep.data_dir}
+      # The first leader writes this key. A member that has started on an empty disk has never had a leader.
+      size=$(stat -c %s ${keep.data_dir}/member/snap/db) || exit
+      [ "$size" -gt 100000 ] || grep -qa clusterVersion ${keep.data_dir}/member/snap/db ||
+        fail "it has started without its data, so the new cluster would be empty. Mount its disk, keep another member, or restore a snapshot"
       link=$(find ${keep.data_dir}/member -type l -print -quit) || exit
       [ -z "$link" ] || fail "$link is a link, so belay could not keep a copy of the data. Move the data there first"
       check_env_file

@@ -48,9 +48,7 @@ steps:
     at: ${node}
     unreachable: later                      # a machine that is off must not start etcd when it is switched on
     run: |                                  # by then the machine may serve another cluster
-      id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
-        grep '^"ClusterID"')
-      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.heir.cluster} ] || fail "etcd there serves another cluster"
+      check_cluster ${steps.heir.cluster}
       no_pod
       systemctl disable --now etcd
     rollback: none

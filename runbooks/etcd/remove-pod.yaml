@@ -39,9 +39,7 @@ steps:
     at: ${node}
     unreachable: later
     run: |                                  # by then the machine may serve another cluster
-      id=$(etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null |
-        grep '^"ClusterID"')
-      [ -z "$id" ] || [ "$id" = '"ClusterID" : '${steps.pods.cluster} ] || fail "etcd there serves another cluster"
+      check_cluster ${steps.pods.cluster}
       [ -e ${directory}/manifests/etcd.yaml ] || { echo "not needed: there is no manifest"; exit; }
       mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
     idempotent: true

@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail, no_pod, hash_at, end_alarm_of]
+data_programs: [fail, no_pod, check_cluster, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -66,7 +66,9 @@ before_run: |
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
     # Beside a config-file, etcd ignores all else. A variable with options counts only if the unit uses it.
     bytes=$(printf '%s\n' "$1" | awk -F = '/^ExecStart=.*\/etcd ; argv/ { command = $0 } tolower($0) ~ /^[^#]*config.file[= ].?\// { has_file = 1 }
-      command == "" || $1 !~ /^[A-Z_]+$/ || $1 == "ETCD_QUOTA_BACKEND_BYTES" || index(command, $1) { used[++count] = $0 }
+      command == "" || $1 !~ /^[A-Z_]+$/ || $1 == "ETCD_QUOTA_BACKEND_BYTES" || index(command, $1) {
+        if ($1 ~ /^[A-Z_]+$/ && !/[$]/) { used[last[$1] + 0] = ""; last[$1] = count + 1 }
+        used[++count] = $0 }
       END { for (i = 1; i <= count; i++) if (!has_file || used[i] ~ /bytes:/) print used[i] }' |
       sed -nE 's/^[^#]*quota.backend.bytes[=: ]+[^0-9-]?(-?[0-9]+).*/\1/Ip' | tail -n 1)
     [ "$${bytes:-0}" != 0 ] || bytes=2147483648
@@ -161,6 +163,18 @@ before_run: |
     done
     [ -n "$used" ] || fail "belay finds no etcd process there; it needs to be root"
     fail "etcd keeps its data in $${used%/member/snap/db}, not in" ${here.data_dir}": correct data_dir in the inventory"
+  }
+  check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start
+    for _ in 1 2 3 4; do
+      said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>&1)
+      case $said in
+        *'"ClusterID" : '"$1"*) return ;;
+        *'"ClusterID"'*) fail "etcd there serves another cluster" ;;
+        *tls:* | *x509:* | *'connection closed'* | *EOF* | *'reset by peer'*) ;;
+        *) return 0 ;;
+      esac
+    done
+    fail "etcd there refuses belay's connection, and may serve another cluster. If it is the old member, stop it"
   }
   check_stopped() {           # etcd may also run outside of its unit
     ! systemctl is-active --quiet etcd || fail "etcd runs there. Stop it first"

@@ -15,6 +15,11 @@ steps:
     use: common/check-lost
     with: { left: "${nodes}", lost: "${lost}" }
 
+  dependents:
+    for: { member: "${nodes}" }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
+
   none:                                     # otherwise there would be two clusters
     diagnose: No member serves
     expect: $cluster.agreed == false and ([$inputs.nodes[].name] - [$cluster.nodes[] | select(.state == "down") | .name] == [])

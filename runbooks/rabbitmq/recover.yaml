@@ -15,6 +15,8 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
+  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: "${keep.service}" } }
+
   spares:
     use: common/check-spares
     with: { left: "${keep}", lost: "${lost}" }

@@ -13,6 +13,8 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
+  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: "${keep.service}" } }
+
   spares:                                   # they may have joined while the kept member was down
     use: common/check-spares
     with: { left: "${keep}", lost: "${lost}" }

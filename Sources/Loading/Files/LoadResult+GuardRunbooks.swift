@@ -20,7 +20,7 @@ extension LoadResult<LoadedRunbook> {
         Diagnostic(
           .error, "bad-value", "\(declared.use.value) cannot be a guard: \(problem)", at: place,
           help:
-            "a guard has only diagnose steps, and gets the inputs node (a node), to (nodes), effect and unit (strings)"
+            "a guard has only diagnose steps, and gets the inputs node (a node), to (nodes), effect, unit and port (strings)"
         ))
     }
     return Self(
@@ -33,7 +33,9 @@ extension Runbook {
     if let step = steps.first(where: { !$0.onlyDiagnoses }) { return "\(step.id) is not a diagnose step" }
     let unknown = inputs.first { input in
       switch (GuardRunbook.Input(rawValue: input.name), input.type) {
-      case (.node, .node), (.to, .nodes), (.effect, .string), (.unit, .string), (.served, .bool): false
+      case (.node, .node), (.to, .nodes), (.effect, .string), (.unit, .string), (.port, .string),
+        (.served, .bool):
+        false
       default: true
       }
     }

@@ -10,11 +10,12 @@ package struct GuardCall: Sendable {
   /// Whether the node was a healthy member before the run.
   package var hasServed: Bool
 
-  package func inputs(units: [NodeName: String]) -> [String: InputValue] {
+  package func inputs(unit: String?, port: String?) -> [String: InputValue] {
     let others = observation?.membership?.healthyVoters.compactMap(\.node).filter { $0 != effect.node }
     let all: [GuardRunbook.Input: InputValue] = [
       .node: .node(effect.node), .to: .nodes(effect.other.map { [$0] } ?? others ?? []),
-      .effect: .value(.string(effect.kind.rawValue)), .unit: .value(.string(units[effect.node] ?? "")),
+      .effect: .value(.string(effect.kind.rawValue)), .unit: .value(.string(unit ?? "")),
+      .port: .value(.string(port ?? "")),
       .served: .value(.bool(hasServed)),
     ]
     return Dictionary(uniqueKeysWithValues: all.map { ($0.key.rawValue, $0.value) })

@@ -1514,3 +1514,60 @@ case_full_disk_for_the_log_and_data_of_root() {
   says 'cannot write'
   prints 3 member_count
 }
+
+case_member_of_another_unit() {
+  start 0
+  on n3 'systemctl stop etcd; systemd-run -u events -p User=etcd -p EnvironmentFile=/etc/default/etcd etcd'
+  drop_in n3 other Type=simple ExecStart= 'ExecStart=/bin/sleep 600'
+  on n3 'systemctl start etcd'
+  eventually 30 prints 3 member_count
+  belay 4 remove-node n3 --yes
+  says 'events.service listens at its port'
+  on n3 'systemctl is-active etcd'
+}
+
+case_quota_in_a_line_that_a_later_one_replaces() {
+  start 0
+  on n3 'printf "%s\n" ETCD_QUOTA_BACKEND_BYTES=1000 DAEMON_ARGS=--quota-backend-bytes=8589934592 DAEMON_ARGS=--logger=zap >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'a quota of 1000'
+}
+
+case_recover_beside_a_dependent_service_and_from_an_empty_disk() {
+  start 0
+  on n1 'systemd-run -u app -p Requires=etcd.service sleep 600'
+  lose_quorum
+  for node in n2 n3; do on "$node" 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  belay 4 "${words[@]}" --yes
+  says 'would stop app.service'
+  on n1 'systemctl kill -s KILL etcd; systemctl stop app etcd; rm -r /var/lib/etcd/default/member; systemctl start --no-block etcd'
+  eventually 30 on n1 'ls /var/lib/etcd/default/member/wal'
+  belay 4 "${words[@]}" --yes
+  says 'has started without its data'
+}
+
+# new_job NODE SCHEME PEER_URL: the machine becomes a cluster of its own.
+new_job() {
+  local url
+  url=$2://$(address "$1"):2379
+  on "$1" "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/default/member
+    printf 'ETCD_%s\n' NAME=other INITIAL_CLUSTER=other=$3 LISTEN_PEER_URLS=$3 INITIAL_ADVERTISE_PEER_URLS=$3 INITIAL_CLUSTER_STATE=new \
+      LISTEN_CLIENT_URLS=$url ADVERTISE_CLIENT_URLS=$url >> /etc/default/etcd; systemctl reset-failed etcd; systemctl start etcd"
+}
+
+case_removed_machine_that_serves_alone() {
+  start 0
+  fault n3 stop-host
+  eventually 30 takes_writes
+  belay 7 remove-node n3 --yes
+  fault n3 start-host
+  new_job n3 https "https://$(address n3):2380"
+  belay 7 resume last
+  says 'n3 serves another cluster now'
+  new_job n3 http https://127.0.0.1:2380
+  belay 7 resume last
+  says 'may serve another cluster'
+  on n3 "ETCDCTL_API=3 etcdctl --endpoints=http://$(address n3):2379 put own 1"
+}
