@@ -1441,7 +1441,7 @@ case_new_member_that_does_not_stop() {
   on n4 "mkdir -p /etc/systemd/system/etcd.service.d && printf '[Unit]\nRefuseManualStop=yes\n' > /etc/systemd/system/etcd.service.d/stay.conf && systemctl daemon-reload"
   belay 6 add-node n4 --yes --rehearse-failure start:after
   says 'refuse manual'
-  on n4 'test -z "$(find /var/lib/etcd -name "member.set-aside-*")"'
+  prints '' on n4 'find /var/lib/etcd -name "member.set-aside-*"'
 }
 
 case_stopped_member_that_would_replay_deleted_data() {
