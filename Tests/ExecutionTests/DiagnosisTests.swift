@@ -36,7 +36,8 @@ import Transport
       }
       if request.command.hasSuffix("\nforces_new") { return printed("false") }
       if request.command.hasSuffix("\nexpired_certificates") { return printed("") }
-      if stopped.contains(node), request.command.contains("--dial-timeout") {
+      let asksEtcd = request.command.contains("metrics | sed") || request.command.hasSuffix("alarm list")
+      if stopped.contains(node), asksEtcd {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }
       if request.command.contains("metrics | sed") {
