@@ -176,7 +176,8 @@ import Testing
     let plan = try Bench.planner(Self.steps).plan(PlanningFacts(observation: Bench.observation))
     let seed = SeededRandom.fresh().seed
     var exits: [Int: Int] = [:]
-    for round in 0..<150 {
+    // Exit code 7 is rare, so some seeds need more rounds.
+    for round in 0..<1500 where round < 150 || exits.count < 5 {
       var walk = Walk(
         machine: RunMachine(plan: plan), random: SeededRandom(seed: seed &+ UInt64(round)))
       // The seed decides everything, so that BELAY_TEST_SEED repeats a failed run exactly.
