@@ -13,7 +13,7 @@ steps:
       [ -e "$2" ] || exit 0                 # the guard `next_start` knows whether it needs one
       user=$(systemctl show -P User "$1") && since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp "$1") || exit
       sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2" | while read -r kind file; do
-        runuser -u "$${user:-root}" -- test -r "$file" || { echo "the user $${user:-root} cannot read $file"; continue; }
+        runuser -u "$${user:-root}" -- test -r "$file" 2>/dev/null || { echo "the user $${user:-root} cannot read $file"; continue; }
         # A server that has started with this mode accepts it.
         [ "$kind" != key ] || find -L "$file" -perm /077 -newerct "$since" -printf 'others may read %p now\n'
       done

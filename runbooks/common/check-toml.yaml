@@ -15,6 +15,6 @@ steps:
       awk '{ sub(/#.*/, ""); gsub(/[ \t\r]/, "") } /^\[\[/ { table = NR; next } /^\[[A-Za-z_][A-Za-z0-9_.-]*\]$/ { table = $0; if (seen[table]++) print FILENAME, "has", table, "twice" }
         /^\[[A-Za-z_][A-Za-z0-9_.-]*$/ { print FILENAME, "lacks a ] in line", NR }
         /^[A-Za-z0-9_.-]+=/ { sub(/=.*/, ""); if (seen[table, $0]++) print FILENAME, "has", $0, "twice" }' "$2" || exit
-      runuser -u "$${user:-root}" -- test -r "$2" || echo "the user $${user:-root} cannot read $2"
+      runuser -u "$${user:-root}" -- test -r "$2" 2>/dev/null || echo "the user $${user:-root} cannot read $2"
     expect: . == ""
     otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'
