@@ -94,7 +94,7 @@ case_lost_node_returns_with_other_rows() {
   on n2 'systemctl stop mariadb'
   recover n1 n2,n3
   belay 4 "${words[@]}" --yes
-  says 'The data of n2, n3 is still there'
+  says 'The data of n2 is still there'
   fault n2 stop-host
   fault n3 stop-host
   belay 7 "${words[@]}" --yes
