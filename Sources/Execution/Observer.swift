@@ -121,11 +121,19 @@ package struct Observer: Sendable {
   /// gets a moment: it may be starting or stopping.
   func view(of node: NodeName) async throws(Unanswered) -> MemberView? {
     let deadline = clock.now + .seconds(20)
+    var firstStart: String?
     while true {
       let report = await ask(node)
-      guard report.view == nil, report.state != .down, liveness.knowsPort(of: node),
-        await liveness.listens(on: node) != false
-      else { return report.view }
+      guard report.view == nil, report.state != .down, liveness.knowsPort(of: node) else {
+        return report.view
+      }
+      if await liveness.listens(on: node) == false {
+        // A unit that keeps running may serve at another address. A removed member exits after each start.
+        guard let start = await liveness.start(on: node), start != LivenessProbe.noStart,
+          start == firstStart ?? start
+        else { return nil }
+        firstStart = start
+      }
       if clock.now >= deadline || Task.isCancelled { throw Unanswered(why: report.why ?? "no answer") }
       await clock.sleep(for: .seconds(1))
     }

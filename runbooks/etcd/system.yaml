@@ -167,14 +167,15 @@ before_run: |
   check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start
     for _ in 1 2 3 4; do
       said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>&1)
+      ! printf '%s\n' "$said" | grep -qx "\"ClusterID\" : $1" || return 0
       case $said in
-        *'"ClusterID" : '"$1"*) return ;;
         *'"ClusterID"'*) fail "etcd there serves another cluster" ;;
         *tls:* | *x509:* | *'connection closed'* | *EOF* | *'reset by peer'*) ;;
-        *) return 0 ;;
+        *'deadline exceeded'* | *etcdserver:*) return 0 ;;
+        *) grep -qsE ":$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || return 0 ;;
       esac
     done
-    fail "etcd there refuses belay's connection, and may serve another cluster. If it is the old member, stop it"
+    fail "belay could not ask etcd there, and it may serve another cluster. If it is the old member, stop it. $(printf '%s\n' "$said" | tail -n 1)"
   }
   check_stopped() {           # etcd may also run outside of its unit
     ! systemctl is-active --quiet etcd || fail "etcd runs there. Stop it first"

@@ -1568,6 +1568,20 @@ case_removed_machine_that_serves_alone() {
   says 'n3 serves another cluster now'
   new_job n3 http https://127.0.0.1:2380
   belay 7 resume last
-  says 'may serve another cluster'
+  says 'could not check which cluster n3 serves'
   on n3 "ETCDCTL_API=3 etcdctl --endpoints=http://$(address n3):2379 put own 1"
+}
+
+case_lost_machine_that_serves_at_another_address() {
+  start 0
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  belay 7 "${words[@]}" --yes
+  fault n3 start-host
+  new_job n3 http https://127.0.0.1:2380
+  belay 7 resume last
+  on n3 "ETCDCTL_API=3 etcdctl --endpoints=http://$(address n3):2379 put own 1"
+  says 'could not check which cluster n3 serves'
 }
