@@ -129,12 +129,13 @@ steps:
       check_stopped
       owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
       mark=$data/forced-${run.id}             # for the undo: a reboot from now on starts a cluster of one
-      [ -e "$mark" ] || { cat /proc/sys/kernel/random/boot_id > "$mark" && sync "$mark"; } || exit
+      note() { setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups dd of="$mark" oflag=append conv=notrunc,fsync status=none; }   # the owner could put a link there
+      [ -e "$mark" ] || note < /proc/sys/kernel/random/boot_id || exit
       env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$${program:-etcd}" --data-dir "$data" \
         --force-new-cluster --snapshot-count 1 --quota-backend-bytes=-1 \
         --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > "$log" 2>&1 &
       server=$!
-      trap 'kill $server 2>/dev/null; wait; echo ended >> "$mark"; rm -r -- "$place" "$log"' EXIT
+      trap 'kill $server 2>/dev/null; wait; echo ended | note; rm -r -- "$place" "$log"' EXIT
       for _ in $(seq 1200); do
         grep -q 'ready to serve client' "$log" && [ -n "$(find "$data/member/snap/" -name '*.snap' -newer began)" ] && exit
         kill -0 $server 2>/dev/null || break
