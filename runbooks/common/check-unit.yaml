@@ -23,10 +23,12 @@ steps:
     unreachable: skip
     # belay: allow text-may-run because the values are the unit and the port from system.yaml
     run: |
-      [ -d /run/systemd/system ] && command -v ss >/dev/null || exit 0
-      own=$(systemctl show -P ControlGroup -- ${unit}) && sockets=$(ss -Hltnp "sport = :"${port}) || exit
+      [ -d /run/systemd/system ] || exit 0
+      own=$(systemctl show -P ControlGroup -- ${unit}) || exit
       [ -n "$own" ] || exit 0
-      groups=$(for process in $(echo "$sockets" | grep -oE 'pid=[0-9]+' | cut -d = -f 2); do grep -sE '^0::|name=systemd' "/proc/$process/cgroup"; done)
+      sockets=$(awk -v port=":$(printf %04X ${port})" '$4 == "0A" && index($2, port) { print $10 }' /proc/net/tcp*) || exit
+      groups=$(for socket in $sockets; do find /proc/[0-9]*/fd -lname "socket:?$socket]" 2>/dev/null; done |
+        while read -r file; do grep -sE '^0::|name=systemd' "$${file%/fd/*}/cgroup"; done)
       case $groups in *"$own"*) exit 0 ;; esac
       # A container has another group than the unit that starts it.
       echo "$groups" | sed -nE '/(docker|containerd)[.]service$/d; s,.*/([^/]+[.]service)$,\1,p' | head -n 1
