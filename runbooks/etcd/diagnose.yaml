@@ -33,10 +33,10 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: all=$(settings) && df -P -- ${here.data_dir} $(path_of wal.dir "$all")
+    run: all=$(settings) && set -- ${here.data_dir} $(path_of wal.dir "$all") && df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
-      used: map(.used | tonumber) | max
+      used: max_by(.used | tonumber).used | tonumber
       mount: max_by(.used | tonumber).mount
     timeout: 10s
 

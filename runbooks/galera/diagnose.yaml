@@ -22,11 +22,11 @@ steps:
     at: members
     run: |
       check_data_dir && cd ${here.data_dir} && places=$(other_data_dirs) && log=$(setting 'log.bin') || exit
-      df -P -- . $places "$(dirname -- "$log")"
-    parse: table
+      set -- . $places "$(dirname -- "$log")" && df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
+    parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
-      used: map(.Capacity | rtrimstr("%") | tonumber) | max
-      mount: 'max_by(.Capacity | rtrimstr("%") | tonumber)["Mounted on"]'
+      used: max_by(.used | tonumber).used | tonumber
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
 findings:

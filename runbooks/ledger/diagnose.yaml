@@ -42,9 +42,11 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir} | tail -n 1
+    run: df -P -- ${here.data_dir} && df -Pi -- ${here.data_dir} | sed 's/$/ (inodes)/'
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
-    out: { used: '.[0].used | tonumber', mount: '.[0].mount' }
+    out:
+      used: max_by(.used | tonumber).used | tonumber
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
   log:

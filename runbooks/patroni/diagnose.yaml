@@ -13,11 +13,11 @@ steps:
     run: |
       set -- "$(setting ' +data_dir')"
       for place in "$1"/pg_wal/ "$1"/pg_tblspc/*/; do [ ! -d "$place" ] || set -- "$@" "$place"; done
-      df -P -- "$@"
-    parse: table
+      df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
+    parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
-      used: map(.Capacity | rtrimstr("%") | tonumber) | max
-      mount: 'max_by(.Capacity | rtrimstr("%") | tonumber)["Mounted on"]'
+      used: max_by(.used | tonumber).used | tonumber
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
   clock:

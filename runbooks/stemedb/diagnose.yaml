@@ -55,9 +55,11 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir}
-    parse: table
-    out: { used: '.[0].Capacity | rtrimstr("%") | tonumber', mount: '.[0]["Mounted on"]' }
+    run: df -P -- ${here.data_dir} && df -Pi -- ${here.data_dir} | sed 's/$/ (inodes)/'
+    parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
+    out:
+      used: max_by(.used | tonumber).used | tonumber
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
   cpu:

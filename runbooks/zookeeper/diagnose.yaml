@@ -9,11 +9,11 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: directories; df -P -- "$${snapshots%/*}" "$${logs%/*}"
-    parse: table
+    run: directories; set -- "$${snapshots%/*}" "$${logs%/*}" && df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
+    parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
-      used: map(.Capacity | rtrimstr("%") | tonumber) | max
-      mount: max_by(.Capacity | rtrimstr("%") | tonumber) | .["Mounted on"]
+      used: max_by(.used | tonumber).used | tonumber
+      mount: max_by(.used | tonumber).mount
     timeout: 10s
 
   load:
