@@ -81,7 +81,7 @@ package struct PlannedCommand: Codable, Hashable, Sendable {
 
   /// Fills in the late values, each quoted as one word. Journals and plans show the command without `before`.
   package func prepare(_ values: (any LateValues)?, _ secrets: [String: Secret]) throws -> PreparedCommand {
-    let text = try render(template, fixed, values, dataPrograms) {
+    let text = try render(ShellTemplate.parse(template).template, fixed, values, dataPrograms) {
       "the command needs ${\($0)}, and neither the cluster nor an earlier step gives it now"
     }
     let input = try stdin?.revealed(secrets) ?? []
@@ -124,17 +124,18 @@ package func preamble(
   _ beforeRun: String?, known: [String: String] = [:], values: (any LateValues)?, programs: [String]?
 ) throws -> String {
   guard let beforeRun else { return "" }
-  let own = try render(beforeRun, known, values?.forBeforeRun, programs) {
+  let own = try render(.parsedOnce(beforeRun), known, values?.forBeforeRun, programs) {
     "nothing is at ${\($0)}, which before_run needs"
   }
   return failFunction + own + "\n"
 }
 
 private func render(
-  _ template: String, _ known: [String: String], _ values: (any LateValues)?, _ dataPrograms: [String]?,
+  _ template: ShellTemplate, _ known: [String: String], _ values: (any LateValues)?,
+  _ dataPrograms: [String]?,
   missing: (String) -> String
 ) throws -> String {
-  try ShellTemplate.parse(template).template.render(programs: dataPrograms ?? []) { reference in
+  try template.render(programs: dataPrograms ?? []) { reference in
     guard let value = known[reference.text] ?? values?.text(at: reference.path) else {
       throw MissingValue(description: missing(reference.text))
     }

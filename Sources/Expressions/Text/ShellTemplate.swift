@@ -1,4 +1,5 @@
 import Model
+import Synchronization
 
 /// A shell command with references. Each value reaches the shell as data, in a single word. Values with special
 /// characters are allowed only if all programs in the command are known to treat text as data.
@@ -41,6 +42,20 @@ package struct ShellTemplate: Hashable, Sendable {
     lexer.lex()
     return (ShellTemplate(parts: lexer.parts, written: text), lexer.problems)
   }
+
+  /// For a system's `before_run`: it is long, and stands before every command.
+  package static func parsedOnce(_ text: String) -> ShellTemplate {
+    recent.withLock { recent in
+      // `==` alone ignores how an accent is encoded, and a shell does not.
+      if let known = recent.first(where: { $0.written.utf8.count == text.utf8.count && $0.written == text }) {
+        return known
+      }
+      recent = [parse(text).template] + recent.prefix(15)
+      return recent[0]
+    }
+  }
+
+  private static let recent = Mutex<[ShellTemplate]>([])
 
   /// Why a value cannot replace its reference.
   package struct RenderError: Error, Hashable, Sendable, CustomStringConvertible {

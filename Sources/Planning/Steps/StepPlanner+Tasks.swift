@@ -98,7 +98,7 @@ extension StepPlanner {
     if !programs.isEmpty { command.dataPrograms = programs }
     if local.here != .controller, let before = basis.planner.system?.beforeRun?.text {
       let own = local.forBeforeRun
-      let values = ShellTemplate.parse(before).template.references.compactMap { reference in
+      let values = ShellTemplate.parsedOnce(before).references.compactMap { reference in
         own.text(at: reference.path).map { (reference.text, $0) }
       }
       command.before = before
