@@ -1,5 +1,5 @@
 runbook: common/check-redis-snapshot
-summary: Check that a Redis master has room for the snapshot that a new replica needs. If that fails, it refuses writes.
+summary: Check that a Redis master has room for the snapshot that a new or restarted replica needs. If that fails, it refuses writes.
 inputs:
   beside: { type: node, default: none, help: "a node of its shard; otherwise belay checks each master" }
 
@@ -8,8 +8,9 @@ steps:
     diagnose: The master sends its data without a file, or has room for one
     at: healthy
     empty: ok
-    run: |
-      info=$(redis info) || exit
+    unreachable: skip
+    run: |                                  # the run may have stopped this server
+      info=$(redis info 2>&1) || case $info in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$info" ;; esac
       [ "$(field role "$info")" = master ] || exit 0
       diskless=$(redis config get repl-diskless-sync 2>/dev/null) || diskless=$(setting ${here.config_file} repl-diskless-sync) || exit
       case $diskless in *no) ;; *) exit 0 ;; esac

@@ -50,11 +50,12 @@ steps:
     # belay: allow text-may-run because the values are addresses from the observation
     run: |
       watcher=${steps.whole.sentinel}:${node.sentinel_port}
-      masters=$(table 'name place notification-script client-reconfig-script' masters) || exit
-      echo "$masters" | while read -r name place scripts; do
+      masters=$(table 'name place' masters) || exit
+      echo "$masters" | while read -r name place; do
         login_for "$name" "$place"
-        for script in $scripts; do
-          [ "$script" = - ] || grep -qF -- "$script" ${node.sentinel_file} || fail "the other sentinels run $script for $name. Add it to" ${node.sentinel_file}
+        for kind in notification-script client-reconfig-script; do
+          script=$(table $kind master "$name") && own=$(setting ${node.sentinel_file} "sentinel\s+$kind\s+$name") || exit
+          [ "$script" = - ] || [ "$script" = "$own" ] || fail "the other sentinels run $script for $name. Add it as $kind to" ${node.sentinel_file}
         done
         [ ${steps.vacant.has_sentinel} = false ] || [ "$(watcher=${node.address}:${node.sentinel_port}; table place master "$name")" = "$place" ] ||
           fail "a sentinel runs there, and does not watch $name at $place. Stop it first"

@@ -56,3 +56,9 @@ steps:
     use: common/check-redis-commands
     when: $inputs.effect != "start" and ($before.members | any(.healthy and .name != $inputs.node.name))
     with: { nodes: "${node}" }
+
+  file: { use: common/check-redis-file, needs: [address], with: { node: "${node}" } }
+
+  snapshot:                                 # after a start, it may need a full copy
+    use: common/check-redis-snapshot
+    when: $before.agreed

@@ -31,7 +31,20 @@ steps:
     out: { names: split("\n") }
     timeout: 10s
 
+  logins:
+    diagnose: Try the passwords of each sentinel
+    needs: []
+    at: members
+    run: stale_logins
+    out: { servers: split("\n") }
+    timeout: 20s
+
 findings:
+  stale_login:
+    severity: critical
+    when: '[$steps.logins.nodes[] | select(.ok and .servers != [])]'
+    means: the sentinel on ${it.node} could not log in again, so a failover would fail. Correct its auth-user and auth-pass with SENTINEL SET
+    evidence: $it.servers
   master_starts_as_replica:
     severity: critical
     when: '[$cluster.members[] | select(.leader and .starts_as_master == false)]'

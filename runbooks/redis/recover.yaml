@@ -125,6 +125,7 @@ steps:
       else "No remaining node has a key, so all data would be lost. If a lost node still has its files, start Redis there. Otherwise add --set empty=true" end
     out:
       address: '$inputs.left[] | select(.name == $steps.newest.name) | "\(.address):\(.port)"'
+      sentinel: '$inputs.left[] | select(.name == $steps.newest.name) | "\(.address):\(.sentinel_port)"'
       process: $steps.copies.nodes[] | select(.node == $steps.newest.name).process
       todo: |                               # Redis does not replicate users
         [$steps.copies.nodes[] | select(.users != [])] | ([.[].users[]] | unique) as $all
@@ -165,13 +166,18 @@ steps:
     act: Stop and disable Redis and the sentinel on the lost nodes, unless they follow the new master
     at: ${lost}
     unreachable: later
-    # belay: allow text-may-run because the value is a number
+    # belay: allow text-may-run because the values are a number and an address
     run: |
-      if epoch=$(table config-epoch master ${here.master} 2>/dev/null) && [ "$epoch" -gt ${steps.began.time} ] &&
-        master=$(current_master) && own=$(redis info replication 2>/dev/null); then
-        case $master in ${here.address}:${here.port} | "$(field master_host "$own"):$(field master_port "$own")")
-          echo "not needed: it has joined the new master"; exit ;;
-        esac
+      if is_running; then
+        own=$(redis info replication) && has_answer= || exit
+        for watcher in "$watcher" ${steps.data.sentinel}; do
+          epoch=$(table config-epoch master ${here.master} 2>/dev/null) && master=$(current_master) && has_answer=1 || continue
+          [ "$epoch" -gt ${steps.began.time} ] || continue
+          case $master in ${here.address}:${here.port} | "$(field master_host "$own"):$(field master_port "$own")")
+            echo "not needed: it has joined the new master"; exit ;;
+          esac
+        done
+        [ -n "$has_answer" ] || fail "belay could not check whether it has joined the new master. Start the sentinel at $watcher"
       fi
       [ "$(systemctl show -P LoadState ${here.sentinel_service})" = not-found ] || systemctl disable --now ${here.sentinel_service} || exit
       systemctl disable --now ${here.service}

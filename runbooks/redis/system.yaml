@@ -415,6 +415,18 @@ before_run: |                 # passwords stay on the node
     case $problem in *NOAUTH*) fail "the new sentinel needs the password of $1. Write 'sentinel auth-pass $1 PASSWORD' into" ${here.sentinel_file} ;; esac
     fail "the new sentinel cannot watch $1: $problem"
   }
+  stale_logins() (            # prints each server that this sentinel watches and could not log in to again. An open link outlives a changed password
+    systemctl is-active --quiet ${here.sentinel_service} || exit 0
+    sentinel_login
+    masters=$(table 'name place flags' masters) || exit
+    echo "$masters" | while read -r name master; do
+      user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$name") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$name") &&
+        replicas=$(table 'ip place flags' replicas "$name") || exit
+      for server in $(running "$name $master" "") $(running "$replicas" ""); do
+        case $(client 3 "$user" "$secret" "$server" ping 2>&1 </dev/null) in *PONG) ;; *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;; esac
+      done
+    done
+  )
 
 observe:
   timeout: 8s
@@ -534,7 +546,7 @@ observe:
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
       } end
   identify: $member.id == "\($node.address):\($node.port)"
-  compare: '{priority, ping_period, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum, failover_timeout, down_after}] | sort_by(.name) end)}'
+  compare: '{priority, maxmemory, as_master, ping_period, sentinel, watches: (if .watches == null then null else [.watches[] | {name, quorum, failover_timeout, down_after}] | sort_by(.name) end)}'
 
 unsupported:
   hidden_replica:
@@ -556,6 +568,7 @@ guard_runbooks:
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
+  sentinel_login: { on: [stop, remove], use: redis/check-sentinels }
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 
 guards:                       # `stop` includes `restart`
@@ -628,10 +641,12 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove]
     require: $target.member.rewrites_aof != true
     because: ${target} is writing a new append-only file, and may refuse to exit. Wait until INFO shows aof_rewrite_in_progress:0
-  saved:
-    on: stop
-    require: ($target.member.unsaved // "") == ""
-    because: ${target} would lose users or settings in a restart. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
+  saved:                      # the undo of a removal starts it again
+    on: [stop, remove]
+    require: |
+      $target.member.unsaved // "" | . == ""
+      or $effect == "remove" and ((contains("user=") | not) or ($before.members | all(.name != $target.name or (.healthy | not))))
+    because: ${target} would lose users or settings in a restart, also in that of a rollback. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
     evidence: $target.member.unsaved // ""
   like_the_master:            # a replica ignores these settings, so a difference shows only when it is the master
     on: transfer-leadership

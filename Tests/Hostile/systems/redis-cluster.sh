@@ -554,7 +554,11 @@ case_reshard_from_two_ranges_and_a_key_with_uneven_parts() {
   start 0
   belay 0 reshard n1 n2 --set slots=1 --yes
   belay 0 plan reshard n2 n1 --set slots=1
-  redis n2 "eval 'for i = 1, 10060 do redis.call(\"rpush\", KEYS[1], string.rep(\"x\", i > 10000 and 1000000 or 8)) end' 1 '{06S}'"
+  # Short scripts: on a busy machine, a long one could cause a failover.
+  redis n2 "eval 'for i = 1, 10000 do redis.call(\"rpush\", KEYS[1], \"xxxxxxxx\") end' 1 '{06S}'"
+  redis n2 "-r 60 eval 'redis.call(\"rpush\", KEYS[1], string.rep(\"x\", 1000000))' 1 '{06S}'"
+  prints '{06S}' redis n2 cluster getkeysinslot 0 1
+  prints 10060 redis n2 llen '{06S}'
   belay 4 reshard n2 n1 --set slots=1 --yes
   says 'Split that key'
   redis n3 config set maxmemory 50mb maxmemory-policy allkeys-lru

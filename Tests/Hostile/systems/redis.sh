@@ -1328,3 +1328,74 @@ case_recovery_that_cannot_list_the_users() {
   says NOPERM
   prints slave role n3
 }
+
+case_sentinels_with_an_outdated_password() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis $node "acl setuser watch on '>first' '&*' +@all"; redis $node config rewrite; done
+  for node in n1 n2 n3; do sentinel $node set orders auth-user watch auth-pass first; done
+  eventually 30 eval '{ redis n1 client list; redis n2 client list; redis n3 client list; } | grep -c user=watch | grep -x 18'
+  for node in n1 n2 n3; do redis $node "acl setuser watch resetpass '>second'"; redis $node config rewrite; done
+  belay 4 remove-node n3 --yes
+  says sentinel_login
+  belay 4 restart-node n3 --yes
+  belay 4 diagnose lab
+  says 'could not log in again'
+  prints master watched n2 orders flags
+  for node in n1 n2 n3; do sentinel $node set orders auth-pass second; done
+  eventually 30 "$program" status
+  belay 0 restart-node n3 --yes
+}
+
+case_users_that_a_start_would_lose_or_reject() {
+  start 0
+  redis n3 "acl setuser app on '>hidden' +@all"
+  belay 4 remove-node n3 --yes --rehearse-failure stop:after
+  redis n3 acl users | grep -x app
+  local node
+  for node in n1 n2 n3; do
+    redis $node "acl setuser app on '>hidden' +@all"
+    on $node "cd /etc/redis && echo 'user app on >hidden +@all' > users.conf && echo 'include /etc/redis/users.conf' >> redis.conf"
+  done
+  belay 4 move-leader --to n2 --yes
+  says 'user line of its included files twice'
+  redis n3 config rewrite
+  belay 4 restart-node n3 --yes
+  says 'Duplicate user'
+  never_says hidden
+  prints 3 member_count
+}
+
+case_restart_while_the_master_has_no_room_for_a_snapshot() {
+  start 0
+  redis n1 config set repl-diskless-sync no
+  on n1 'mount -t tmpfs -o size=64k tmpfs /var/lib/redis'
+  belay 4 restart-node n3 --yes
+  says 'too small for a snapshot'
+}
+
+case_lost_node_has_joined_and_its_sentinel_is_down() {
+  start 0
+  write_data
+  fault n2 stop-host
+  fault n1 stop-host
+  recover_all
+  belay 7 "${words[@]}" --yes
+  fault n2 start-host
+  eventually 90 prints 2 member_count
+  on n2 'systemctl stop redis-sentinel'
+  belay 7 resume last
+  is_whole 2
+}
+
+case_failover_script_in_a_comment() {
+  start 1
+  local node line='sentinel client-reconfig-script orders /usr/bin/redis-sentinel'
+  for node in n1 n2 n3; do on $node "systemctl stop redis-sentinel; echo $line >> /etc/redis/sentinel.conf; systemctl start redis-sentinel"; done
+  eventually 30 "$program" status
+  on n4 "echo '# $line' >> /etc/redis/sentinel.conf"
+  belay 4 add-node n4 --yes
+  says 'Add it as client-reconfig-script'
+  on n4 "echo $line >> /etc/redis/sentinel.conf"
+  belay 0 plan add-node n4
+}

@@ -1,0 +1,16 @@
+runbook: redis/check-sentinels
+summary: Check that the sentinels could log in again. A restart closes their links, and so does the reset after a removal.
+inputs:
+  node: { type: node, help: the member that stops or leaves }
+  effect: { type: string, help: what happens to it }
+
+steps:
+  login:
+    diagnose: Each sentinel has the password of the servers that stay
+    at: healthy
+    empty: ok
+    run: stale_logins
+    expect: |
+      . == "" or $inputs.effect == "remove" and ($here.name == $inputs.node.name or . == "\($inputs.node.address):\($inputs.node.port)")
+    otherwise: |
+      "Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass on each sentinel with SENTINEL SET"
