@@ -7,7 +7,6 @@ steps:
   listens:                                  # a replica streams even if clients cannot reach it
     diagnose: It would listen where it tells clients to connect
     at: ${node}
-    # belay: allow lost-failure because a name without an address matches nothing
     run: |
       all=$(configuration) && listen=$(configured postgresql.listen "$all") && told=$(configured postgresql.connect_address "$all") || exit
       addresses() { for host in $(printf %s "$${1%:*}" | tr ',[]' '   '); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
@@ -17,9 +16,13 @@ steps:
       case $told in *:*) ;; *) told=$told:5432 ;; esac
       refuse() { fail "it would listen on $listen, but tell clients to connect to $told. Correct postgresql.listen or postgresql.connect_address"; }
       # A proxy or NAT may lead here from another address or port.
-      is_forwarded() { ${node.bin_dir}/pg_isready -q -h "$(printf %s "$${told%:*}" | tr -d '[]')" -p "$${told##*:}"; }
+      is_forwarded() { ${node.bin_dir}/pg_isready -q -h "$(printf %s "$${told%:*}" | tr -d '[]')" -p "$${told##*:}" && echo "$told" | tr -d '[]'; }
       [ "$${told##*:}" = ${node.port} ] || is_forwarded || refuse
       case $listen in
         *'*'* | 0.0.0.0* | *,0.0.0.0* | *'[::]'* | :::*) addresses "$(hostname -I) localhost "${node.address}: | grep -qxF "$(addresses "$told")" || is_forwarded ;;
         *) addresses "$listen" | grep -qxF "$(addresses "$told")" ;;
       esac || refuse
+    expect: |                               # at a new address, belay cannot tell which server has answered
+      split("\n") - [$before.members[] | select(.name == $inputs.node.name) | "\(.host):\(.port)"] == []
+    otherwise: |
+      "It would send its clients to \(split("\n")[0]), where another server may answer. Correct postgresql.connect_address. If it is right, run patronictl reload first"

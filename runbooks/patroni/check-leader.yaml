@@ -10,6 +10,16 @@ steps:
     expect: $before.members | all(.trouble == null or (.name | IN($inputs.to[].name) | not))
     otherwise: '[$before.members[] | select(.trouble != null) | "\(.name): \(.trouble)"] | join("; ")'
 
+  cascade:                                  # Patroni ignores the tag of a leader
+    diagnose: Each replica would get its changes from the next leader, or from a replica that does
+    expect: |
+      all($inputs.to[].member_name; . as $next
+        | ([$before.members[] | select(.id != $next) | {key: .id, value: .tags.replicatefrom} | select(.key != .value)] | from_entries) as $source
+        | $source | keys | all(reduce $before.members[] as $hop (.; $source[. // "" | tostring]) == null))
+    otherwise: |
+      "Replicas would follow each other in a circle. Change a tag replicatefrom, or choose one of them with --to: "
+      + ([$before.members[] | select(.tags.replicatefrom != null) | "\(.name) follows \(.tags.replicatefrom)"] | join(", "))
+
   restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
 
   own_address: { use: patroni/check-address, with: { node: "${node}" } }

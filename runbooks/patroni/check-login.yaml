@@ -4,21 +4,24 @@ inputs:
   from: { type: nodes, help: the nodes that would follow }
   to: { type: nodes, help: the members that would lead }
   restarts: { type: bool, default: false, help: whether Patroni reads its configuration again before that }
+  copies: { type: bool, default: false, help: "whether they need a full copy, which comes from the leader or a member with clonefrom" }
 
 steps:
   login:                                    # an open connection outlives a password that has expired or changed
     diagnose: ${from} could follow ${to}
     at: ${from}
+    when: |
+      ($inputs.copies | not) or ($before.members | any((.name | IN($inputs.to[].name)) and (.leads or .running and .tags.clonefrom == true)))
     each: { next: "${to}" }
     run: |
       reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null)
       like_the_unit
       export PGHOST=${next.member.host} PGPORT=${next.member.port}
-      said=$(with_patroni - ${here.config_file} ${restarts} "$reloaded" ${here.name} ${next.name} 2>&1) || fail "it could not follow" ${next.name}": $said"
+      said=$(with_patroni - ${here.config_file} ${restarts} ${copies} "$reloaded" ${here.name} ${next.name} 2>&1) || fail "it could not follow" ${next.name}": $said"
     stdin: |
       import os, re, subprocess, sys
       from patroni.config import Config
-      file, restarts, reloaded, own, other = sys.argv[1:]
+      file, restarts, copies, reloaded, own, other = sys.argv[1:]
       config = Config(file, validator=None)
       login = config["postgresql"]["authentication"]["replication"]
       names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
@@ -33,5 +36,5 @@ steps:
       result = subprocess.run(["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"],
                               env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
       # A cascading replica may have no way to the leader. But all members have the same passwords.
-      if result.returncode and ("password" in result.stderr or not (config.get("tags") or {}).get("replicatefrom")):
+      if result.returncode and (copies == "true" or "password" in result.stderr or not (config.get("tags") or {}).get("replicatefrom")):
           sys.exit(result.stderr)

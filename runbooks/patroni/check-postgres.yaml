@@ -17,15 +17,19 @@ steps:
       }
       readable() { [ -z "$1" ] || as_postgres test -r "$1" || fail "it would not start again: the user postgres cannot read $1"; }
       for file in $(configured 'restapi.(cert|key|ca)file' "$all" | grep ^/); do readable "$file"; done
+      holds() {                             # SETTING KIND. openssl also reads DER, and PostgreSQL does not
+        file=$(next "$1") && readable "$file" || exit
+        [ -z "$file" ] || { as_postgres grep -q -e -----BEGIN "$file" && openssl "$2" -noout -in "$file" 2>/dev/null; }
+      }
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
       for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
       check_restore
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
-      for name in ssl_ca_file ssl_crl_file ssl_dh_params_file; do file=$(next $name) && readable "$file" || exit; done
-      file=$(next ssl_ca_file) || exit
-      [ -z "$file" ] || openssl x509 -noout -in "$file" 2>/dev/null || fail "PostgreSQL would not start again: $file holds no certificate"
+      holds ssl_ca_file x509 || fail "PostgreSQL would not start again: $file holds no certificate in PEM format"
+      holds ssl_crl_file crl || fail "PostgreSQL would not start again: $file holds no revocation list in PEM format"
+      holds ssl_dh_params_file dhparam || fail "PostgreSQL would not start again: $file holds no DH parameters in PEM format"
       ciphers=$(next ssl_ciphers) || exit
       openssl ciphers "$ciphers" >/dev/null 2>&1 || fail "PostgreSQL would not start again: ssl_ciphers names no cipher of TLS 1.2"
       case $(stat -Lc %U,%a -- "$key") in postgres,?00 | root,?[04]0) ;; *) fail "PostgreSQL would not start again. It needs $key, with the owner postgres and mode 0600" ;; esac
@@ -34,13 +38,50 @@ steps:
       public=$(openssl x509 -noout -pubkey -in "$cert") &&
         [ "$public" = "$(printf '%s\n' "$phrase" | openssl pkey -pubout -passin stdin -in "$key")" ] ||
         fail "PostgreSQL would not start again: it cannot read $cert and $key, or they do not belong together"
+      for file in "$cert" "$key"; do as_postgres grep -q -e -----BEGIN "$file" || fail "PostgreSQL would not start again: $file is not in PEM format"; done
     stdin: |
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f
         where error is not null and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
       union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null and type is null
+      union all select 'pg_hba.conf has no rule' where not exists (select from pg_hba_file_rules);
+      select $q$select format('pg_ident.conf, line %s: %s', line_number, error) from pg_ident_file_mappings where error is not null$q$
+        where to_regclass('pg_ident_file_mappings') is not null \gexec
+      select 'pg_ident.conf has an incomplete line' where to_regclass('pg_ident_file_mappings') is null
+        and pg_read_file(current_setting('ident_file'), 0, 1000000, true) ~ '(?n)^[ \t]*[^#[:space:]]+([ \t]+[^#[:space:]]+)?[ \t]*(#|$)'
     timeout: 90s
     expect: . == ""
-    otherwise: '"PostgreSQL would not start again: \(split("\n") | join("; ")). Correct that first"'
+    otherwise: '"PostgreSQL would not start again, or would refuse clients: \(split("\n") | join("; ")). Correct that first"'
+
+  patroni:                                  # its open connection outlives a password, and its API a key
+    diagnose: Patroni on ${node} could load its key and log in to PostgreSQL again
+    at: ${node}
+    run: |
+      ${node.bin_dir}/pg_isready -q -p ${node.port}
+      case $? in 1 | 2) exit 0 ;; esac
+      sockets=$(sql -c 'show unix_socket_directories') && all=$(configuration) || exit
+      host=$(configured postgresql.listen "$all" | sed -E 's/:[0-9]+$//; s/.*([*]|\b0[.]0[.]0[.]0|127[.]0[.]0[.]1|localhost).*/localhost/' | tr -d '[]')
+      [ "$(configured postgresql.use_unix_socket "$all")" != True ] || host=$(printf %s "$sockets" | grep -oE '/[^, ]+' | head -n 1)
+      like_the_unit
+      export PGHOST="$${host%%,*}" PGPORT=${node.port}
+      said=$(with_patroni - ${node.config_file} 2>&1) || fail "$said"
+    stdin: |
+      import os, ssl, subprocess, sys
+      from patroni.config import Config
+      config = Config(sys.argv[1], validator=None)
+      api = config["restapi"]
+      if os.path.isabs(api.get("certfile") or ""):
+          try:
+              context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=api.get("cafile"))
+              context.set_ciphers(api.get("ciphers") or "DEFAULT")
+              context.load_cert_chain(api["certfile"], api.get("keyfile"), str(api.get("keyfile_password") or ""))
+          except OSError as error:
+              sys.exit("Patroni would not start again. Correct the files for TLS in its section restapi: %s" % error)
+      login = config["postgresql"]["authentication"].get("superuser") or {}
+      names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
+      names.update(PGDATABASE=config["postgresql"].get("database", "postgres"), PGCONNECT_TIMEOUT="10")
+      result = subprocess.run(["psql", "-XAtwc", "select"], env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
+      if result.returncode:
+          sys.exit("Patroni could not log in again. Correct authentication.superuser in its configuration: " + result.stderr)
 
   rules:                                    # Patroni writes these files again at each start, unless they are in another place
     diagnose: A restart keeps the rules for the clients of ${node}

@@ -200,6 +200,10 @@ steps:
     within: 5m
     every: 1s
     steady: 3
+    out:
+      todo: |
+        [$inputs.lost[] | select(.member_name | ascii_downcase | gsub("[^a-z0-9_]"; "_") | IN($cluster.members[].slots[]?))
+          | "The slot of \(.name) keeps log until the disk is full. Remove it from `slots` with patronictl edit-config"] | join(". ")
 
   databases:                                # last, so that the other databases serve meanwhile
     verify: They can open each database

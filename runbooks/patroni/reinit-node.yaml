@@ -13,10 +13,10 @@ steps:
     otherwise: '"\($inputs.node.name) is the leader, or the cluster has none"'
 
   login:
-    for: { source: leader }
+    for: { source: members }
     empty: ok
     steps:
-      one: { use: patroni/check-login, with: { from: "${node}", to: "${source}" } }
+      one: { use: patroni/check-login, with: { from: "${node}", to: "${source}", copies: true } }
 
   readable:                                 # pg_basebackup fails at the first file that it cannot read
     diagnose: PostgreSQL can read all files on each member that may give the copy

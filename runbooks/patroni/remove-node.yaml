@@ -58,7 +58,9 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: ${node}
     effect: { remove: "${node}" }
-    run: systemctl disable --now ${node.service}
+    run: |                                  # after its timeout, systemd may kill only Patroni
+      systemctl disable --now ${node.service} && sockets=$(ss -Hltn "sport = :${node.port}") || exit
+      [ -z "$sockets" ] || [ ! -e ${node.data_dir}/postmaster.pid ] || as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} stop -m fast -t 480
     timeout: 10m
     idempotent: true
     rollback:
@@ -88,11 +90,11 @@ steps:
     idempotent: true
     rollback: { covered-by: disable }       # only Patroni may start it again
 
-  forgotten:                                # its entry expires after Patroni's ttl
+  forgotten:
     verify: Patroni no longer lists it
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
-    otherwise: '"Patroni still lists \($inputs.node.name), or has no leader"'
-    within: 90s
+    otherwise: '"Patroni still lists \($inputs.node.name), or has no leader. An entry expires after the ttl of Patroni"'
+    within: 10m
     every: 1s
 
   release:

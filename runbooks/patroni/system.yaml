@@ -335,6 +335,7 @@ observe:
           union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where pg_is_in_recovery() and state <> 'backup'
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
+          union all select 'wraps=' || min(datname::text) from pg_database where age(datfrozenxid) > 2100000000 and not pg_is_in_recovery() having count(*) > 0
           union all select 'pending=' || bool_or(pending_restart) from pg_settings
           union all select 'postpones=' || (current_setting('recovery_min_apply_delay') <> '0' and pg_is_in_recovery())
           union all select 'listen=' || current_setting('listen_addresses')
@@ -419,6 +420,7 @@ observe:
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
             elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
             elif ($file.read_only // "") != "" then "the disk of \($file.read_only) is read-only"
+            elif $postgres.wraps != null then "it refuses writes now or soon: few transaction IDs are left. Run VACUUM in \($postgres.wraps)"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server"

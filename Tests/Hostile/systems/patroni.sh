@@ -1682,3 +1682,83 @@ case_next_leader_that_could_not_commit() {
   belay 0 "${words[@]}"
   takes_writes
 }
+
+case_connect_address_of_another_member() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "sed -i -E '/listen/ s/listen: [^ ,]*:5432.?/listen: 0.0.0.0:5432/; s/(connect_address: .?)$(address "$node"):5432/\\1$(address "$(leader)"):5432/' $config; grep 5432 $config"
+  belay 4 restart-node "$node" --yes
+  says 'where another server may answer'
+  prints 3 member_count
+}
+
+case_what_only_a_start_would_load() {
+  start 0
+  local node ident
+  node=$(follower) ident=$(sql "$(follower)" 'show ident_file')
+  on "$node" "echo 'apps colleague' >> $ident; cp $config /root/config; sed -i 's/^/#/' ${ident/ident/hba}"
+  belay 4 restart-node "$node" --yes
+  says 'pg_ident.conf, line'
+  says 'pg_hba.conf has no rule'
+  on "$node" "sed -i /colleague/d $ident; sed -i 's/^#//' ${ident/ident/hba}; sed -i '/use_unix_socket:/d' $config"
+  belay 0 plan restart-node "$node"
+  sql "$(leader)" "alter role postgres password 'rotated'"
+  belay 4 restart-node "$node" --yes
+  says 'Patroni could not log in again'
+  on "$node" "cat /root/config > $config; cd /etc/patroni
+    for name in one two; do openssl req -x509 -newkey ed25519 -nodes -subj /CN=api -keyout \$name.key -out \$name.crt; done; chown postgres *.key"
+  drop_in "$node" tls 'Environment=PATRONI_RESTAPI_CERTFILE=/etc/patroni/one.crt PATRONI_RESTAPI_KEYFILE=/etc/patroni/two.key'
+  belay 4 restart-node "$node" --yes
+  says 'in its section restapi'
+  drop_in "$node" tls
+  on "$node" 'cd /etc/patroni && openssl x509 -in two.crt -outform der -out ca.der'
+  local setting
+  for setting in ssl=on "ssl_cert_file='/etc/patroni/one.crt'" "ssl_key_file='/etc/patroni/one.key'" "ssl_ca_file='/etc/patroni/ca.der'"; do
+    sql "$node" "alter system set $setting"
+  done
+  belay 4 restart-node "$node" --yes
+  says 'no certificate in PEM format'
+  prints 3 member_count
+}
+
+case_sources_that_tags_name() {
+  start 0
+  local old one other
+  old=$(leader) one=$(follower) other=$(followers | tail -n 1)
+  tag "$old" replicatefrom "\"$one\""
+  tag "$one" replicatefrom "\"$old\""
+  belay 4 move-leader --to "$other" --yes
+  says 'in a circle'
+  belay 0 plan move-leader --to "$one"
+  tag "$old" noloadbalance true
+  tag "$other" clonefrom true
+  on "$other" "sed -i '1i host replication all $(address "$one")/32 reject' $(sql "$other" 'show hba_file')"
+  sql "$other" 'select pg_reload_conf()'
+  belay 4 reinit-node "$one" --yes --confirm "discard the data on $one" --set patience=20s
+  says "could not follow $other"
+  prints 3 member_count
+}
+
+case_no_inodes_or_transaction_ids() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node 'mkdir /srv/few && mount -t tmpfs -o nr_inodes=20,mode=700 tmpfs /srv/few && chown postgres /srv/few'; done
+  sql "$(leader)" "create tablespace few location '/srv/few'"
+  on "$(leader)" 'cd /srv/few && ! seq 20 | xargs touch'
+  belay 0,4 diagnose lab
+  says '100 % of /srv/few (inodes)'
+  sql "$(leader)" "update pg_database set datfrozenxid = '2170000000' where datname = 'template0'"
+  belay 4 status
+  says 'few transaction IDs'
+}
+
+case_stop_that_leaves_postgresql_running() {
+  start 0
+  local node
+  node=$(follower)
+  drop_in "$node" hard KillMode=process KillSignal=SIGKILL
+  belay 0 remove-node "$node" --yes
+  prints '' on "$node" 'ss -Hltn sport = :5432'
+  prints 2 member_count
+}
