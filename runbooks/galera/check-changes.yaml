@@ -6,11 +6,11 @@ inputs:
 steps:
   compare:                                  # only names, because a value may be a password. The guard `saved_settings` judges SET GLOBAL
     diagnose: Compare the files of ${node} with the settings that it has now
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    when: $before.members | any(.name == $inputs.node.name and (.usable or .state == "Synced"))
     at: ${node}
     run: |
       ! is_stopped || exit 0
-      now=$(sql -NBre "select 'now', variable_name, global_value_origin, replace(ifnull(global_value, ''), '\n', ' ') from information_schema.system_variables") || exit
+      now=$(sql -NBre "set session wsrep_on = off; select 'now', variable_name, global_value_origin, replace(ifnull(global_value, ''), '\n', ' ') from information_schema.system_variables") || exit
       next=$(try_settings) || exit 0        # the guard `next_start` says why
       options=$(my_print_defaults --mysqld) || exit
       printf '%s\n' "$options" "$now" "$next" | awk -F '\t' '
@@ -36,8 +36,8 @@ steps:
           name = key($0); sub(/^[^ ]* */, "")
           if (name == "ssl" && now["have_ssl"] == "yes" && plain($0) == "off") print name
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
-          if (name == "innodb_page_size") print name "!"
-          else if (name !~ /^(wsrep_)?max_|_timeout$/) print name
+          if (name ~ /^(innodb_page|aria_block|.*_token)_size$/) print name "!"
+          else if (name !~ /^(wsrep_)?max_|_timeout$|^tmp_disk_table_size$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
@@ -72,14 +72,19 @@ steps:
 
   plugins:                                  # `plugin_load_add` is not a variable
     diagnose: It would load its plugins again
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    when: $before.members | any(.name == $inputs.node.name and (.usable or .state == "Synced"))
     at: ${node}
     run: |
       ! is_stopped || exit 0
-      files=$(sql -NBe "select distinct concat(@@plugin_dir, '/', plugin_library) from information_schema.plugins where plugin_status = 'ACTIVE' and plugin_library <> ''") || exit
+      files=$(sql -NBe "set session wsrep_on = off; select distinct concat(@@plugin_dir, '/', plugin_library) from information_schema.plugins where plugin_status = 'ACTIVE' and plugin_library <> ''") || exit
       options=$(my_print_defaults --mysqld && plugins) && user=$(systemctl show -P User ${node.service}) || exit
       for file in $files; do
         name=$(basename "$file" .so)
         printf '%s\n' "$options" | grep -qE "^--(loose.)?plugin.load.*[=;]$name([.]so)?(;|\$)" || fail "its files no longer load the plugin $name. Add plugin_load_add=$name"
         runuser -u "$${user:-root}" -- test -r "$file" || fail "it could not load the plugin $name again. Install its package"
+      done
+      names=$(sql -NBe "set session wsrep_on = off; select replace(plugin_name, '_', '.') from information_schema.plugins where plugin_status = 'ACTIVE'") || exit
+      for name in $(printf '%s\n' "$options" | grep -oiE -e "$names"); do
+        ! printf '%s\n' "$options" | grep -iE "^--(loose.)?((skip|disable|enable).)?(plugin.)?$name(=|\$)" | tail -n 1 |
+          grep -qiE '^--(loose.)?(skip|disable)|=(off|0|false)$' || fail "its files switch the plugin $name off. If you want that, override this guard"
       done

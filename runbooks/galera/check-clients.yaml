@@ -71,7 +71,9 @@ steps:
       options=$(my_print_defaults --mysqld) || exit
       keys=$(setting '.*file.key.management.filename') && zone=$(date -d 2030-01-01 +%z && date -d 2030-07-01 +%z) || exit
       [ -z "$keys" ] || keys=--encryption-keys=$(sha256sum < "$keys") || exit
-      printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$options" | tr 'A-Z-' 'a-z_' |
+      certificate=$(tls_certificate) && provider=$(setting 'wsrep[_-]provider[_-]options') || exit
+      provider=$(printf '%s\n' "$provider" | tr -d ' ' | tr ';' '\n' | sed -nE '/^(pc[.]weight|evs[.].*(window|mask))=/d; s/=yes$/=1/I; s/=no$/=0/I; s/^(pc|evs|cert|repl)[.]/--&/p')
+      printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$${certificate:+--tls}" "$provider" "$options" | tr 'A-Z-' 'a-z_' |
         awk -F = 'sub(/^__(loose_)?/, "") { value = NF == 1 || $2 ~ /^(on|true)$/ ? 1 : $2 ~ /^(off|false)$/ ? 0 : substr($0, length($1) + 2)
           if ($1 ~ /^plugin_load/) { sub(/[.]so$/, "", value); gsub(/[^a-z0-9]/, "_", value); all["plugin_" value] = 1 } else if (value != "system") all[$1] = value }
           END { for (name in all) print name "=" all[name] }' |
@@ -94,7 +96,7 @@ steps:
         ($steps.settings.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.settings.nodes[] | select(.node != $inputs.node.name).values] as $others
         | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + ["encryption_keys" | select($others | any(.encryption_keys))] + (["plugin_file_key_management"] - ($own | keys))
           else [$own, $others[] | keys[]] | unique end
-        | map(select(. as $name | $others != [] and ($others | all(.[$name] != $own[$name])))) - ($inputs.node.may_differ | [splits("[, ]")])
+        | map(select(. as $name | if . == "tls" then $own.tls == null else $others != [] and ($others | all(.[$name] != $own[$name])) end)) - ($inputs.node.may_differ | [splits("[, ]")])
 
   same:
     diagnose: It has the settings of the members

@@ -49,5 +49,5 @@ steps:
       todo: |
         if $cluster.members | any(.name == $inputs.node.name and (.events // []) != [] and .runs_events == false)
         then "The scheduled events of \($inputs.node.name) do not run, because its event_scheduler is off"
-        else ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?]
-          | if . == [] then "" else "The scheduled events \(join(", ")) run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end end
+        else ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[] | .events[]?, .disabled_events[]?] - [$before.members[]?.disabled_events[]?]
+          | if . == [] then "" else "The scheduled events \(join(", ")) run on no member now. Enable each that should run on one member: ALTER EVENT … ENABLE" end end

@@ -70,8 +70,8 @@ findings:
     means: the scheduled events of ${it.name} do not run, because its event_scheduler is off
   events_stopped:
     when: |
-      if $cluster.members | all(.events != null or .arbitrator) then ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] else [] end
-    means: the scheduled event ${it} runs on no member. Enable it on one member with ALTER EVENT … ENABLE
+      if $cluster.members | all(.events != null or .arbitrator) then ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[] | .events[]?, .disabled_events[]?] else [] end
+    means: the scheduled event ${it} runs on no member. If it should run, enable it on one member with ALTER EVENT … ENABLE
   local_tables:
     when: '[$cluster.members[] | select(.local_tables // [] | length > 0)]'
     means: ${it.name} has tables of other engines than InnoDB, which Galera does not replicate

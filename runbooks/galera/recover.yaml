@@ -370,8 +370,8 @@ steps:
     steady: 3
     out:
       todo: |
-        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] | if . == [] then ""
-        else "The scheduled events \(join(", ")) run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
+        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[] | .events[]?, .disabled_events[]?] | if . == [] then ""
+        else "The scheduled events \(join(", ")) run on no member now. Enable each that should run on one member: ALTER EVENT … ENABLE" end
 
   events:                                   # a full copy enables an event on each server with the server_id of its creator
     verify: No scheduled event runs twice

@@ -12,6 +12,9 @@ steps:
     out:
       todo: |
         "Take \($inputs.node.address) out of wsrep_cluster_address on the other members"
+        + ([$inputs.node.name, $inputs.node.address, ($before.members[] | select(.name == $inputs.node.name).node_name)] as $names
+          | [$before.members[] | select(.name != $inputs.node.name and any(.donors[]?; IN($names[]))).name]
+          | if . == [] then "" else ", and this node out of wsrep_sst_donor on \(join(", "))" end)
         + if $before.members | any(.name == $inputs.node.name and .peers != null) then ""
           else ". belay could not ask \($inputs.node.name) about a replication from or to another server. If it had one, move it to a member" end
 
@@ -43,5 +46,5 @@ steps:
     steady: 3
     out:
       todo: |
-        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[].events[]?] | if . == [] then ""
-        else "The scheduled events \(join(", ")) run on no member now. Enable each on one member: ALTER EVENT … ENABLE" end
+        ([$cluster.members[].all_events[]?] | unique) - [$cluster.members[] | .events[]?, .disabled_events[]?] - [$before.members[]?.disabled_events[]?] | if . == [] then ""
+        else "The scheduled events \(join(", ")) run on no member now. Enable each that should run on one member: ALTER EVENT … ENABLE" end

@@ -129,7 +129,24 @@ before_run: |
   }
   try_settings() (            # an option has many spellings, so the server itself reads them. It opens no data for that
     user=$(systemctl show -P User ${here.service}) && cd / || exit
-    runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables $(plugins) --help --verbose 2>&1
+    { errors=$(runuser -u "$${user:-root}" -- mariadbd --datadir=/proc --skip-log-error --skip-log-bin --skip-grant-tables $(plugins) --help --verbose 2>&1 >&3); } 3>&1
+    status=$?
+    printf '%s\n' "$errors"   # last, so that none lands in the middle of a row
+    exit $status
+  )
+  tls_certificate() {         # for the clients, after the next start
+    options=$(my_print_defaults --mysqld) || return
+    printf '%s\n' "$options" | grep -E '^--(loose.)?(skip.|disable.)?ssl(=|$)' | tail -n 1 | grep -qiE 'skip|disable|=(0|off|false)' || setting 'ssl[_-]cert'
+  }
+  check_pair() (              # NAME CERTIFICATE KEY AUTHORITY. Only a start reads these files
+    [ -n "$2" ] || exit 0
+    user=$(systemctl show -P User ${here.service}) && { cd ${here.data_dir} 2>/dev/null || cd /; } || exit
+    tls() { runuser -u "$${user:-root}" -- openssl "$@" 2>&1; }
+    public=$(tls x509 -noout -pubkey -in "$2") || fail "MariaDB would not start: it cannot read $2 ($1_cert). $(echo "$public" | head -n 1)"
+    [ -z "$4" ] || tls x509 -noout -in "$4" >/dev/null || fail "MariaDB would not start: it cannot read $4 ($1_ca)"
+    [ "$public" = "$(tls pkey -pubout -passin pass: -in "$${3:-$2}")" ] || runuser -u "$${user:-root}" -- grep -qs ENCRYPTED "$${3:-$2}" ||
+      fail "MariaDB would not start: the user $user cannot read $${3:-$2} ($1_key), or this key does not belong to $2"
+    [ "$1" = ssl ] || tls x509 -noout -checkend 0 -in "$2" >/dev/null || fail "it could not join the others: $2 has expired"
   )
   check_settings() {
     said=$(try_settings) ||
@@ -137,6 +154,9 @@ before_run: |
     options=$(my_print_defaults --mysqld) || exit
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
+    provider() { setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | sed -nE "s/^ *socket[.]$1 *= *(.*[^ ]) *\$/\\1/p"; }
+    check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" || exit
+    provider ssl | grep -qixE 'no|off|false|0' || check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" || exit
   }
   check_joins() {
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
@@ -178,7 +198,7 @@ before_run: |
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|have_ssl|require_secure_transport|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -226,7 +246,8 @@ observe:
           from information_schema.tables where binary table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') and engine <> 'InnoDB'") || exit
         sql -NBe "set session wsrep_on = off; set session group_concat_max_len = 1048576;
           select concat('EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status = 'ENABLED'
-          union all select concat('ALL_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status <> 'DISABLED'" || exit
+          union all select concat('ALL_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status <> 'DISABLED'
+          union all select concat('DISABLED_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status = 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
           and (state rlike 'certification|free space|prior transaction' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
@@ -271,6 +292,7 @@ observe:
             elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE or on a full disk. See SHOW PROCESSLIST"
             # belay itself comes through the socket, and root has a connection of its own.
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
+            elif .REQUIRE_SECURE_TRANSPORT == "ON" and .HAVE_SSL != "YES" then "clients cannot connect: it requires TLS, and has no certificate"
             elif [.BIND_ADDRESS // "", $node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] == [true, false]
             then "clients cannot connect: bind-address is \(.BIND_ADDRESS)"
             elif .PORT != null and .PORT != "\($node.port)" then "it listens on port \(.PORT), but port in the inventory is \($node.port)"
@@ -282,6 +304,7 @@ observe:
           outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
           unseen: (.UNSEEN // "" | split(" ") | . + if ($status.LACKS // "0" | tonumber) > length then $arbitrators else [] end),
           events: (.EVENTS // "" | split("//") | sort), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "" | split("//") | sort),
+          disabled_events: (.DISABLED_EVENTS // "" | split("//")),    # only the member that got ALTER EVENT … DISABLE says so
           closed: (if [.READ_ONLY, .TX_READ_ONLY] | any(on) then "read_only" else null end),
           usable: (.WSREP_READY == "ON" and .WSREP_REJECT_QUERIES == "NONE"),    # also as a donor, or with wsrep_desync
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,

@@ -340,7 +340,7 @@ case_resume_after_the_cluster_has_served() {
   belay 0,6 rollback last --yes --confirm 'roll back across stop'
   belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
   says 'Each of n1, n3 was the last member'
-  on n3 'rm /var/lib/mysql/grastate.dat'
+  on n3 'mv /var/lib/mysql /var/lib/mysql.given-up'
   belay 0 recover n1,n2 n3 --yes --confirm 'start from the newest of n1,n2 and lose what only other nodes have'
   is_whole 2
 }
@@ -1336,4 +1336,39 @@ case_late_rollback_that_would_block_the_last_member() {
   belay 4,6 rollback last --yes
   says 'n2 needs a full copy now'
   prints n1 running
+}
+
+case_switches_that_are_not_tuning() {
+  start 0
+  as_root n1 'create event lab.old on schedule every 1 hour do select 1; alter event lab.old disable'
+  belay 0,4 diagnose lab
+  never_says events_stopped
+  belay 0 plan restart-node n2
+  on n2 "printf '[mysqld]\nsequence=OFF\n' > /etc/mysql/conf.d/own.cnf"
+  belay 4 restart-node n2 --yes
+  says 'switch the plugin sequence off'
+  on n2 "printf '[mysqld]\ninnodb_ft_min_token_size=5\n' > /etc/mysql/conf.d/own.cnf"
+  belay 4 restart-node n2 --yes
+  says innodb_ft_min_token_size
+}
+
+case_tls_that_a_start_would_lack() {
+  start 1
+  local own=/etc/mysql/mariadb.conf.d/99-zz.cnf
+  on n2 "cd /etc/mysql && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout key.pem -out cert.pem && chown mysql key.pem"
+  on n2 "printf '[sst]\nssl-mode=DISABLED\n[mysqld]\nssl_cert=/etc/mysql/cert.pem\nssl_key=/etc/mysql/key.pem\n' > $own && systemctl restart mariadb"
+  on n4 "printf '[mysqld]\nwsrep_provider_options=gcache.size=20M;pc.recovery=no\n' > $own"
+  belay 4 add-node n4 --yes
+  says 'than the members: pc.recovery, tls.'
+  belay 0 plan restart-node n2
+  on n2 'chown root /etc/mysql/key.pem'
+  belay 4 restart-node n2 --yes
+  says 'cannot read /etc/mysql/key.pem'
+  prints 3 member_count
+  as_root n1 "set global wsrep_sst_donor = '$(as_root n3 'select @@wsrep_node_name' | tail -n 1)'"
+  belay 0 remove-node n3 --yes
+  says 'out of wsrep_sst_donor on n1'
+  on n2 "printf '[mysqld]\nrequire_secure_transport=ON\n' > $own && systemctl restart mariadb"
+  belay 4 status
+  says 'it requires TLS'
 }
