@@ -134,10 +134,8 @@ package struct RunMachine: Sendable {
     case .ruled(let task, .undone, _, _): try settleUndo(task)
     case .ruled(let task, let ruling, let operatorName, let because):
       try settle(task, ruling, "\(operatorName) says so: \(because)")
-      if deferred.isCatchingUp {
-        if ruling == .never { deferred.wanted.insert(task) }
-        deferAgain(task)
-      }
+      if deferred.isCatchingUp, ruling == .never { deferred.wanted.insert(task) }
+      if deferred.isCatchingUp || phase == .forward { undoToleratedFailure(task) }
       beginTurnsAgain()
     // An undo that was running is due again. The runner reads its receipt first, so it does not run twice.
     case .resumed:

@@ -187,7 +187,8 @@ import Testing
         // Invalid events come only for a while. After that, every run must end by itself.
         let isNonsense = !walk.isLucky && step < 300 && Int.random(in: 0..<6, using: &walk.random) == 0
         guard let event = isNonsense ? walk.anything() : walk.plausible() else {
-          Issue.record("nothing can follow and the run has not ended: seed \(walk.random.seed)")
+          Issue.record(
+            "nothing can follow and the run has not ended: seed \(walk.random.seed), after \(walk.events)")
           break
         }
         walk.take(event)
@@ -201,6 +202,17 @@ import Testing
       if round.isMultiple(of: 7) { try replays(walk, plan) }
     }
     #expect(Set(exits.keys) == [0, 4, 5, 6, 7], "every end is reached: \(exits); seed \(seed)")
+  }
+
+  /// A random run has found this case. Few seeds reach it.
+  @Test func aToleratedActIsUndoneIfAnOperatorCallsItFailed() throws {
+    let steps = "some: { act: Some, at: [n1, n2], max_failures: 1, run: 'true', rollback: 'true' }"
+    var run = RunMachine(plan: try Bench.planner(steps).plan(PlanningFacts(observation: Bench.observation)))
+    try run.start("some")
+    try run.finish("some", .unknown(reason: "lost"))
+    try run.apply(.settled(task: key("some"), as: .undecidable(reason: "no receipt")))
+    try run.apply(.ruled(task: key("some"), as: .failed, by: "me", because: "I looked"))
+    #expect(run.actions.contains(.undo(key("some"))))
   }
 
   /// Every ended run can be reopened to be undone, and then ends again.
