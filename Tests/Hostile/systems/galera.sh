@@ -341,7 +341,7 @@ case_resume_after_the_cluster_has_served() {
   belay 4 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
   says 'Each of n1, n3 was the last member'
   on n3 'mv /var/lib/mysql /var/lib/mysql.given-up'
-  belay 0 recover n1,n2 n3 --yes --confirm 'start from the newest of n1,n2 and lose what only other nodes have'
+  belay 0 recover n1,n2 n3 --set overwrite=n2 --yes --confirm 'start from the newest of n1,n2 and lose what only other nodes have'
   is_whole 2
 }
 
