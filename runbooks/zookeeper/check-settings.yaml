@@ -56,3 +56,27 @@ steps:
     expect: |
       ([$steps.read.nodes[]? | select(.node == $inputs.node.name)][0].values["jute.maxbuffer"] // "1048575" | tonumber) >= ([$before.members[].buffer | values] | min // 0)
     otherwise: '"The members run with a higher jute.maxbuffer than the files of \($inputs.node.name) have. Raise it, or name it in the variable may_differ of the inventory"'
+
+  logins:                                   # a server checks the passwords of all others only when it leads
+    diagnose: Read short digests of the passwords for SASL between the servers
+    when: any($steps.read.nodes[]?; .values["quorum.auth.serverRequireSasl"] != null)
+    at: ["${node}", "healthy - ${node}"]
+    unreachable: skip
+    run: |
+      lines=$(java_properties && properties) || exit
+      file=$(tls_file -Djava.security.auth.login.config) && server=$(setting quorum.auth.server.saslLoginContext) && learner=$(setting quorum.auth.learner.saslLoginContext) || exit
+      [ -n "$file" ] && setting quorum.auth.serverRequireSasl | grep -qix true || exit 0
+      found=$(as_server perl -0777 -e 'open(FILE, "<", shift) or die "cannot read its file for JAAS: $!\n"; $_ = <FILE>; s{("(?:\\.|[^"])*")|/\*.*?\*/|//[^\n]*}{$1}gs;
+        sub options { /\b\Q$_[0]\E\s*\{((?:"(?:\\.|[^"])*"|[^}])*)/ ? $1 =~ /([\w.-]+)\s*=\s*(?|"((?:\\.|[^"])*)"|([^\s;]+))/g : () }
+        %server = options($ARGV[0]); %learner = options($ARGV[1]);
+        print "sends user_$learner{username} $learner{password}\n" if exists $learner{password};
+        print "accepts $_ $server{$_}\n" for grep /^user_/, keys %server' "$file" "$${server:-QuorumServer}" "$${learner:-QuorumLearner}") || exit
+      [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-6)"; done
+    out: { sends: '[scan("sends (.+)")[0]]', accepts: '[scan("accepts (.+)")[0]]' }
+
+  accepts:
+    diagnose: It accepts the password of each other member
+    expect: |
+      [$steps.logins.nodes[]? | select(.node != $inputs.node.name).sends[]] as $sent
+      | all($steps.logins.nodes[]?; .node != $inputs.node.name or .sends + .accepts == [] or $sent - .accepts == [])
+    otherwise: '"As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"'

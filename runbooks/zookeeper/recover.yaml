@@ -59,9 +59,10 @@ steps:
       "\(.). Such an observer has its newest data only in memory. "
       + if $here.name == $inputs.keep.name then "Keep a voter. To give the newest data up" else "To give that up" end + ", stop ZooKeeper there first"
 
-  log:                                      # otherwise it would start from its last snapshot
-    diagnose: Its next start finds its transaction log
-    at: ${keep}
+  log:                                      # otherwise it would start from its last snapshot, and look older than it is
+    diagnose: The next start of each member would find its transaction log
+    at: ["${keep}", "${lost}"]
+    unreachable: skip
     run: |
       directories && find_server || exit
       [ "$process" = 0 ] || for open in $(find "/proc/$process/fd" -lname '*/version-2/log.*' 2>/dev/null); do
@@ -69,7 +70,7 @@ steps:
         [ "$open" -ef "$logs/$${file##*/}" ] || cmp -s "$open" "$logs/$${file##*/}" ||
           fail "it writes $file, which its next start would not find in $logs. Keep it running. Correct dataLogDir, or copy $open to that name"
       done
-      [ ${without_log} = true ] || ! ls "$snapshots" 2>/dev/null | grep -q '^snapshot[.]' || ls "$logs" | grep -q '^log[.]' ||
+      [ ${without_log} = true ] || [ ${here.name} != ${keep.name} ] || ! ls "$snapshots" 2>/dev/null | grep -q '^snapshot[.]' || ls "$logs" | grep -q '^log[.]' ||
         fail "$logs has no transaction log, so all changes since its last snapshot would be lost. Correct dataLogDir, or add --set without_log=true"
 
   others:
@@ -81,6 +82,8 @@ steps:
       [ "$(cat ${here.data_dir}/myid 2>/dev/null)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
       [ -e "$snapshots/currentEpoch" ] || [ -e "$logs" ] || { echo "none 0"; exit; }
       epoch=$(cat "$snapshots/currentEpoch") && files=$(ls "$snapshots" "$logs") || exit
+      find_snapshot && damage=$([ ${here.name} = ${keep.name} ] || log_damage) || exit    # a later step judges the member that stays
+      case $damage in *damaged*) fail "$damage, so it may have newer data than belay can read. Copy the logs. To give these changes up, cut that file there" ;; esac
       echo "epoch $epoch"
       echo "$files" | sed -n 's/^snapshot[.]\([0-9a-f]*\).*/zxid \1/p'
       # The names end in hexadecimal numbers, which `ls -v` sorts wrongly. The newest log may be empty, or end in half a record.

@@ -78,11 +78,13 @@ steps:
     needs: [allowed, reach, ttl, seeds]
     at: ${node}
     run: |
+      [ ! -e ${node.members_file} ] || keep ${node.members_file} ${node.members_file}.before-${run.id} || exit
       save ${node.members_file} && keep ${node.config_file} ${node.config_file}.before-${run.id} && use_members_file
     stdin: |
       ${steps.seeds.list}
     rollback:
-      run: '[ ! -e ${node.config_file}.before-${run.id} ] || mv -T -- ${node.config_file}.before-${run.id} ${node.config_file}'
+      run: |
+        for file in ${node.members_file} ${node.config_file}; do [ ! -e "$file".before-${run.id} ] || mv -T -- "$file".before-${run.id} "$file" || exit; done
 
   start:
     act: Start and enable ZooKeeper on it

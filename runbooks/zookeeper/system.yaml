@@ -159,8 +159,11 @@ before_run: |
     as_server sh -c '. "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
       "$(dirname -- ${here.client})/zkEnv.sh" "$1" "$2" "$${3:-1000000000}" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
   )
-  check_snapshot() {          # REMEDY. Sets `newest`. ZooKeeper would load an older one, and no log has the changes that came with a full copy
+  find_snapshot() {           # sets `newest`
     newest=$(ls "$snapshots" 2>/dev/null | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
+  }
+  check_snapshot() {          # REMEDY. Sets `newest`. ZooKeeper would load an older one, and no log has the changes that came with a full copy
+    find_snapshot
     [ -n "$newest" ] || return 0
     type perl >/dev/null 2>&1 || fail "belay needs perl there, to check a snapshot"
     # ZooKeeper's tools ignore the Adler-32 at the end of a snapshot. Its lower half is the sum of the bytes before it.
@@ -169,7 +172,7 @@ before_run: |
         $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
     esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
   }
-  log_damage() {              # after check_snapshot. ZooKeeper takes a hole for the end of a log, and goes on with the next one
+  log_damage() {              # [end], after find_snapshot. With `end`, whole logs give their last ID. ZooKeeper takes a hole for the end of a log, and goes on with the next one
     [ ! -d "$logs" ] || perl -e '($directory, $last) = ($ARGV[0], hex((split /[.]/, $ARGV[1])[1]));
       opendir(ALL, $directory) or die "cannot read $directory\n";
       @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+$/ } readdir ALL;
@@ -189,7 +192,8 @@ before_run: |
           $last = $id;
         }
         while ($is_needed and read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
-      }' "$logs" "$newest"
+      }
+      printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories

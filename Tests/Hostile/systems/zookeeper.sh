@@ -1008,3 +1008,47 @@ case_member_that_follows_another_ensemble() {
   belay 4 restart-node n1 --yes
   says 'follows another leader'
 }
+
+case_what_only_a_new_leader_would_find() {
+  start 0
+  local node module='org.apache.zookeeper.server.auth.DigestLoginModule required'
+  client "z.create('/job', b'failed' + bytes([10]) + b'Exception in thread main')"
+  belay 0 plan restart-node n1
+  on n1 "echo snapshot.compression.method=snappy >> $config"
+  belay 4 restart-node n1 --yes
+  says 'can load Snappy'
+  on n2 'chown root: /var/lib/zookeeper/version-2'
+  belay 4 restart-node n2 --yes
+  says 'Correct its owner'
+  on n2 'chown zookeeper: /var/lib/zookeeper/version-2'
+  for node in n1 n2 n3; do
+    java_options $node -Djava.security.auth.login.config=/etc/jaas
+    on $node 'cat > /etc/jaas' <<<"QuorumServer { $module user_peer=\"a//b\"; }; QuorumLearner { $module username=peer password=\"a//b\"; };"
+  done
+  reboot_with "sed -i /snappy/d $config; printf 'quorum.auth.%sSasl=true\\n' enable learnerRequire serverRequire >> $config"
+  belay 0 plan restart-node n3
+  on n3 "sed -i 's,user_peer=.a,&old,' /etc/jaas"
+  belay 4 restart-node n3 --yes
+  says 'would reject other members'
+  takes_writes
+}
+
+case_newest_member_runs_with_a_deleted_log() {
+  lab 4 0
+  takes_writes
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  write_data
+  on n2 'rm /var/lib/zookeeper/version-2/log.*'
+  fault n3 stop-host
+  fault n4 stop-host
+  eventually 60 eval '! serves n2'
+  recover_words n1 n2,n3,n4
+  belay 4 "${words[@]}" --yes
+  says 'Keep it running'
+  # The log comes back, with a hole at its first record.
+  on n2 "open=\$(find /proc/\$(systemctl show -P MainPID $service)/fd -lname '*/log.*') && file=\$(readlink \$open | cut -d ' ' -f 1) &&
+    cp \$open \$file && systemctl stop $service && dd if=/dev/zero of=\$file bs=16 seek=1 count=8 conv=notrunc"
+  belay 4 "${words[@]}" --yes
+  says 'newer data than belay can read'
+}
