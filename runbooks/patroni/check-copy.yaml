@@ -1,5 +1,5 @@
 runbook: patroni/check-copy
-summary: Check that a node could copy the data of the leader. belay runs it before a replica gives up its own.
+summary: Check that a node could copy the data. belay runs it before a node joins, and before a replica gives up its own.
 inputs:
   node: { type: node, help: the node that gets the copy }
   effect: { type: string, default: join, help: what happens to it }
@@ -21,6 +21,51 @@ steps:
     # Copying takes two senders and a slot. A new replica needs one more of each.
     expect: (if $inputs.effect == "wipe" then 0 else 1 end) as $more | .senders >= 2 + $more and .slots >= 1 + $more
     otherwise: '"The leader has \(.senders) free WAL senders and \(.slots) free replication slots, too few for a copy. Raise max_wal_senders or max_replication_slots"'
+
+  clones:                                   # Patroni prefers a replica with the tag clonefrom
+    diagnose: Each replica that may give the copy has free senders and slots
+    when: $before.members | any(.tags.clonefrom == true)
+    at: healthy - ${node}
+    empty: ok
+    run: |
+      sql -c "select current_setting('max_replication_slots')::int > (select count(*) from pg_replication_slots)
+        and current_setting('max_wal_senders')::int > (select count(*) + 1 from pg_stat_replication)"
+    expect: . == "t" or $here.member.tags.clonefrom != true
+    otherwise: '"It has too few free WAL senders or replication slots for a copy. Raise max_wal_senders or max_replication_slots, or remove its tag clonefrom"'
+
+  login:
+    for: { source: members }
+    empty: ok
+    steps:
+      member:
+        use: patroni/check-login
+        when: $inputs.effect == "wipe"
+        with: { from: "${node}", to: "${source}", copies: true }
+      spare:                                # check-start has tried the leader
+        use: patroni/check-login
+        when: $inputs.effect != "wipe" and ($before.members | any(.tags.clonefrom == true))
+        with: { from: "${node}", to: "${source}", copies: true, restarts: true }
+
+  readable:                                 # pg_basebackup fails at the first file that it cannot read
+    diagnose: PostgreSQL can read all files on each member that may give the copy
+    at: [leader, "healthy - ${node}"]
+    run: cd / && as_postgres find -H ${here.data_dir} -ignore_readdir_race -name pg_wal -prune -o ! -type l ! -user postgres ! -readable -print -quit
+    expect: . == "" or ($here.member | .leads or .tags.clonefrom == true | not)
+    otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
+    timeout: 5m
+
+  method:
+    diagnose: It has a program that makes the copy
+    at: ${node}
+    run: |
+      all=$(configuration) && methods=$(configured 'postgresql[.]create_replica_methods?' "$all") && cd / || exit
+      for method in $(echo "$${methods:-basebackup}" | tr , ' '); do
+        [ "$method" != basebackup ] || exit 0
+        command=$(printf '%s\n' "$all" | grep -F "postgresql.$method.command=" | cut -d = -f 2- | tr -d "\"'")
+        set -f -- $${command:-$method}
+        program=$(command -v "$1") && as_postgres test -x "$program" && has_scripts "$method" "$command" 2>/dev/null && exit
+      done
+      fail "it cannot run any of its create_replica_methods ($methods). Install the program, or add basebackup to that list"
 
   log:
     diagnose: Read where it would keep its log

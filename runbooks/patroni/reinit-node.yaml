@@ -12,20 +12,6 @@ steps:
     expect: $before.members | any(.leader and .running and .name != $inputs.node.name)
     otherwise: '"\($inputs.node.name) is the leader, or the cluster has none"'
 
-  login:
-    for: { source: members }
-    empty: ok
-    steps:
-      one: { use: patroni/check-login, with: { from: "${node}", to: "${source}", copies: true } }
-
-  readable:                                 # pg_basebackup fails at the first file that it cannot read
-    diagnose: PostgreSQL can read all files on each member that may give the copy
-    at: [leader, "healthy - ${node}"]
-    run: cd / && as_postgres find -H ${here.data_dir} -ignore_readdir_race -name pg_wal -prune -o ! -type l ! -user postgres ! -readable -print -quit
-    expect: . == "" or ($here.member | .leads or .tags.clonefrom == true | not)
-    otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
-    timeout: 5m
-
   places:                                   # Patroni deletes the directory of the log, and a link in place of the data
     diagnose: Patroni can make the directories of ${node} again
     at: ${node}

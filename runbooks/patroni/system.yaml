@@ -180,14 +180,19 @@ before_run: |
       case $word in ssh | */ssh | docker | */docker) exit ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
     done
   )
-  read_only_disk() {          # prints the first one. A replica streams until a client writes there
+  disk_trouble() {            # prints that of the first disk. A replica streams until a client writes there
     for place in ${here.data_dir}/ ${here.data_dir}/pg_wal/ ${here.data_dir}/pg_tblspc/*/; do
-      [ ! -d "$place" ] || [ -w "$place" ] || { realpath -- "$place"; return; }
+      [ -d "$place" ] || continue
+      if [ -w "$place" ]; then
+        free=$(stat -fc '%a/%b %d/%c' -- "$place") || exit    # some file systems count no inodes
+        case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac
+      else problem="is read-only"; fi
+      echo "the disk of $(realpath -- "$place") $problem"; return
     done
   }
   can_commit() (              # as the leader
-    place=$(read_only_disk) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
-    [ -z "$place" ] || fail "the disk of $place is read-only, so writes would fail. Repair it"
+    problem=$(disk_trouble) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
+    [ -z "$problem" ] || fail "$problem, so writes would fail. Repair it"
     disks=$(df --output=avail,itotal,iavail,target -m . pg_wal/ $spaces) || exit
     full=$(echo "$disks" | awk 'NR == 1 { next } $1 < 32 { print $4, "has", $1, "MiB free"; exit } $2 + 0 > 0 && $3 < 16 { print $4, "has", $3, "inodes free"; exit }')
     [ -z "$full" ] || fail "$full, so writes would fail. Make room there"
@@ -312,7 +317,7 @@ observe:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
           printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})" &&
-          echo "copied=$(last_copy 2>/dev/null)" && echo "read_only=$(read_only_disk)"
+          echo "copied=$(last_copy 2>/dev/null)" && problem=$(disk_trouble) && echo "disk=$problem"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |
@@ -419,7 +424,7 @@ observe:
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
             elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
-            elif ($file.read_only // "") != "" then "the disk of \($file.read_only) is read-only"
+            elif ($file.disk // "") != "" then $file.disk
             elif $postgres.wraps != null then "it refuses writes now or soon: few transaction IDs are left. Run VACUUM in \($postgres.wraps)"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))

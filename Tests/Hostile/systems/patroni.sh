@@ -1748,6 +1748,9 @@ case_no_inodes_or_transaction_ids() {
   on "$(leader)" 'cd /srv/few && ! seq 20 | xargs touch'
   belay 0,4 diagnose lab
   says '100 % of /srv/few (inodes)'
+  belay 4 status
+  says '/srv/few has no free inodes'
+  on "$(leader)" 'rm /srv/few/[0-9]*'
   sql "$(leader)" "update pg_database set datfrozenxid = '2170000000' where datname = 'template0'"
   belay 4 status
   says 'few transaction IDs'
@@ -1761,4 +1764,28 @@ case_stop_that_leaves_postgresql_running() {
   belay 0 remove-node "$node" --yes
   prints '' on "$node" 'ss -Hltn sport = :5432'
   prints 2 member_count
+}
+
+case_copy_that_could_not_begin() {
+  start 1
+  write_data
+  local one other
+  one=$(follower) other=$(followers | tail -n 1)
+  on "$one" "printf '  %s\n' 'create_replica_methods: [vault]' 'vault: { command: /opt/restore --delta }' >> $config; systemctl reload patroni"
+  belay 4 reinit-node "$one" --yes --confirm "discard the data on $one" --set patience=20s
+  says 'any of its create_replica_methods'
+  prints 30000 sql "$one" 'select count(*) from orders'
+  on "$one" 'cp /bin/true /opt/restore'
+  belay 0 plan reinit-node "$one"
+  tag "$other" clonefrom true
+  belay 0 plan add-node n4
+  on "$other" "sed -i '1i host replication all $(address n4)/32 reject' $(sql "$other" 'show hba_file')"
+  sql "$other" 'select pg_reload_conf()'
+  belay 4 add-node n4 --yes --set patience=20s
+  says "could not follow $other"
+  configure '{"ignore_slots": [{"type": "physical"}]}'
+  eventually 30 on "$other" "grep ignore_slots $(sql "$other" 'show data_directory')/patroni.dynamic.json"
+  sql "$other" "select pg_create_physical_replication_slot('s' || n) from generate_series(1, current_setting('max_replication_slots')::int) n"
+  belay 4 plan reinit-node "$one"
+  says 'remove its tag clonefrom'
 }
