@@ -138,14 +138,15 @@ before_run: |
     options=$(my_print_defaults --mysqld) || return
     printf '%s\n' "$options" | grep -E '^--(loose.)?(skip.|disable.)?ssl(=|$)' | tail -n 1 | grep -qiE 'skip|disable|=(0|off|false)' || setting 'ssl[_-]cert'
   }
-  check_pair() (              # NAME CERTIFICATE KEY AUTHORITY. Only a start reads these files
+  check_pair() (              # NAME CERTIFICATE KEY AUTHORITY PASSPHRASE. Only a start reads these files
     [ -n "$2" ] || exit 0
     user=$(systemctl show -P User ${here.service}) && { cd ${here.data_dir} 2>/dev/null || cd /; } || exit
     tls() { runuser -u "$${user:-root}" -- openssl "$@" 2>&1; }
     public=$(tls x509 -noout -pubkey -in "$2") || fail "MariaDB would not start: it cannot read $2 ($1_cert). $(echo "$public" | head -n 1)"
     [ -z "$4" ] || tls x509 -noout -in "$4" >/dev/null || fail "MariaDB would not start: it cannot read $4 ($1_ca)"
-    [ "$public" = "$(tls pkey -pubout -passin pass: -in "$${3:-$2}")" ] || runuser -u "$${user:-root}" -- grep -qs ENCRYPTED "$${3:-$2}" ||
-      fail "MariaDB would not start: the user $user cannot read $${3:-$2} ($1_key), or this key does not belong to $2"
+    case $5 in file:?*) source=$5 ;; *) source=stdin ;; esac
+    [ "$public" = "$(printf '%s\n' "$${5#pass:}" | tls pkey -pubout -passin "$source" -in "$${3:-$2}")" ] ||
+      fail "MariaDB would not start: the user $user cannot read $${3:-$2} ($1_key), or this key needs a passphrase, or does not belong to $2"
     [ "$1" = ssl ] || tls x509 -noout -checkend 0 -in "$2" >/dev/null || fail "it could not join the others: $2 has expired"
   )
   check_settings() {
@@ -155,8 +156,9 @@ before_run: |
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
     provider() { setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | sed -nE "s/^ *socket[.]$1 *= *(.*[^ ]) *\$/\\1/p"; }
-    check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" || exit
-    provider ssl | grep -qixE 'no|off|false|0' || check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" || exit
+    check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" "$(setting 'ssl[_-]passphrase')" || exit
+    provider ssl | grep -qixE 'no|off|false|0' ||
+      check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" "file:$(provider ssl_password_file)" || exit
   }
   check_joins() {
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit

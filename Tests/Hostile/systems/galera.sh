@@ -1372,3 +1372,19 @@ case_tls_that_a_start_would_lack() {
   belay 4 status
   says 'it requires TLS'
 }
+
+case_key_with_a_passphrase() {
+  start 0
+  local own=/etc/mysql/mariadb.conf.d/99-zz.cnf accept=(--override new_settings --because 'a test')
+  on n2 "cd /etc/mysql && echo hidden > phrase && openssl req -x509 -newkey rsa:2048 -passout file:phrase -subj /CN=n2 -keyout key.pem -out cert.pem && chown mysql key.pem"
+  on n2 "printf '[mysqld]\nssl_cert=/etc/mysql/cert.pem\nssl_key=/etc/mysql/key.pem\n' > $own"
+  belay 4 restart-node n2 --yes "${accept[@]}"
+  says 'needs a passphrase'
+  on n2 "printf '[mysqld]\nwsrep_provider_options=socket.ssl_cert=/etc/mysql/cert.pem;socket.ssl_key=/etc/mysql/key.pem' > $own"
+  belay 4 restart-node n2 --yes "${accept[@]}"
+  says '(socket.ssl_key), or this key needs a passphrase'
+  on n2 "echo ';socket.ssl_password_file=/etc/mysql/phrase' >> $own"
+  belay 0,4 plan restart-node n2 "${accept[@]}"
+  never_says 'needs a passphrase'
+  prints 3 member_count
+}
