@@ -15,15 +15,14 @@ steps:
 
   stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
 
+  writes: { use: zookeeper/check-writes, with: { node: "${node}" } }
+
   data:
     diagnose: It can read its newest snapshot, and its logs go on from there without a gap
     at: ${node}
     run: |
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       snapshots=$data/version-2 logs=$${logs:-$data}/version-2 remedy="Remove this member, and add it again"
-      for place in "$snapshots" "$logs"; do
-        [ ! -d "$place" ] || as_server test -w "$place" || fail "ZooKeeper cannot write to $place, so it would not start. Correct its owner, or repair the disk"
-      done
       check_snapshot "$remedy"
       [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
         fail "it has logs and no snapshot, so it would not start. $remedy"
@@ -31,17 +30,6 @@ steps:
       [ -z "$damage" ] || fail "$damage, so it would not start, or lack some of its data. $remedy"
     timeout: 10m
     within: 3s                              # it may be writing
-
-  snappy:                                   # a follower starts without the native library. Each new leader writes a snapshot, and dies
-    diagnose: It does not begin to compress its snapshots with Snappy
-    when: $inputs.node.may_differ | contains("snapshot.compression.method") | not
-    at: ${node}
-    run: |
-      lines=$(java_properties && properties) && snapshots=$(setting dataDir)/version-2 || exit
-      find_snapshot
-      case $(tls_setting snapshot.compression.method | tr A-Z a-z),$newest in *, | *.snappy) ;; snappy,*)
-        fail "belay cannot tell whether it can load Snappy, and without that no member could lead. Use gz. If you have tried Snappy there, name snapshot.compression.method in the variable may_differ of the inventory" ;;
-      esac
 
   readable:
     use: zookeeper/check-log

@@ -128,6 +128,8 @@ steps:
         fail "with jute.maxbuffer=$buffer, it could not read its data again. Raise this Java property"
     timeout: 10m
 
+  writes: { use: zookeeper/check-writes, with: { node: "${keep}" } }
+
   # If most of them came back, they would have a majority of their own, and there would be two ensembles.
   # belay: allow stop-without-effect because there is no majority that a guard could judge
   stop_others:

@@ -270,7 +270,7 @@ observe:
         logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
         [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
         for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
-        fail "it does not write its log in $logs. Its disk may hang"
+        fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
     tls:                      # it opens this port even if it cannot read its key
       run: |
         conf=$(ask conf) && host=$(setting secureClientPortAddress) && both=$(setting client.portUnification) || exit

@@ -1052,3 +1052,17 @@ case_newest_member_runs_with_a_deleted_log() {
   belay 4 "${words[@]}" --yes
   says 'newer data than belay can read'
 }
+
+case_recovery_that_could_not_write_a_snapshot() {
+  start 0
+  write_data
+  fault n3 stop-host
+  fault n2 stop-host
+  recover_all
+  on n1 "echo snapshot.compression.method=snappy >> $config"
+  belay 4 "${words[@]}" --yes
+  says 'can load Snappy'
+  on n1 "sed -i s/=snappy/=gz/ $config"
+  belay 7 "${words[@]}" --yes
+  is_whole 1
+}
