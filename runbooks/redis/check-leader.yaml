@@ -12,7 +12,7 @@ steps:
     at: healthy
     each: { next: "${to}" }
     run: |
-      [ -e ${here.sentinel_file} ] && systemctl is-active --quiet ${here.sentinel_service} || exit 0
+      [ -e ${here.sentinel_file} ] && has_sentinel || exit 0
       user=$(setting ${here.sentinel_file} 'sentinel\s+auth-user\s+'${here.master}) && secret=$(setting ${here.sentinel_file} 'sentinel\s+auth-pass\s+'${here.master}) || exit
       said=$(client 5 "$user" "$secret" ${next.address}:${next.port} ping 2>&1) ||
         fail "its sentinel could not watch" ${next.name}". Check auth-user and auth-pass on each sentinel: $${said:-no answer}"

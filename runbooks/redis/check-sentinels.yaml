@@ -9,8 +9,10 @@ steps:
     diagnose: Each sentinel has the password of the servers that stay
     at: healthy
     empty: ok
-    run: stale_logins
-    expect: |
-      . == "" or $inputs.effect == "remove" and ($here.name == $inputs.node.name or . == "\($inputs.node.address):\($inputs.node.port)")
+    # belay: allow text-may-run because the function gets only an address
+    run: |
+      if [ ${effect} != remove ]; then stale_logins
+      elif [ ${here.name} != ${node.name} ]; then stale_logins ${node.address}:${node.port}; fi
+    expect: . == ""
     otherwise: |
       "Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass on each sentinel with SENTINEL SET"

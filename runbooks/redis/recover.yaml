@@ -74,6 +74,13 @@ steps:
     every: 1s
     steady: 3
 
+  logins:                                   # they open new links to the next master
+    diagnose: Each remaining sentinel has the password of its servers
+    at: ${left}
+    run: stale_logins
+    expect: . == ""
+    otherwise: '"Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass there with SENTINEL SET"'
+
   copies:
     diagnose: Read how much data each remaining node has
     at: ${left}

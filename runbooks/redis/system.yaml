@@ -415,15 +415,27 @@ before_run: |                 # passwords stay on the node
     case $problem in *NOAUTH*) fail "the new sentinel needs the password of $1. Write 'sentinel auth-pass $1 PASSWORD' into" ${here.sentinel_file} ;; esac
     fail "the new sentinel cannot watch $1: $problem"
   }
-  stale_logins() (            # prints each server that this sentinel watches and could not log in to again. An open link outlives a changed password
-    systemctl is-active --quiet ${here.sentinel_service} || exit 0
+  has_sentinel() {
+    state=$(systemctl show -P ActiveState ${here.sentinel_service}) || exit
+    [ "$state" = active ]
+  }
+  # Prints each server that this sentinel watches and could not log in to again. An open link outlives a changed password.
+  stale_logins() (            # [HOST:PORT that does not matter]
+    has_sentinel || exit 0
     sentinel_login
     masters=$(table 'name place flags' masters) || exit
     echo "$masters" | while read -r name master; do
       user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$name") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$name") &&
         replicas=$(table 'ip place flags' replicas "$name") || exit
       for server in $(running "$name $master" "") $(running "$replicas" ""); do
-        case $(client 3 "$user" "$secret" "$server" ping 2>&1 </dev/null) in *PONG) ;; *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;; esac
+        [ "$server" != "$1" ] || continue
+        said=$(client 3 "$user" "$secret" "$server" ping 2>&1 </dev/null)
+        case $said in
+          *PONG | *'Connection refused'*) ;;
+          *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;;
+          *LOADING* | *MASTERDOWN* | *MISCONF* | *BUSY*) ;;    # it checks the login first
+          *) fail "belay could not try the login of this sentinel to $server: $${said:-no answer}" ;;
+        esac
       done
     done
   )

@@ -1399,3 +1399,33 @@ case_failover_script_in_a_comment() {
   on n4 "echo $line >> /etc/redis/sentinel.conf"
   belay 0 plan add-node n4
 }
+
+case_recovery_with_an_outdated_sentinel_password() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do redis $node "acl setuser watch on '>first' '&*' +@all"; done
+  sentinel n3 set orders auth-user watch auth-pass first
+  eventually 30 eval 'redis n3 client list | grep -c user=watch | grep -x 2'
+  redis n3 "acl setuser watch resetpass '>second'"
+  lose_quorum
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'could not log in to'
+  prints slave role n3
+  sentinel n3 set orders auth-pass second
+  belay 0 "${words[@]}" --yes
+  is_whole 1
+}
+
+case_sentinel_login_that_cannot_be_tried() {
+  start 0
+  on n1 'cd /tmp && redis-server --port 6400 --protected-mode no --daemonize yes --pidfile /tmp/other.pid'
+  sentinel n2 monitor other "$(address n1)" 6400 1
+  sentinel n2 set other down-after-milliseconds 600000
+  eventually 30 prints master watched n2 other flags
+  on n1 'pkill -STOP -F /tmp/other.pid'
+  belay 4 remove-node n3 --yes
+  says 'could not try the login'
+  prints 3 member_count
+}
