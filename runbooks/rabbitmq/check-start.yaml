@@ -35,12 +35,33 @@ steps:
       log=$(settings | sed -n 's/^log\.file *= *\(\/.*\)/\1/p' | grep . || echo "$log")
       { if [ -s "$log" ] || [ -s "$log.1" ] || [ -s "$log.1.gz" ]; then zcat -f -- "$log.1.gz" "$log.1" "$log" 2>/dev/null
         else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
-        awk '/running_partitioned_network/ { found = "partition" } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { found = "no" }
-          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { print found }'
-    expect: . == "no"
+        awk '{ gsub(/\033[^m]*m|\047/, "") }
+          /running_partitioned_network/ { found = "partition" } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { found = "no" }
+          /Starting RabbitMQ [0-9]|Cluster minority/ { split("", lost); paused = /minority/ }
+          /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
+          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
+    expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
+      split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != []
     otherwise: |
       if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
-      else "\($inputs.node.name) has stopped during a partition" end + ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
+      else "\($inputs.node.name) has stopped during a partition, or after all members that run now" end + ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
+
+  files:                                    # with the parser of the running server. A node that is stopped already loses nothing by a try
+    diagnose: RabbitMQ accepts the files that have changed since its start
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      state=$(systemctl show -P ActiveState ${node.service}) && since=$(TZ=UTC systemctl show -P InactiveExitTimestamp ${node.service}) && settings >/dev/null || exit
+      advanced=$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)
+      files=$(for file in "$${main%.conf}.conf" $more $more/*.conf; do [ ! -f "$file" ] || echo "$file"; done)
+      [ "$state" = active ] && [ -n "$(find -H $files "$advanced" -newerct "$since" 2>/dev/null)" ] || exit 0
+      rabbit 'Refuse = fun(Why) -> throw(["it would not start. Correct its configuration: ", Why]) end,
+        case file:consult(_2) of {error, {Line, _, _}} -> Refuse([_2, ", line ", integer_to_list(Line)]); _ -> ok end,
+        Places = [Place ++ "/*/priv" || Place <- string:lexemes(rabbit_plugins:plugins_dir(), ":")] ++ [code:priv_dir(App) || App <- [rabbit | rabbit_plugins:active()]],
+        Schemas = maps:from_list([{filename:basename(File), File} || Place <- Places, is_list(Place), File <- filelib:wildcard(Place ++ "/schema/*.schema")]),
+        Read = fun Read({errorlist, [{error, First} | _]}) -> Refuse(cuttlefish_error:xlate(First)); Read({error, _, Errors}) -> Read(Errors); Read(Good) -> Good end,
+        Read(cuttlefish_generator:map(cuttlefish_schema:files(maps:values(Schemas)),
+          Read(cuttlefish_conf:files(string:lexemes(binary_to_list(_1), ","))))), ok' ",$(echo "$files" | paste -sd , -)" "$advanced"
 
   disk: { use: rabbitmq/check-disk, with: { node: "${node}" } }
 
@@ -52,15 +73,7 @@ steps:
   memory:                                   # an idle node needs about 100 MB
     diagnose: Its memory limit is enough to start without an alarm
     at: ${node}
-    run: |
-      all=$(settings) && total=$(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo) || exit
-      printf '%s\n' "$all" | awk -F ' *= *' -v total="$total" '
-        function bytes(  unit) { unit = tolower($2); sub(/^[0-9]+/, "", unit); return $2 * 1000 ^ index("kmgt", substr(unit " ", 1, 1)) }
-        $1 == "total_memory_available_override_value" { total = bytes() / 1024; usual = 0.4 }
-        $1 == "vm_memory_high_watermark.relative" { share = $2 }
-        $1 == "vm_memory_high_watermark.absolute" { limit = bytes() }
-        END { if (share == "") share = limit == "" ? usual : 1
-          if (share != "") printf "%.0f\n", limit != "" && limit < share * total * 1024 ? limit : share * total * 1024 }'
+    run: memory_limit
     expect: . == "" or tonumber >= 100000000
     otherwise: '"Its vm_memory_high_watermark would be \(.) bytes, and its alarm would block the publishers on all members. Raise it in rabbitmq.conf"'
     out: { limit: 'if . == "" then null else tonumber end' }

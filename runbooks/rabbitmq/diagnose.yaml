@@ -59,6 +59,9 @@ findings:
     when: '[$cluster.members[] | select(.drained == true)]'
     means: ${it.name} is still drained, and takes no clients
     mend: ssh ${it.name} rabbitmq-upgrade revive
+  closed_host:
+    when: '[$cluster.members[].closed_hosts[]?] | unique'
+    means: the virtual host ${it} has max-connections 0, and takes no new clients
   feature_flags:
     when: $steps.flags.ok and ($steps.flags.off | length > 0)
     means: feature flags are off, and the next upgrade may fail

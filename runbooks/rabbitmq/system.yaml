@@ -16,6 +16,7 @@ before_run: |
   # Erlang. Queues() gives {Queue, Kind, Nodes, Down} for each durable or mirrored queue, also if its node is down.
   # Counts() asks the leader, because each other node says that a quorum queue is empty.
   # Rejects() needs the policy and the argument to agree, because the kind of the queue decides which one wins.
+  # Strays() is true if a policy leaves out the node of the master. RabbitMQ stops that master as soon as a mirror is full.
   # Cancel() remembers a filling that has met an alarm, so that no retry and no undo raises that alarm again.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
   reading='
@@ -46,6 +47,8 @@ before_run: |
             fanout -> true;
             Type -> lists:member(Type, [direct, topic]) andalso (lists:member(Key, Bound) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
     end,
+    Strays = fun(Q) -> rabbit_policy:get(<<"ha-mode">>, Q) == <<"nodes">>
+      andalso not lists:member(atom_to_binary(amqqueue:qnode(Q), utf8), rabbit_policy:get(<<"ha-params">>, Q)) end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
     Voting = fun(Servers) -> [{N, element(1, S)} || {N, L} <- Servers, S <- L,
       lists:member(tl(tuple_to_list(S)), [[leader], [follower], [leader, voter], [follower, voter]])] end,
@@ -89,7 +92,8 @@ before_run: |
     CatchUp = fun(Seconds, Except) -> [begin
       Goal = lists:max([-1 | maps:values(Positions(Q, Kind, Nodes -- Down))]),
       Until(Seconds, fun() -> At = Positions(Q, Kind, Nodes -- [Except | Down]),
-        [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind"] || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
+        [["the copy of ", Name(Q), " on ", atom_to_list(N), " is behind", [", or does not answer. See belay status" || not is_map_key(N, At)]]
+          || N <- Nodes -- [Except | Down], maps:get(N, At, -2) < Goal] end)
       end || {Q, Kind, Nodes, Down} <- Now(), Kind == quorum orelse Kind == stream], ok end,
     Alarm = fun() -> [] /= [A || A = {{resource_limit, _, _}, _} <- rabbit_alarm:get_alarms()] end,
     Attempt = fun(Q) -> {belay, Name(Q), rabbit_mirror_queue_misc:sync_batch_size(Q)} end,
@@ -123,7 +127,7 @@ before_run: |
         persistent_term:get(Attempt(Q), 0) < os:system_time(second) - 120 orelse
           throw(["filling the mirrors of ", Name(Q), " has just met an alarm. Lower its ha-sync-batch-size, or make room and wait two minutes"]),
         Fill(Q), ["the mirrors of ", Name(Q), " are not in sync"] end
-        || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down] end) end,
+        || {Q, mirrored, Nodes, Down} <- Now(), Down /= Nodes, Down -- Up /= Down, not Strays(Q)] end) end,
     Resize = fun(Done) -> Until(90, fun() -> [["the stream coordinator has not changed its members"] || [Id | _] <- [Coordinators(Raft())],
       case ra:members(Id, 5000) of
         {ok, Ids, Leader} -> ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster), not Done([N || {_, N} <- Ids]);
@@ -172,6 +176,16 @@ before_run: |
     contents "$${main%.conf}.conf" $more $more/*.conf || return
     erlang=$(contents "$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)" "$${main%.conf*}.config") || return
     printf '%s\n' "$erlang" | sed '/^%/d; s/^/erlang: /'
+  }
+  memory_limit() {            # [SHARE]: after its next start, in bytes. Without a setting: that share of its memory, or nothing
+    all=$(settings) && total=$(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo) || exit
+    printf '%s\n' "$all" | awk -F ' *= *' -v total="$total" -v usual="$1" '
+      function bytes(  unit) { unit = tolower($2); sub(/^[0-9]+/, "", unit); return $2 * 1000 ^ index("kmgt", substr(unit " ", 1, 1)) }
+      $1 == "total_memory_available_override_value" { total = bytes() / 1024; usual = 0.4 }
+      $1 == "vm_memory_high_watermark.relative" { share = $2 }
+      $1 == "vm_memory_high_watermark.absolute" { limit = bytes() }
+      END { if (share == "") share = limit == "" ? usual : 1
+        if (share != "") printf "%.0f\n", limit != "" && limit < share * total * 1024 ? limit : share * total * 1024 }'
   }
   transfer() (                # PROGRAM DIRECTORY: gives it the files of `mnesia`. root would follow the links of their owner
     owner=$(stat -Lc %U -- ${here.data_dir}) && cd / || exit
@@ -277,9 +291,15 @@ observe:
             crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
               true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
             hangs => [Name(Q) || {value, Q} <- [lists:search(fun(Q) -> true == (catch rabbit_amqqueue:is_unresponsive(Q, 5000)) end,
-              lists:sublist([Q || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
-                [{_, Waiting}, {_, Stack}] <- [catch process_info(amqqueue:get_pid(Q), [message_queue_len, current_stacktrace])],
-                Waiting > 0, not lists:keymember(rabbit_mirror_queue_sync, 1, Stack)], 50))]],
+              lists:sublist([Q || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored, quorum]), amqqueue:qnode(Q) == node(),
+                Process <- [case amqqueue:get_pid(Q) of {Id, _} -> whereis(Id); Pid -> Pid end],
+                [{_, Waiting}, {_, Stack}] <- [catch process_info(Process, [message_queue_len, current_stacktrace])],
+                Waiting > 0, not lists:keymember(rabbit_mirror_queue_sync, 1, Stack)], 50))]]
+              ++ [<<"message store for ", H/binary>> || {value, H} <- [lists:search(fun(H) ->
+                case catch sys:statistics(rabbit_vhost_msg_store:vhost_store_pid(H, msg_store_persistent), get, 5000) of
+                  {_, {timeout, _}} -> true; _ -> false end end, rabbit_vhost:list_names())]],
+            closed_hosts => [H || H <- rabbit_vhost:list_names(), rabbit_vhost_limit:connection_limit(H) == {ok, 0}], hosts => length(rabbit_vhost:list_names()),
+            strays => lists:sublist([Name(Q) || {Q, Kind, _, _} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(), Strays(Q)], 5),
             read_only => [H || H <- rabbit_vhost:list_names(), Part <- ["", "queues"],
               {ok, File} <- [file:read_file_info(filename:join(rabbit_vhost:msg_store_dir_path(H), Part))], element(4, File) /= read_write],
             stopped_hosts => [H || H <- rabbit_vhost:list_names(), not rabbit_vhost_sup_sup:is_vhost_alive(H)],
@@ -310,12 +330,13 @@ observe:
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, partitions, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
+                 elif (.closed_hosts | length) == .hosts then "clients cannot connect: each virtual host has max-connections 0"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  elif .hangs[0] != null then "its \(.hangs[0]) does not answer"
                  elif .partitions != [] then "it is partitioned from \(.partitions | join(", ")), and each side takes its own messages"
                  elif .read_only[0] != null then "it cannot write the messages of the virtual host \(.read_only[0]). Check the owner and mode of msg_stores"
                  else .blocked_by[0] | if . == null then null else "an alarm of \(.) blocks its publishers" end end),
-               votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, plugins, kinds: ([.groups[].kind] | unique),
+               votes: (.alarms != [] and .partitions == [] and (.stalled | not)), unsaved: (.unsaved // []), ports, sockets, plugins, strays, closed_hosts, kinds: ([.groups[].kind] | unique),
                classic: (.self as $self | [.groups[] | select(.kind == "classic" and .members == [$self] and .down == []) | .name]),
                wrong_directory: (.directory | startswith("\($node.data_dir | rtrimstr("/"))/mnesia/") | not),
                features: (.features + [.groups[] | select(.kind == "other") | "queue_type"]),
@@ -376,14 +397,20 @@ guards:
     overridable: false
   partition:
     on: [stop, remove, wipe, join]
-    require: $cluster.members | all(.partitions // [] == [])
+    require: $cluster.members | all(.partitions | length == 0)
     because: the cluster is split, and a restart deletes the messages that only this side has. Save those of the smaller side, then restart its nodes by hand
-    evidence: '[$cluster.members[] | select(.partitions // [] != []) | "\(.name) is partitioned from \(.partitions | join(", "))"] | join("; ")'
+    evidence: '[$cluster.members[] | select(.partitions | length > 0) | "\(.name) is partitioned from \(.partitions | join(", "))"] | join("; ")'
   alarms:                                   # consumers end an alarm, and a queue serves none while it waits to fill a mirror
     on: [join, remove]
     require: $cluster.members | all(.name == $target.name or (.alarms // [] | all(IN("memory", "disk") | not))) or all(.kinds // [] | all(. != "mirrored"))
     because: during an alarm, filling a new mirror would block the consumers of its queue. End the alarm first
     evidence: '[$cluster.members[] | "\(.name) has a \(.alarms[]?) alarm"] | join(", ")'
+  master_in_policy:                         # the other guards see only the masters on the node that stops
+    on: [stop, remove, join]
+    require: $cluster.members | all(.strays | length == 0)
+    because: a policy with `ha-mode` nodes leaves out the node of a master. RabbitMQ would move that queue, and could drop messages. Add this node to `ha-params` until the change is done
+    evidence: '[$cluster.members[] | "\(.strays[]?) is on \(.id)"] | join(", ")'
+    overridable: false
   coordinator:
     on: remove
     require: $target.member == null or ($after.members | length > 1) or ($cluster.members | all(.kinds // [] | all(. != "coordinator")))

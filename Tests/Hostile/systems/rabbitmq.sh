@@ -827,6 +827,7 @@ case_partition_that_has_healed() {
   says 'partitioned from'
   never_says '0 of 3'
   belay 4 restart-node n3 --yes
+  says 'the cluster is split'
   on n3 "systemctl stop $service"
   belay 4 restart-node n3 --yes
   says 'has stopped during a partition'
@@ -922,4 +923,56 @@ END
   on n2 'touch /tmp/all'
   eventually 30 prints 260 on n2 'sort -u /tmp/done | wc -l'
   belay 0 plan restart-node n2
+}
+
+case_policy_that_leaves_out_the_master() {
+  start 1
+  write_data
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"nodes\",\"ha-params\":[\"rabbit@n4\"]}'"
+  belay 4 add-node n4 --yes
+  says 'queue mirrored is on rabbit@n1'
+  belay 4 restart-node n3 --yes
+  on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"nodes\",\"ha-params\":[\"rabbit@n1\",\"rabbit@n4\"]}'"
+  client n1 "[c.basic_publish('', 'mirrored', b'x' * 1000000) for _ in range(60)]"
+  on n4 'echo vm_memory_high_watermark.absolute = 200MB >> /etc/rabbitmq/rabbitmq.conf'
+  on n1 "$ctl set_vm_memory_high_watermark absolute 1GB"
+  belay 4,5 add-node n4 --yes
+  says 'Filling its mirrors may raise a memory alarm'
+  on n4 'sed -i /watermark/d /etc/rabbitmq/rabbitmq.conf'
+  belay 0 add-node n4 --yes
+  is_whole 4
+}
+
+case_node_that_stopped_while_it_was_cut_off() {
+  start 0
+  fault n3 drop-from n1
+  fault n3 drop-from n2
+  eventually 150 prints 2 on n3 'grep -c net_tick_timeout /var/log/rabbitmq/rabbit@n3.log'
+  eventually 90 write_invoices n3
+  on n3 "systemctl stop $service"
+  fault n3 accept-all
+  belay 4 restart-node n3 --yes
+  says 'has stopped during a partition'
+  on n3 'grep -rl invoices /var/lib/rabbitmq/mnesia'
+}
+
+case_typing_error_and_parts_that_hang() {
+  start 0
+  on n3 'echo heartbeat = 60s >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 restart-node n3 --yes
+  says 'datatype for: heartbeat'
+  on n3 'sed -i s/60s/60/ /etc/rabbitmq/rabbitmq.conf'
+  belay 0 plan restart-node n3
+  hold_back n1
+  sleep 6
+  belay 4 status
+  says 'its queue orders does not answer'
+  let_go n1
+  on n1 "$ctl set_vhost_limits '{\"max-connections\":0}'"
+  belay 4 diagnose lab
+  says 'the virtual host / has max-connections 0'
+  on n1 "$ctl clear_vhost_limits"
+  on n2 "$ctl eval 'spawn(fun() -> erlang:suspend_process(rabbit_vhost_msg_store:vhost_store_pid(<<47>>, msg_store_persistent)), timer:sleep(90000) end).'"
+  belay 4 status
+  says 'its message store for / does not answer'
 }
