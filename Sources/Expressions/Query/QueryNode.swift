@@ -80,7 +80,7 @@ enum BinaryOperator: String, Sendable {
 }
 
 extension QueryNode.Kind {
-  fileprivate var children: [QueryNode?] {
+  var children: [QueryNode?] {
     switch self {
     case .identity, .literal, .global: []
     case .index(let a, let b, _), .binary(_, let a, let b): [a, b]

@@ -13,7 +13,16 @@ struct ExpressionChecker {
   func checkQuery(_ text: ScalarText?) {
     guard let text else { return }
     do throws(QueryError) {
-      for use in try Query.compile(text.text).variables {
+      let query = try Query.compile(text.text)
+      // Only a warning: the files of an earlier run must still load for its rollback.
+      for range in query.comparedDefaults.prefix(Self.problemLimit) {
+        report(
+          Diagnostic(
+            .warning, "compared-default", "this compares only the default, not the value before `//`",
+            at: text.location(atByte: range.lowerBound, length: range.count),
+            help: "add brackets: `(a // b) == c`"))
+      }
+      for use in query.variables {
         guard let problem = judge([use.name] + use.path, .variable) else { continue }
         report(problem.at(text.location(atByte: use.offset, length: use.length)))
       }
