@@ -20,9 +20,11 @@ extension Runner {
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
     let close = "close this act with --settle \(step.id)=done --because \"why\""
     do {
-      return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, now: observation) }.map {
-        "\(node) serves another cluster now, with \($0.name). If that is right, \(close)"
-      }
+      return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, of: step, now: observation) }
+        .map {
+          "\(node) serves another cluster now, with \($0.name). "
+            + "If that is a mistake, stop its database. If it is right, \(close)"
+        }
     } catch {
       return "belay could not check which cluster \(node) serves (\(error.why)). "
         + "If it is still this one, stop its database. If not, \(close)"
@@ -32,16 +34,18 @@ extension Runner {
 
 extension Plan {
   /// A member that this cluster has never had. A machine may get a new job before its deferred acts run.
-  fileprivate func stranger(in view: MemberView, now: Observation?) -> MemberView.ReportedMember? {
+  fileprivate func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> MemberView
+    .ReportedMember?
+  {
     guard view.isHealthy else { return nil }
     let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
     let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
-    // A new cluster of one has no other member that could give it away.
-    let earlier = before?.reports.compactMap(\.view) ?? []
-    let names =
-      earlier.flatMap { $0.members ?? [] }.map(\.name) + nodes.flatMap { [$0.name.rawValue, $0.address] }
-    if !earlier.isEmpty, !(earlier.map(\.cluster) + [now?.membership?.cluster]).contains(view.cluster),
-      let own = view.members?.first(where: { $0.id == view.selfID }), !names.contains(own.name)
+    // A new cluster may use the same names. The nodes of the step are no witnesses: they may have formed it together.
+    let witnesses =
+      now?.reports.filter { report in !step.tasks.contains { $0.place == .node(report.node) } } ?? []
+    let ids = ((before?.reports ?? []) + witnesses).compactMap(\.view?.cluster)
+    if !ids.isEmpty, !ids.contains(view.cluster),
+      let own = view.members?.first(where: { $0.id == view.selfID })
     {
       return own
     }

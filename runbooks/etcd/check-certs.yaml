@@ -30,3 +30,8 @@ steps:
       case $said in *etcdserver* | *'Connection refused'*) exit 0 ;; esac    # the quorum guard judges a member that has stopped since
       fail "with $file, it could not connect to" ${peer.name} "again ($(printf '%s\n' "$said" | sed -nE 's/^verify error:[^:]*:(.*)/\1/p; s/^[^:]*:error:([^:]*:){3}([^:]*).*/\2/p' | head -n 1 | grep . || echo no answer))." \
         "Each certificate needs its key, the address of its member, clientAuth, and an authority that the members knew when they started"
+
+  http:
+    use: etcd/check-http
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    with: { node: "${node}", effect: "${effect}" }

@@ -24,8 +24,8 @@ before_run: |
   [ -n "$ETCDCTL_CACERT" ] || unset ETCDCTL_CACERT    # etcdctl warns of empty ones
   [ -n "$ETCDCTL_CERT" ] || unset ETCDCTL_CERT ETCDCTL_KEY
   metrics() { [ $# = 1 ] || set -- ${here.client_url}; page "$1/metrics"; }
-  page() {                    # URL
-    set -- --silent --show-error --fail --noproxy '*' --max-time 3 "$1"
+  page() {                    # URL OPTIONS…
+    set -- --silent --show-error --fail --noproxy '*' --max-time 3 "$@"
     [ -z "$ETCDCTL_CACERT" ] || set -- --cacert "$ETCDCTL_CACERT" "$@"
     [ -z "$ETCDCTL_CERT" ] || set -- --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"
     curl "$@"
@@ -287,6 +287,7 @@ guard_runbooks:
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask, except: [etcd/add-pod, etcd/replace-pod] }
   certificates: { on: start, use: etcd/check-certs }
+  http_api: { on: add-learner, use: etcd/check-http }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }

@@ -1548,12 +1548,12 @@ case_recover_beside_a_dependent_service_and_from_an_empty_disk() {
   says 'has started without its data'
 }
 
-# new_job NODE SCHEME PEER_URL: the machine becomes a cluster of its own.
+# new_job NODE SCHEME PEER_URL [NAME]: the machine becomes a cluster of its own.
 new_job() {
   local url
   url=$2://$(address "$1"):2379
   on "$1" "systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /var/lib/etcd/default/member
-    printf 'ETCD_%s\n' NAME=other INITIAL_CLUSTER=other=$3 LISTEN_PEER_URLS=$3 INITIAL_ADVERTISE_PEER_URLS=$3 INITIAL_CLUSTER_STATE=new \
+    printf 'ETCD_%s\n' NAME=${4:-other} INITIAL_CLUSTER=${4:-other}=$3 LISTEN_PEER_URLS=$3 INITIAL_ADVERTISE_PEER_URLS=$3 INITIAL_CLUSTER_STATE=new \
       LISTEN_CLIENT_URLS=$url ADVERTISE_CLIENT_URLS=$url >> /etc/default/etcd; systemctl reset-failed etcd; systemctl start etcd"
 }
 
@@ -1584,4 +1584,47 @@ case_lost_machine_that_serves_at_another_address() {
   belay 7 resume last
   on n3 "ETCDCTL_API=3 etcdctl --endpoints=http://$(address n3):2379 put own 1"
   says 'could not check which cluster n3 serves'
+}
+
+case_recovery_without_a_voter_that_the_inventory_lacks() {
+  lab 5 0
+  belay 0 remove-node n5 --yes
+  local node
+  for node in n2 n3 n4; do fault $node stop-host; done
+  sed -i '/^ *n[45]: /d' "$BELAY_INVENTORY"
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  belay 4 "${words[@]}" --yes
+  says "also has https://$(address n4):2380, which"
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  belay 4 "${words[@]}" --yes
+  says "also has https://$(address n4):2380, which"
+}
+
+case_lost_machine_with_a_new_job_and_its_old_name() {
+  start 0
+  fault n2 stop-host
+  fault n3 stop-host
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  fault n3 start-host
+  new_job n3 https "https://$(address n3):2380" n3
+  belay 7 resume last
+  etcd n3 put own 1
+  says 'n3 serves another cluster now'
+}
+
+case_certificate_that_would_end_the_http_api() {
+  start 1
+  local node
+  for node in n3 n4; do
+    on $node "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$node -addext extendedKeyUsage=serverAuth -keyout /srv/own.key -out /srv/own.crt
+      sed -i 's,^ETCD_CERT_FILE=.*,ETCD_CERT_FILE=/srv/own.crt,; s,^ETCD_KEY_FILE=.*,ETCD_KEY_FILE=/srv/own.key,' /etc/default/etcd; chown etcd /srv/own.key"
+  done
+  belay 4 restart-node n3 --yes
+  says 'on n3 lacks the key usage clientAuth'
+  belay 4 add-node n4 --yes
+  says 'on n4 lacks the key usage clientAuth'
+  belay 0 restart-node n2 --yes
 }

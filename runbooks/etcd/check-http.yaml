@@ -1,0 +1,26 @@
+runbook: etcd/check-http
+summary: Check that a node would serve the clients that use HTTP instead of gRPC.
+inputs:
+  node: { type: node, help: the node that restarts or joins }
+  effect: { type: string, help: what happens to it }
+
+steps:
+  purpose:                                  # etcd passes each HTTP request to its own port, as a client with this certificate
+    diagnose: Read whether its certificate for clients lacks clientAuth
+    when: $inputs.node.client_url | startswith("https")
+    at: ${node}
+    run: |
+      all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | sed -E '/^peer-transport/,/^[a-z]/ d; /(--|ETCD_)peer/I d') || exit
+      file=$({ path_of cert.file "$all"; path_of client.cert.file "$all"; } | tail -n 1)
+      [ -n "$file" ] && [ -n "$(path_of trusted.ca.file "$all")" ] || exit 0
+      uses=$(openssl x509 -noout -purpose -in "$file") || fail "belay could not read $file"
+      case $uses in *'SSL client : No'*) echo "$file" ;; esac
+    out: { file: . }
+
+  gateway:
+    diagnose: If so, no client could use HTTP before either
+    when: ($steps.purpose.file // "") != ""
+    at: healthy
+    run: page ${here.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1; echo $?
+    expect: . == "22" or $inputs.effect != "add-learner" and $here.name != $inputs.node.name    # 22: etcd answers with an error
+    otherwise: '"\($steps.purpose.file) on \($inputs.node.name) lacks the key usage clientAuth, so clients that use HTTP, such as Patroni, would fail there. Replace it"'
