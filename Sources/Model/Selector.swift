@@ -3,6 +3,8 @@ package indirect enum Selector: Hashable, Sendable, CustomStringConvertible {
   case leader, followers, members, spares, controller
   /// The members that were healthy when the plan was made.
   case healthy
+  /// The members that gave a view when the plan was made, healthy or not.
+  case answering
   /// The healthy follower with the least lag when the plan was made.
   case freshest
   /// A node, or a group of the inventory.
@@ -26,6 +28,7 @@ package indirect enum Selector: Hashable, Sendable, CustomStringConvertible {
     case .members: "members"
     case .spares: "spares"
     case .healthy: "healthy"
+    case .answering: "answering"
     case .freshest: "freshest"
     case .controller: "controller"
     case .name(let name): name.rawValue

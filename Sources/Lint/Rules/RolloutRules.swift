@@ -67,7 +67,7 @@ extension LintRunbook {
   /// Whether it may select several members of the cluster.
   fileprivate func selectsMembers(_ selector: Selector) -> Bool {
     switch selector {
-    case .members, .followers, .healthy: true
+    case .members, .followers, .healthy, .answering: true
     case .minus(let all, _): selectsMembers(all)
     case .both(let a, let b): a != .spares && b != .spares && (selectsMembers(a) || selectsMembers(b))
     case .list(let parts): parts.count > 1 || parts.contains(where: selectsMembers)

@@ -11,7 +11,7 @@ struct SelectorParser {
 
   static let words: [String: Selector] = [
     "leader": .leader, "followers": .followers, "members": .members, "spares": .spares,
-    "healthy": .healthy, "freshest": .freshest, "controller": .controller,
+    "healthy": .healthy, "answering": .answering, "freshest": .freshest, "controller": .controller,
   ]
   /// Much deeper than any real selector.
   private static let depthLimit = 16

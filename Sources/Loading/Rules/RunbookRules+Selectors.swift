@@ -40,7 +40,7 @@ extension RunbookRules {
     }
     for part in parts {
       switch part {
-      case .leader, .followers, .members, .spares, .healthy, .freshest, .controller:
+      case .leader, .followers, .members, .spares, .healthy, .answering, .freshest, .controller:
         checkKeyword(part.description, at: place)
       case .reference(let path): checkReference(path, at: place, with: variables)
       case .name(let name): checkName(name.rawValue, at: place)

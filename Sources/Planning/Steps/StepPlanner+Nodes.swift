@@ -80,6 +80,9 @@ extension StepPlanner {
     case .healthy:
       let membership = try membership()
       return inventory.filter { membership?.member(of: $0)?.health == .healthy }
+    case .answering:
+      let membership = try membership()
+      return inventory.filter { membership?.member(of: $0).map { $0.isSilent != true } ?? false }
     case .leader, .followers, .freshest:
       if followsAnAct {
         problems.report(

@@ -2,7 +2,7 @@ import Model
 import Planning
 import Testing
 
-@Suite struct FreshestTests {
+@Suite struct ObservedSelectorTests {
   private let library = PaperCluster.Library(
     main: """
       steps:
@@ -37,6 +37,18 @@ import Testing
     let step = try #require(try plan(key, values).steps.first)
     #expect(step.effect?.node == NodeName(node))
     #expect(step.tasks.map(\.place) == [.node(NodeName(node))])
+  }
+
+  @Test func answeringMembersNeedNotBeHealthy() throws {
+    let paper = PaperCluster(voters: ["n1", "n2", "n3", "n4", "n5"], down: ["n2", "n3"])
+    var observation = paper.observation
+    observation.membership?.members[1].isSilent = true
+    observation.membership?.members[2].isSilent = nil
+    let library = PaperCluster.Library(
+      main: "steps: { ask: { diagnose: Ask, at: answering, run: x } }", others: [:])
+    let plan = try paper.planner(library, system: PaperCluster.system()).plan(
+      PlanningFacts(observation: observation))
+    #expect(plan.steps.first?.tasks.map(\.place) == ["n1", "n3", "n4", "n5"].map { .node(NodeName($0)) })
   }
 
   @Test func belayDoesNotGuess() throws {
