@@ -22,7 +22,7 @@ extension Runner {
     do {
       return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, of: step, now: observation) }
         .map {
-          "\(node) serves another cluster now, with \($0.name). "
+          "\(node) serves another cluster now, with \($0). "
             + "If that is a mistake, stop its database. If it is right, \(close)"
         }
     } catch {
@@ -33,26 +33,26 @@ extension Runner {
 }
 
 extension Plan {
-  /// A member that this cluster has never had. A machine may get a new job before its deferred acts run.
-  fileprivate func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> MemberView
-    .ReportedMember?
-  {
+  /// The name of a member that this cluster has never had. A machine may get a new job before its deferred acts run.
+  fileprivate func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> String? {
     guard view.isHealthy else { return nil }
-    let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
     let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
-    // A new cluster may use the same names. The nodes of the step are no witnesses: they may have formed it together.
-    let witnesses =
-      now?.reports.filter { report in !step.tasks.contains { $0.place == .node(report.node) } } ?? []
-    let ids = ((before?.reports ?? []) + witnesses).compactMap(\.view?.cluster)
+    // The node that is back may spoil the agreement, so ask those that have stayed.
+    let stayed = formerNodes.filter { node in !step.tasks.contains { $0.place == .node(node) } }
+    let witnesses = stayed.compactMap { now?.report(of: $0)?.view }
+    // A new cluster may use the same names.
+    let ids = ((before?.reports.compactMap(\.view) ?? []) + witnesses).map(\.cluster)
     if !ids.isEmpty, !ids.contains(view.cluster),
       let own = view.members?.first(where: { $0.id == view.selfID })
     {
-      return own
+      return own.name
     }
+    let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
+    let names = members.map(\.name) + witnesses.flatMap { $0.members ?? [] }.map(\.name)
     return view.members?.first { other in
-      if other.id == view.selfID || members.contains(where: { $0.name == other.name }) { return false }
+      if other.id == view.selfID || names.contains(other.name) { return false }
       // Before a recovery, only the inventory may know the members. Otherwise it is no evidence: ids repeat among clusters.
       return before?.works == true || other.node.map(formerNodes.contains) != true
-    }
+    }?.name
   }
 }

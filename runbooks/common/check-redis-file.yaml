@@ -1,11 +1,11 @@
 runbook: common/check-redis-file
-summary: Let Redis read its configuration without starting.
+summary: Let Redis read its configuration without starting, and load its users into an empty server.
 inputs:
   node: { type: node, help: the server that starts }
 
 steps:
   read:                                     # Redis stops at the first error. It reads its options last, and this port is one
-    diagnose: Redis on ${node} accepts its configuration
+    diagnose: Redis on ${node} accepts its configuration, and its users keep their rights
     at: ${node}
     run: |
       unit=$(systemctl show -p User -p WorkingDirectory -p ExecStart ${node.service}) || exit
@@ -13,7 +13,36 @@ steps:
       user=$(value User=) home=$(value 'WorkingDirectory=[!-]*') program=$(value 'ExecStart={ path=' | grep -oE '^[^ ]*/(redis|valkey)-server')
       cd "$${home:-/}" 2>/dev/null || cd / || exit
       [ -n "$program" ] || program=${node.product}-server
-      said=$(timeout 10 runuser -u "$${user:-root}" -- "$program" ${node.config_file} --port belay 2>&1)
-      case $said in *'port "belay"'*) exit 0 ;; esac
-      # The values may be passwords.
-      fail "it would not start with" ${node.config_file}": $(printf '%s\n' "$said" | tail -n 3 | sed "s/^>>> '\([^ ']*\).*/(\1):/; s/ '.*'//" | paste -sd ' ' -)"
+      as_server() { runuser -u "$${user:-root}" -- "$@"; }
+      said=$(as_server timeout 10 "$program" ${node.config_file} --port belay 2>&1)
+      case $said in *'port "belay"'*) ;; *)    # the values may be passwords
+        fail "it would not start with" ${node.config_file}": $(printf '%s\n' "$said" | tail -n 3 | sed "s/^>>> '\([^ ']*\).*/(\1):/; s/ '.*'//" | paste -sd ' ' -)" ;;
+      esac
+
+      lines() { found=$(values ${node.config_file} "$1") && printf '%s\n' "$found" | sed "/^\$/d; s/^/$1 /"; }
+      file=$(setting ${node.config_file} aclfile) && directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
+      if [ -z "$file" ]; then saved=$(lines user) || exit; else saved=$(as_server cat -- "$file") || fail "it would not start: it cannot read its aclfile"; fi
+      trial=$(as_server mktemp -d) && cd / || exit
+      ask_trial() { as_server env REDISCLI_AUTH="$trial" timeout 5 ${node.product}-cli -e -s "$trial/socket" --user belay-trial "$@" 2>/dev/null; }    # any password
+      trap 'ask_trial shutdown nosave; wait; as_server rm -f "$trial/users" "$trial/log" "$trial/socket"; as_server rmdir "$trial"' EXIT
+      printf '%s\n' "$saved" 'user belay-trial on nopass +@all' | as_server tee "$trial/users" >/dev/null || exit
+      { lines rename-command | grep -viwE 'acl|auth|info|shutdown'; lines acl-pubsub-default
+        if [ -n "$file" ]; then echo "aclfile $trial/users"; else echo "include $trial/users"; fi; } |
+        as_server timeout 30 "$program" - --dir "$trial" --port 0 --unixsocket socket --logfile log --save '' >/dev/null 2>&1 &
+      for _ in $(seq 100); do next=$(ask_trial acl list) && break; next=; kill -0 $! 2>/dev/null || break; sleep 0.1; done
+      if [ -z "$next" ]; then
+        said=$(as_server cat "$trial/log" 2>&1)
+        case $(lines loadmodule),$said in loadmodule*'nknown command'*) exit 0 ;; esac    # the empty server has no modules
+        line=$(printf '%s\n' "$said" | grep -oE -m 1 '/users:[0-9]+' | head -n 1)
+        [ -z "$line" ] || fail "it would not start: Redis rejects line $${line#*:} of $file"
+        fail "an empty Redis server did not load its users, so it may not start. Check them, or save them again"
+      fi
+      # Another version, or a module, words the same rights differently. A server that does not answer has no rights to keep.
+      info=$(redis info server 2>&1) && [ -z "$(lines loadmodule)" ] || exit 0
+      its=$(ask_trial info server) && now=$(redis acl list) || exit
+      [ "$(field '[a-z]*_version' "$info")" = "$(field '[a-z]*_version' "$its" | tr -d '\r')" ] || exit 0
+      rights() { printf '%s\n' "$1" | awk -v user="$name" '$2 == user { for (i = 3; i <= NF; i++) if ($i ~ /^[-+~%&(]/) print $i }' | sort; }
+      printf '%s\n' "$now" | while read -r _ name _; do
+        [ -z "$(rights "$next")" ] || [ "$(rights "$next")" = "$(rights "$now")" ] ||
+          fail "after a restart, the user $name would have other rights. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it first"
+      done

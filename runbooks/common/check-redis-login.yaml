@@ -10,6 +10,4 @@ steps:
     run: |
       info=$(redis info replication 2>&1) || case $info in *'Connection refused'* | *'no answer') exit 0 ;; *) fail "$info" ;; esac
       [ "$(field master_link_status "$info")" = up ] || exit 0
-      user=$(setting ${node.config_file} masteruser && setting ${node.config_file} primaryuser) || exit
-      secret=$(setting ${node.config_file} masterauth && setting ${node.config_file} primaryauth) || exit
-      can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$(field master_host "$info"):$(field master_port "$info")"
+      would_follow "$(field master_host "$info"):$(field master_port "$info")"

@@ -17,6 +17,18 @@ steps:
 
   keys: { use: common/check-redis-keys, needs: [], with: { nodes: "${to}" } }
 
+  log:                                      # after a full copy, it has none until the new one is complete
+    diagnose: It is not writing a new append-only file
+    needs: []
+    at: ${node}
+    each: { next: "${to}" }
+    run: at ${next.address}:${next.port} info persistence
+    parse: keys
+    expect: .aof_enabled == "0" or .aof_rewrite_in_progress == "0" and .aof_rewrite_scheduled == "0"
+    otherwise: '"\($each.name) has not finished its append-only file, so a crash could lose its keys. Wait, or check its disk"'
+    within: 20s
+    every: 1s
+
   count:                                    # settings say nothing about the past. Under load, the master's count moves between two readings
     diagnose: It has as many keys as the master
     needs: [keys]

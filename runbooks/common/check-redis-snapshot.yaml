@@ -2,12 +2,12 @@ runbook: common/check-redis-snapshot
 summary: Check that a Redis master has room for the snapshot that a new or restarted replica needs. If that fails, it refuses writes.
 inputs:
   beside: { type: node, default: none, help: "a node of its shard; otherwise belay checks each master" }
-  restarts: { type: bool, default: false, help: "whether the replica is a member. A master that has failed must not keep it from starting" }
+  member: { type: node, default: none, help: "the replica, if it only restarts. A master that has failed must not keep it from starting" }
 
 steps:
   room:
     diagnose: The master sends its data without a file, or has room for one
-    at: healthy
+    at: answering
     empty: ok
     unreachable: skip
     run: |                                  # the run may have stopped this server
@@ -23,6 +23,18 @@ steps:
 
   known:
     diagnose: Each master has answered
-    when: $inputs.restarts | not
+    when: $inputs.member == null
     expect: '[$before.members[] | select(.healthy and .leads).name] - [$steps.room.nodes[]? | select(.answered).node] == []'
     otherwise: '"A master does not answer, so belay could not check its room for a snapshot. See belay status"'
+
+  own:                                      # a server that is stopped already loses nothing by a try
+    diagnose: The replica has room for that snapshot too
+    when: $before.members | any(.name == $inputs.member.name and .healthy)
+    at: ${member}
+    empty: ok
+    run: |
+      is_running || exit 0
+      load=$(setting ${here.config_file} repl-diskless-load) && log=$(setting ${here.config_file} appendonly) && room=$(has_room) || exit
+      [ "$${load:-disabled}" != disabled ] && [ "$log" != yes ] || echo "$room"
+    expect: . != "no"
+    otherwise: '"After a restart it may need a full copy, and its disk may be too small for that. Make room there"'

@@ -408,6 +408,7 @@ observe:
           # Patroni's rules for the next leader
           priority: ($tags.failover_priority // 1 | tonumber),
           barred: (if $tags.nofailover | IN(null, false) | not then "has the tag nofailover"
+            elif ($file.disk // "") != "" then "cannot write: \($file.disk)"
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
             elif ($file.read_only // "") != "" then "has a read-only disk"

@@ -28,46 +28,49 @@ steps:
     each: { peer: healthy }
     run: at ${peer.address}:${peer.port} ping
 
-  shard:                                    # after a failover, a dead master no longer tells which shard it had
-    diagnose: Choose its master
+  model:
+    diagnose: Choose a master to ask
     expect: $before.members | any((.healthy or .lacks_replicas) and .leads)
     otherwise: '"No master is healthy"'
     out:
-      id: |
-        $before.members as $all | [$all[] | select(.name == $inputs.beside.name) | .shard][0] as $wanted
-        | [$all[] | select(.leads or (.healthy and .id == $wanted)) | .id]
-        | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
       place: '[$before.members[] | select((.healthy or .lacks_replicas) and .leads)][0].place'
+
+  shard:
+    use: common/check-redis-room
+    when: $inputs.role == "replica"
+    with: { node: "${node}", beside: "${beside}" }
+    out: { id: $steps.master.id }
 
   source:
     diagnose: That master is healthy
     when: $inputs.role == "replica"
     expect: $before.members | any(.id == $steps.shard.id and (.healthy or .lacks_replicas))
-    otherwise: '"\($before.members[] | select(.id == $steps.shard.id) | .name) is the master of the shard, and is not healthy. Start it, wait for a failover, or use belay recover"'
+    otherwise: |
+      $before.members[] | select(.id == $steps.shard.id) | "\(.name) is the master of the shard, and is not healthy"
+      + if .answered then ": \(.why). Repair that, or use belay move-leader \(.name)" else ". Start it, wait for a failover, or use belay recover" end
+    out: { place: '$before.members[] | select(.id == $steps.shard.id).place' }
 
   stays:                                    # Redis moves a second replica to a master whose replicas have failed
     diagnose: It would stay in that shard
     when: $inputs.role == "replica"
-    expect: |
-      $before.members | group_by(.shard) | map({own: (.[0].shard == $steps.shard.id), alone: all(.leads or .failed), had: (length > 1 and any(.leads and .healthy))})
+    expect: |                               # after a failover, the dead master is in no shard
+      ($before.members | any(.failed and .shard == .id and (.leads | not))) as $failed_over
+      | $before.members | group_by(.shard) | map({own: (.[0].shard == $steps.shard.id), alone: all(.leads or .failed), had: ((length > 1 or $failed_over) and any(.leads and .healthy))})
       | any(.own and .alone) or all(.alone and .had | not)
     otherwise: |
       "Redis would move it to a master whose replica has failed. Repair or replace \([$before.members[] | select(.failed).name] | join(", ")) first"
+
+  login:                                    # while it could not follow, Redis might take another replica from that shard
+    diagnose: It has the password of that master
+    when: $inputs.role == "replica"
+    at: ${node}
+    # belay: allow text-may-run because the value is an address from the observation
+    run: would_follow ${steps.source.place}
 
   snapshot:
     use: common/check-redis-snapshot
     when: $inputs.role == "replica"
     with: { beside: "${beside}" }
-
-  room:                                     # as a master, it would drop keys or refuse writes
-    diagnose: Its maxmemory is enough for the data
-    when: $inputs.role == "replica"
-    at: ${node}
-    run: memory_limit
-    expect: |
-      tonumber as $limit | $limit == 0
-      or ([$before.members[] | select(.id == $steps.shard.id)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
-    otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
 
   start:
     act: Start and enable Redis on it
@@ -92,10 +95,10 @@ steps:
     at: ${node}
     # belay: allow text-may-run because the value is an address from the observation
     run: |
-      libraries=$(at ${steps.shard.place} function list) && secret=$(password) || exit
+      libraries=$(at ${steps.model.place} function list) && secret=$(password) || exit
       [ -n "$libraries" ] || { echo "not needed: there are none"; exit; }
       redis function flush >/dev/null || exit
-      client 60 ${node.user} "$secret" ${steps.shard.place} --raw function dump | head -c -1 |
+      client 60 ${node.user} "$secret" ${steps.model.place} --raw function dump | head -c -1 |
         client 60 ${node.user} "$secret" ${node.address}:${node.port} -x function restore
     idempotent: true
     rollback: { covered-by: start }
@@ -139,3 +142,10 @@ steps:
       todo: |
         [$cluster.members | group_by(.shard)[] | select(length == 1)[] | select(.leads).name]
         | if . == [] then "" else "\(join(", ")) has no replica. Add one, or Redis may move a replica there from a shard that has two" end
+
+  written:
+    verify: It has finished its append-only file, if it keeps one
+    expect: $cluster.members | any(.name == $inputs.node.name and .rewrites_aof == false)
+    otherwise: '"\($inputs.node.name) has not finished its append-only file, so a restart would lose its keys. Check its disk"'
+    within: ${patience}
+    every: 1s

@@ -60,4 +60,4 @@ steps:
   snapshot:                                 # after a start, it may need a full copy
     use: common/check-redis-snapshot
     when: $before.agreed
-    with: { beside: "${node}", restarts: true }
+    with: { beside: "${node}", member: "${node}" }

@@ -34,8 +34,10 @@ steps:
     landed: $cluster.members | any(.name == $inputs.node.name and .leads == false)
 
   follows:
-    verify: It serves no slots, and is healthy
-    expect: $cluster.members | any(.name == $inputs.node.name and .leads == false and .healthy)
+    verify: It serves no slots, and follows the new master
+    expect: |
+      ($before.members | any(.name == $inputs.node.name and .healthy)) as $was_healthy
+      | $cluster.members | any(.name == $inputs.node.name and .leads == false and (.healthy or .linked and ($was_healthy | not)))
     otherwise: '"\($inputs.node.name) is still a master, or does not follow \($steps.heir.name). Check masterauth and the log of Redis there"'
     within: 1m
     steady: 2

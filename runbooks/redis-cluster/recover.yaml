@@ -13,6 +13,14 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
+  silent:                                   # a master that only refuses writes counts as down
+    diagnose: No lost node serves reads
+    at: ${lost}
+    unreachable: skip
+    run: if is_running; then redis cluster info; fi
+    expect: contains("cluster_state:ok") | not
+    otherwise: '"\($here.name) still serves reads. Repair the network, or stop Redis there"'
+
   listed:                                   # a member has no address (:0) once an empty server has started in its place
     diagnose: Read the member list of each remaining node
     at: ${left}
@@ -135,6 +143,11 @@ steps:
       $steps.copies.nodes as $all | ($all[] | select(.node == $here.name)) as $self
       | $self.slots == 0 or ($here.name | IN($steps.newest.masters | split(",")[]) | not) or tonumber < ([$all[] | select(.shard == $self.shard)] | length)
     otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
+
+  saves:
+    diagnose: Each remaining node can write its cluster-config-file
+    at: ${left}
+    run: can_save_list
 
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`

@@ -13,6 +13,15 @@ steps:
   join:
     use: redis-cluster/add-node
     with: { node: "${new}", beside: "${old}" }
+  grown:                                    # Redis moves a replica at once, and does not tell beforehand where one is wanted
+    verify: The shard has one healthy node more
+    when: $before.members | any(.name == $inputs.old.name and .healthy)
+    expect: |
+      [$before.members[] | select(.name == $inputs.old.name).shard_slots][0] as $slots
+      | [$before, $cluster | [.members[] | select(.healthy and .shard_slots == $slots)] | length] | .[0] < .[1]
+    otherwise: '"The shard of \($inputs.old.name) has not grown. Redis may have moved a replica to a master that has none. Give that master one first"'
+    within: 20s
+    steady: 2
   leave:
     use: redis-cluster/remove-node
     with: { node: "${old}" }

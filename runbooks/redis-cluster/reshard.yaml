@@ -27,7 +27,7 @@ steps:
 
   strays:                                   # a master that loses its last slot becomes a replica, and drops them
     diagnose: The first shard has no keys in the slots of another one
-    at: healthy
+    at: answering
     run: is_replica || strays
     expect: . == "" or $here.member.shard != $inputs.from.member.shard
     otherwise: '"It has keys that clients do not see, and a move could drop them. See belay diagnose"'
@@ -53,6 +53,9 @@ steps:
     out:
       from: $before.members[] | select(.id == $inputs.from.member.shard).place
       to: $before.members[] | select(.id == $inputs.to.member.shard).place
+      from_id: $inputs.from.member.shard
+      to_id: $inputs.to.member.shard
+      slots: $inputs.from.member.shard_slots
 
   moving:                                   # redis-cli moves the lowest slots
     diagnose: Measure the keys in the slots that move
@@ -61,7 +64,7 @@ steps:
     run: |
       secret=$(password) || exit
       send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
-      moving() { for_slots ${from.member.shard_slots} "$1" | awk -v last=${slots} 'NR <= last'; }
+      moving() { for_slots ${steps.masters.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
       keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
       bytes=$(moving 'cluster getkeysinslot %g 1000' | send --no-raw | sed -nE 's/^ *[0-9]+\) (".*")$/memory usage \1 samples 1000/p' | send | add_up)
       printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
@@ -83,11 +86,12 @@ steps:
       short: |
         [$before.members[] | select(.id == $inputs.from.member.shard) | .memory][0] as $data
         | [$before.members[] | select(.id == $inputs.to.member.shard) | .memory][0] as $there
+        | ([$before.members[] | select(.id | IN($inputs.from, $inputs.to | .member.shard))] | all(.all_expire)) as $all_expire
         # The nodes of a shard that gives all its slots away become replicas of the second one.
         | [$before.members[] | (select(.shard == $inputs.to.member.shard),
              (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
-           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" then $data * $steps.moving.share | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
-           | select($needed > .maxmemory and (.policy == "noeviction" or ($inputs.evict | not)))
+           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" or $inputs.evict then $data * $steps.moving.share | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
+           | select($needed > .maxmemory and ($inputs.evict and (.policy | startswith("allkeys") or startswith("volatile") and $all_expire) | not))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
 
   room:
@@ -95,7 +99,8 @@ steps:
     expect: $steps.space.short == ""
     otherwise: |
       "\($steps.space.short). Raise maxmemory"
-      + if $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
+      + if $inputs.evict then ". With this policy, Redis may find no key to drop"
+        elif $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
 
   policy:
     diagnose: It would not evict keys that the first shard keeps
@@ -146,7 +151,7 @@ steps:
     # belay: allow text-may-run because the values are numbers and an address from the observation
     run: |
       secret=$(password) || exit
-      for_slots ${from.member.shard_slots} 'cluster countkeysinslot %g' | client 50 ${to.user} "$secret" ${steps.masters.to} | add_up
+      for_slots ${steps.masters.slots} 'cluster countkeysinslot %g' | client 50 ${to.user} "$secret" ${steps.masters.to} | add_up
     parse: json
     expect: .answers == $steps.shards.owned and .sum == 0
     otherwise: |
@@ -203,6 +208,10 @@ steps:
       limits=$(at ${steps.masters.to} config get proto-max-bulk-len client-query-buffer-limit) || exit
       [ "$largest" -le "$(echo "$limits" | grep '^[0-9]' | sort -n | head -n 1)" ] ||
         fail "its shard has a key of $largest bytes. Raise proto-max-bulk-len and client-query-buffer-limit on the second shard"
+      most=$(at ${steps.masters.to} config get maxmemory-clients) && info=$(at ${steps.masters.to} info memory) && most=$(echo "$most" | sed 1d) || exit
+      case $most in *%) most=$(($(field maxmemory "$info") / 100 * $${most%?})) ;; esac
+      [ "$most" = 0 ] || [ $((largest * 2)) -le "$most" ] ||
+        fail "its shard has a key of $largest bytes. Raise maxmemory-clients on the second shard to twice that"
       printf '{"largest": %s, "limit": %s0000}\n' "$largest" "$(echo "$limit" | sed 1d)"
     parse: json
     expect: .largest <= .limit
@@ -217,7 +226,7 @@ steps:
     run: |
       secret=$(password) || exit
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${from.member.shard} --cluster-to ${to.member.shard} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) && exit
+        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"

@@ -92,10 +92,18 @@ before_run: |                 # the password stays on the node
     nodes=$(redis cluster nodes) || exit
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
     # An operator bars a replica from leading, or asks for more copies, and forgets the file.
-    ! echo "$nodes" | grep -q 'myself,[^ ]*nofailover' || [ "$(setting ${here.config_file} 'cluster-[a-z]+-no-failover')" = yes ] || echo cluster-replica-no-failover
+    case $(echo "$nodes" | grep -c 'myself,[^ ]*nofailover'),$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') in
+      1,yes) ;; 1,* | 0,yes) echo cluster-replica-no-failover ;;
+    esac
     now=$(redis config get min-replicas-to-write) || exit
     now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
     [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
+    now=$(redis config get notify-keyspace-events) || exit
+    [ -z "$(echo "$now" | sed 1d)" ] || [ -n "$(setting ${here.config_file} notify-keyspace-events)" ] || echo notify-keyspace-events
+    case $(field aof_enabled "$1"),$(field master_link_status "$1") in 0, | 0,up)    # it would keep nothing on its disk
+      now=$(redis config get save) && next=$(values ${here.config_file} save) || exit
+      case $now,$next in *[0-9],*'""' | *[0-9],*"''") echo save ;; esac
+    esac
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
@@ -104,6 +112,12 @@ before_run: |                 # the password stays on the node
     limit=$(setting ${here.config_file} maxmemory) || exit
     echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
       printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+  }
+  has_room() {                # prints whether its disk would take a file with all its data
+    directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
+    [ -d "$directory" ] || directory=${here.data_dir}
+    free=$(df -B1 --output=avail -- "$directory") || exit
+    if [ "$${free##*[!0-9]}" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
   }
   is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
     secret=$(password) || exit
@@ -121,26 +135,49 @@ before_run: |                 # the password stays on the node
     rule=$(printf '%s\n' "$users" | grep -F "user $${1:-default} " | sed 's/ (.*//' | grep -oE ' [+-](@all|@admin|@slow|@dangerous|psync)' | tail -n 1)
     case $said$rule in 'OK +'*) ;; *) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
+  would_follow() {            # SERVER: after its next start
+    user=$(setting ${here.config_file} masteruser && setting ${here.config_file} primaryuser) || exit
+    secret=$(setting ${here.config_file} masterauth && setting ${here.config_file} primaryauth) || exit
+    can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$1"
+  }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
     # A selector in brackets is one word.
     words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
     gives='^(on$|nopass|[#~%&+(])'
-    missing=$(words "$theirs" "$gives" | grep -vxF -e "$(words "$users" "$gives")"
-      words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
-        case $theirs in *"user $user "*) echo "$user $word" ;; esac
-      done)
+    shared() { while read -r user word; do case $1 in *"user $user "*) echo "$user $word" ;; esac; done; }
+    lacking() {               # ONE OTHER: what only the first list allows
+      words "$1" "$gives" | grep -vxF -e "$(words "$2" "$gives")"
+      words "$2" '^-' | grep -vxF -e "$(words "$1" '^-')" | shared "$1"
+    }
+    missing=$(lacking "$theirs" "$users")
     names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
     [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
     logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
     more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
-    [ -z "$more" ] || fail "$server accepts logins that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
+    [ -n "$more" ] || more=$(lacking "$(printf '%s\n' "$users" | grep '^user [^ ]* on ')" "$theirs" | shared "$theirs")
+    [ -z "$more" ] || fail "$server accepts logins or commands that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
   }
   check_data_dir() {
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
     [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
   }
+  can_save_list() (           # a server writes its list of nodes after each change, and exits if that fails
+    process=$(systemctl show -P MainPID ${here.service}) && file=$(setting ${here.config_file} cluster-config-file) || exit
+    if [ "$process" = 0 ]; then
+      is_running || exit 0
+      process=$(field process_id "$said")
+      grep -qsE '^(redis|valkey)' "/proc/$process/comm" || fail "belay could not check its files: Redis runs outside the unit" ${here.service}
+    fi
+    [ -n "$file" ] || file=nodes.conf
+    # The paths of its process, because its unit may make a directory read-only.
+    case $file in /*) place=root ;; *) place=cwd ;; esac
+    user=$(stat -c %U "/proc/$process") && cd "/proc/$process/$place/$(dirname -- "$file")" && free=$(stat -f -c %a .) || exit
+    name=./$(basename -- "$file")
+    [ "$free" -gt 4 ] && setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w . -a '(' -w "$name" -o ! -e "$name" ')' ||
+      fail "it cannot write $file, and would exit after the change. Give the file and its directory to $user, or make room"
+  )
   data_files() {              # in the working directory. Another server may have its files there too
     for one in cluster-config-file=nodes.conf dbfilename=dump.rdb appenddirname=appendonlydir appendfilename=appendonly.aof; do
       file=$(setting ${here.config_file} "$${one%=*}") || exit
@@ -273,6 +310,8 @@ observe:
        elif ($self | owned != "") and ($info.min_slaves_good_slaves // $needed | tonumber) < $needed then "it refuses writes: min-replicas-to-write is \($needed)"
        else null end) as $down
     | ($info.role != "master" and ($info.unexpected_error_replies // "0") != "0") as $has_skipped
+    | ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")) as $rewrites
+    | ($rewrites and $info.aof_last_bgrewrite_status == "err") as $lacks_log
     | if $masters == [] then {down: "it has not met the cluster"} else {
         cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
         own: {
@@ -284,15 +323,19 @@ observe:
             then "clients cannot find it: it has no cluster-announce-hostname"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and ($masters | any(.id != $self.id and .hostname == ""))
             then "it cannot send clients to a master that has no cluster-announce-hostname"
+            elif $lacks_log then "it cannot write a new append-only file, so a restart may lose its keys. Make room on its disk"
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif [$self.slots | scan("-<-([0-9a-f]+)")[0]] - [$masters[].id] != []
             then "clients do not find the keys that it has imported, because their master has changed. On the new one, run CLUSTER SETSLOT … MIGRATING \($self.id)"
             elif [$self.slots | scan("->-([0-9a-f]+)")[0]] - [$nodes[] | select(shard == .id).id] != []
             then "it sends the clients of a half-moved slot to a node that is no longer a master. Run redis-cli --cluster fix"
+            elif [$self.slots | scan("([0-9]+)->-")[0] | tonumber] | any(. as $slot | [$self | owned | scan("[0-9-]+") | split("-") | map(tonumber)] | all($slot < first or $slot > last))
+            then "it has lost a slot that it was still moving, so clients do not find the keys that are left. Run redis-cli --cluster fix"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
+            elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          has_skipped: $has_skipped, run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
+          has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
@@ -302,8 +345,9 @@ observe:
           migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
+          all_expire: ([$info.db0 // "" | scan("(?:keys|expires)=([0-9]+)")[0]] | .[0] == .[1]),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
-          rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
+          rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],
           as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
@@ -325,6 +369,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }

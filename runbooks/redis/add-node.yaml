@@ -61,15 +61,7 @@ steps:
           fail "a sentinel runs there, and does not watch $name at $place. Stop it first"
       done
 
-  room:                                     # as a master, it would drop keys or refuse writes
-    diagnose: Its maxmemory is enough for the data
-    needs: [vacant]
-    at: ${node}
-    run: memory_limit
-    expect: |
-      tonumber as $limit | $limit == 0
-      or ([$before.members[] | select(.leader)] | all($limit >= (.memory // 0) or (.maxmemory > 0 and $limit >= .maxmemory)))
-    otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
+  room: { use: common/check-redis-room, needs: [vacant], with: { node: "${node}" } }
 
   files:                                    # another server may have its files in the same directory
     diagnose: Read the names of its data files
@@ -221,3 +213,10 @@ steps:
     within: 1m
     every: 1s
     steady: 2
+
+  written:
+    verify: It has finished its append-only file, if it keeps one
+    expect: $cluster.members | any(.name == $inputs.node.name and .rewrites_aof == false)
+    otherwise: '"\($inputs.node.name) has not finished its append-only file, so a restart would lose its keys. Check its disk"'
+    within: ${patience}
+    every: 1s

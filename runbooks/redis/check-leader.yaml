@@ -9,7 +9,7 @@ steps:
 
   sentinels:                                # an open link outlives a changed password, and a failover opens a new one
     diagnose: Each sentinel can log in to it
-    at: healthy
+    at: answering
     each: { next: "${to}" }
     run: |
       [ -e ${here.sentinel_file} ] && has_sentinel || exit 0
@@ -19,7 +19,7 @@ steps:
 
   users:                                    # Sentinel sends CONFIG REWRITE, which copies them into the main file
     diagnose: No server has ACL users or modules in an included file
-    at: healthy
+    at: answering
     run: |
       info=$(redis info server) || exit
       case $(field redis_version "$info") in 6.*) exit 0 ;; esac

@@ -7,7 +7,7 @@ inputs:
 steps:
   login:
     diagnose: Each sentinel has the password of the servers that stay
-    at: healthy
+    at: answering
     empty: ok
     # belay: allow text-may-run because the function gets only an address
     run: |

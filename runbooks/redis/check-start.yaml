@@ -62,4 +62,4 @@ steps:
   snapshot:                                 # after a start, it may need a full copy
     use: common/check-redis-snapshot
     when: $before.agreed
-    with: { restarts: true }
+    with: { member: "${node}" }

@@ -124,10 +124,16 @@ before_run: |                 # passwords stay on the node
     done
     [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
     # An operator bars a replica from leading, or asks for more copies, and forgets the file.
-    [ "$(field slave_priority "$1")" != 0 ] || [ "$(setting ${here.config_file} '[a-z]+-priority')" = 0 ] || echo replica-priority
+    case $(field slave_priority "$1"),$(setting ${here.config_file} '[a-z]+-priority') in 0,0 | ,*) ;; 0,* | *,0) echo replica-priority ;; esac
     now=$(redis config get min-replicas-to-write) || exit
     now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
     [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
+    now=$(redis config get notify-keyspace-events) || exit
+    [ -z "$(echo "$now" | sed 1d)" ] || [ -n "$(setting ${here.config_file} notify-keyspace-events)" ] || echo notify-keyspace-events
+    case $(field aof_enabled "$1"),$(field master_link_status "$1") in 0, | 0,up)    # it would keep nothing on its disk
+      now=$(redis config get save) && next=$(values ${here.config_file} save) || exit
+      case $now,$next in *[0-9],*'""' | *[0-9],*"''") echo save ;; esac
+    esac
     now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
     [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
     [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
@@ -136,6 +142,12 @@ before_run: |                 # passwords stay on the node
     limit=$(setting ${here.config_file} maxmemory) || exit
     echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
       printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
+  }
+  has_room() {                # prints whether its disk would take a file with all its data
+    directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
+    [ -d "$directory" ] || directory=${here.data_dir}
+    free=$(df -B1 --output=avail -- "$directory") || exit
+    if [ "$${free##*[!0-9]}" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
   }
   is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
     secret=$(password) || exit
@@ -153,21 +165,29 @@ before_run: |                 # passwords stay on the node
     rule=$(printf '%s\n' "$users" | grep -F "user $${1:-default} " | sed 's/ (.*//' | grep -oE ' [+-](@all|@admin|@slow|@dangerous|psync)' | tail -n 1)
     case $said$rule in 'OK +'*) ;; *) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
   }
+  would_follow() {            # SERVER: after its next start
+    user=$(setting ${here.config_file} masteruser && setting ${here.config_file} primaryuser) || exit
+    secret=$(setting ${here.config_file} masterauth && setting ${here.config_file} primaryauth) || exit
+    can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$1"
+  }
   same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
     server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
     theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
     # A selector in brackets is one word.
     words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
     gives='^(on$|nopass|[#~%&+(])'
-    missing=$(words "$theirs" "$gives" | grep -vxF -e "$(words "$users" "$gives")"
-      words "$users" '^-' | grep -vxF -e "$(words "$theirs" '^-')" | while read -r user word; do
-        case $theirs in *"user $user "*) echo "$user $word" ;; esac
-      done)
+    shared() { while read -r user word; do case $1 in *"user $user "*) echo "$user $word" ;; esac; done; }
+    lacking() {               # ONE OTHER: what only the first list allows
+      words "$1" "$gives" | grep -vxF -e "$(words "$2" "$gives")"
+      words "$2" '^-' | grep -vxF -e "$(words "$1" '^-')" | shared "$1"
+    }
+    missing=$(lacking "$theirs" "$users")
     names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
     [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
     logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
     more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
-    [ -z "$more" ] || fail "$server accepts logins that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
+    [ -n "$more" ] || more=$(lacking "$(printf '%s\n' "$users" | grep '^user [^ ]* on ')" "$theirs" | shared "$theirs")
+    [ -z "$more" ] || fail "$server accepts logins or commands that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
   }
   is_member() {
     state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
@@ -523,6 +543,8 @@ observe:
        else null end) as $down
     | ($down // (if $info.role == "master" and $master != null and $master != $self then "it is a master, but Sentinel names \($master)" else null end)) as $down
     | ($info.role != "master" and ($info.unexpected_error_replies // "0") != "0") as $has_skipped
+    | ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")) as $rewrites
+    | ($rewrites and $info.aof_last_bgrewrite_status == "err") as $lacks_log
     | [$watches[] | select(.name == $node.master) | .verdict][0] as $verdict
     | {
         cluster: $node.master, self: $self, leader: $master, down: $down,
@@ -535,7 +557,7 @@ observe:
             | select((.lag | tonumber) <= ($settings["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
-          rewrites_aof: ($info.aof_enabled == "1" and ($info.aof_rewrite_in_progress == "1" or $info.aof_rewrite_scheduled == "1")),
+          rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
@@ -546,11 +568,13 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif $lacks_log then "it cannot write a new append-only file, so a restart may lose its keys. Make room on its disk"
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
             elif $verdict // "OK" | startswith("OK") | not then "its sentinel could not replace the master: \($verdict)"
             else null end),
           barred: (if $settings["replica-priority"] == "0" then "has replica-priority 0" elif $has_skipped then "has skipped writes"
+            elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $settings["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
           sentinel: $sentinel, sentinel_unit: $unit, watches: $watches, verdict: $verdict,
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
@@ -577,6 +601,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }

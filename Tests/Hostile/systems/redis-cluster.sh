@@ -862,3 +862,148 @@ case_restart_that_drops_a_bar() {
   redis n4 config rewrite
   belay 0 restart-node n4 --yes
 }
+
+case_unhealthy_member_that_cannot_save_its_list() {
+  start 0
+  redis n2 "config set save '3600 1'"
+  on n2 'cd /var/lib/redis && rm -f dump.rdb && mkdir dump.rdb && chown root nodes.conf'
+  redis n2 bgsave
+  eventually 10 eval 'redis n2 info persistence | grep bgsave_status:err'
+  belay 4 move-leader n1 --yes
+  says 'cannot write nodes.conf'
+  prints master role n2
+  on n2 'chown redis /var/lib/redis/nodes.conf'
+  redis n5 "config set save '3600 1'"
+  belay 0,7 move-leader n2 --yes
+  never_says 'is still a master'
+  prints master role n5
+}
+
+case_last_copy_that_cannot_save_its_list() {
+  start 0
+  write_data
+  on n1 'pkill -STOP redis-server' & on n2 'pkill -STOP redis-server'
+  wait
+  fault n1 stop-host
+  fault n2 stop-host
+  eventually 40 eval 'redis n4 cluster info | grep cluster_state:fail'
+  on n4 'chown root /var/lib/redis/nodes.conf'
+  belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  says 'cannot write nodes.conf'
+  prints 1 redis n4 dbsize
+}
+
+case_new_replica_without_room() {
+  lab 3 1
+  redis n1 'setrange b 8000000 x'
+  redis n1 config set maxmemory 40mb repl-backlog-size 35mb
+  belay 4 add-node n4 --set beside=n1 --yes
+  says 'lower repl-backlog-size'
+  redis n1 config set maxmemory 0 repl-backlog-size 1mb
+  on n4 'mount -t tmpfs -o size=12m,uid=redis tmpfs /var/lib/redis'
+  belay 4 replace-node n1 --with n4 --yes
+  says 'Make room in /var/lib/redis'
+  on n4 'mount -o remount,size=200m /var/lib/redis'
+  belay 0 add-node n4 --set beside=n1 --yes
+  redis n4 config set appendonly no rdbcompression no
+  on n4 'mount -o remount,size=4m /var/lib/redis'
+  redis n4 config set appendonly yes
+  eventually 20 eval 'redis n4 info persistence | grep bgrewrite_status:err'
+  belay 4 status
+  says 'cannot write a new append-only file'
+  belay 4 move-leader n1 --yes
+  prints master role n1
+}
+
+case_rights_and_bars_that_only_a_file_has() {
+  start 0
+  local node
+  for node in n1 n4; do
+    redis $node "acl setuser app on '>hidden' '~*' +@all"
+    redis $node config rewrite
+  done
+  belay 0 plan restart-node n4
+  redis n1 acl setuser app -flushall
+  belay 4 move-leader n1 --yes
+  says 'repeat it there for: app'
+  redis n4 acl setuser app -flushall
+  belay 4 restart-node n4 --yes
+  says 'the user app would have other rights'
+  on n5 "cd /etc/redis && printf '%s\n' 'user default on >lab ~* &* +@all' 'uzer app >hidden' > users.acl && echo aclfile /etc/redis/users.acl >> redis.conf"
+  belay 4 restart-node n5 --yes
+  says 'rejects line 2 of /etc/redis/users.acl'
+  never_says hidden
+  prints '' on n5 'find /tmp -user redis -name "tmp.*"'
+  on n6 'echo cluster-replica-no-failover yes >> /etc/redis/redis.conf'
+  belay 4 restart-node n6 --yes
+  says cluster-replica-no-failover
+  prints 6 member_count
+}
+
+case_new_replica_that_would_migrate_after_a_failover() {
+  start 1
+  write_data
+  on n7 'sed -i "s/masterauth lab/masterauth old/" /etc/redis/redis.conf'
+  belay 4 add-node n7 --set beside=n4 --set patience=10s --yes
+  says 'it could not follow'
+  on n7 'sed -i "s/masterauth old/masterauth lab/" /etc/redis/redis.conf'
+  on n3 "systemctl stop $service"
+  eventually 60 prints master role n6
+  eventually 30 eval 'redis n1 cluster info | grep cluster_state:ok'
+  belay 4 replace-node n4 --with n7 --yes
+  says 'Repair or replace n3 first'
+  belay 0 replace-node n3 --with n7 --yes
+  is_whole 6
+}
+
+case_reshard_that_may_evict_and_cannot() {
+  lab 3 0
+  redis n1 "setrange '{06S}' 6000000 x"
+  redis n2 config set maxmemory 6mb maxmemory-policy volatile-lru
+  belay 4 reshard n1 n2 --set slots=1 --set evict=true --yes
+  says 'may find no key to drop'
+  local node
+  for node in n1 n2; do redis $node config set maxmemory 200mb maxmemory-clients 2%; done
+  belay 4 reshard n1 n2 --set slots=1 --set evict=true --yes
+  says 'Raise maxmemory-clients'
+  for node in n1 n2; do redis $node config set maxmemory-clients 50mb; done
+  belay 0 reshard n1 n2 --set slots=1 --set evict=true --yes
+  prints 1 redis n2 dbsize
+}
+
+case_no_room_to_exit_and_a_slot_given_away_too_early() {
+  start 0
+  redis n5 "config set save '3600 1'"
+  on n5 'cp -p /var/lib/redis/nodes.conf /root && mount -t tmpfs -o size=64k,uid=redis tmpfs /var/lib/redis && cp -p /root/nodes.conf /var/lib/redis'
+  belay 4 restart-node n5 --yes
+  says 'too small for its last snapshot'
+  redis n5 "config set save ''"
+  belay 4 restart-node n5 --yes
+  says 'it may need a full copy'
+  redis n6 "config set save '' appendonly no"
+  redis n6 config rewrite
+  redis n6 "config set save '60 1' notify-keyspace-events Ex"
+  belay 4 restart-node n6 --yes
+  says 'notify-keyspace-events save'
+  redis n1 set '{06S}' 1
+  redis n1 cluster setslot 0 migrating "$(redis n2 cluster myid)"
+  redis n1 cluster delslots 0
+  redis n2 cluster setslot 0 node "$(redis n2 cluster myid)"
+  redis n2 cluster bumpepoch
+  eventually 30 prints 0 redis n1 exists '{06S}'
+  belay 4 status
+  says 'has lost a slot that it was still moving'
+}
+
+case_lost_masters_that_still_serve_reads() {
+  start 0
+  write_data
+  local node other
+  for node in n1 n2; do redis $node config set cluster-require-full-coverage no min-replicas-to-write 1; done
+  for node in n4 n5; do redis $node config set cluster-replica-no-failover yes; done
+  for other in n6 n5 n4 n3; do for node in n1 n2; do fault $node drop-from $other; done; done
+  for node in n1 n2; do eventually 40 eval "redis $node info replication | grep good_slaves:0"; done
+  belay 4 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  says 'still serves reads'
+  prints 1000 redis n1 scard b
+}

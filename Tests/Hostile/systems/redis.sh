@@ -549,7 +549,7 @@ case_revoked_login_that_would_come_back() {
   redis n2 "acl setuser app '>old'"
   redis n1 acl setuser app off
   belay 4 move-leader --to n3 --yes
-  says 'accepts logins that'
+  says 'accepts logins or commands that'
   prints n1 leader
 }
 
@@ -1428,4 +1428,13 @@ case_sentinel_login_that_cannot_be_tried() {
   belay 4 remove-node n3 --yes
   says 'could not try the login'
   prints 3 member_count
+}
+
+case_other_replica_is_paused() {
+  start 0
+  redis n2 client pause 120000 write
+  write_data
+  belay 4 remove-node n3 --yes
+  says 'n2 is paused'
+  prints 1000 redis n3 scard orders
 }

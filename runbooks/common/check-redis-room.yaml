@@ -1,0 +1,42 @@
+runbook: common/check-redis-room
+summary: Choose the master of a new Redis replica, and check that both have the memory and the disk for replication.
+inputs:
+  node: { type: node, help: the new replica }
+  beside: { type: node, default: none, help: "a node of its shard; otherwise the shard with the fewest healthy nodes" }
+
+steps:
+  master:                                   # after a failover, a dead master no longer tells which shard it had
+    diagnose: Choose its master
+    out:
+      id: |
+        $before.members as $all | [$all[] | select(.name == $inputs.beside.name) | .shard][0] as $wanted
+        | [$all[] | select(.leads or (.healthy and .id == $wanted)) | .id]
+        | min_by(. as $id | [$id != $wanted, ([$all[] | select(.healthy and .shard == $id)] | length)])
+
+  source:                                   # the backlog begins with the first replica, and outlives a rollback
+    diagnose: The master has memory for its replication backlog
+    expect: |
+      $before.members | all(.id == $steps.master.id and .maxmemory > 0 and .new_backlog > 0 and .memory + .new_backlog > .maxmemory | not)
+    otherwise: '"With a replica, the master would reach its maxmemory and refuse writes. Raise maxmemory there, or lower repl-backlog-size"'
+    out:
+      memory: '[$before.members[] | select(.id == $steps.master.id)][0].memory // 0'
+      limit: '[$before.members[] | select(.id == $steps.master.id)][0].maxmemory // 0'
+
+  memory:                                   # as a master, it would drop keys or refuse writes
+    diagnose: The maxmemory of ${node} is enough for the data
+    at: ${node}
+    run: memory_limit
+    expect: tonumber | . == 0 or . >= $steps.source.memory or ($steps.source.limit > 0 and . >= $steps.source.limit)
+    otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
+
+  disk:
+    diagnose: Its disk has room for the snapshot of the master, and for its own append-only file
+    at: ${node}
+    run: |
+      log=$(setting ${node.config_file} appendonly) && load=$(setting ${node.config_file} repl-diskless-load) &&
+        free=$(df -B1 --output=avail -- ${node.data_dir}) || exit
+      case $log,$${load:-disabled} in yes,*) copies=2 ;; *,disabled) copies=1 ;; *) copies=0 ;; esac
+      printf '{"copies": %s, "free": %s}\n' $copies "$${free##*[!0-9]}"
+    parse: json
+    expect: .free >= .copies * $steps.source.memory
+    otherwise: '"Its disk has \(.free) bytes free, and may need \(.copies * $steps.source.memory). Make room in \($inputs.node.data_dir)"'
