@@ -90,7 +90,7 @@ struct ShippedCast {
         with: ["keep": "orders-1", "lost": "orders-2,orders-3"],
         granted: [
           "common/check-lost:gone", "common/check-spares:known",
-          "etcd/recover:majority",
+          "etcd/recover:named", "etcd/recover:majority",
           "etcd/recover:lost_quorum", "etcd/recover:most",
           "etcd/recover:serves",
         ])

@@ -19,7 +19,7 @@ steps:
     at: healthy
     each: { peer: healthy }
     run: |
-      all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g') || exit
+      all=$(settings) && all=$(one_per_line "$all") || exit
       peer_file() { { path_of "peer.$1.file" "$all"; path_of "peer.client.$1.file" "$all"; } | tail -n 1; }
       ca=$(peer_file trusted.ca) file=$(peer_file cert) key=$(peer_file key) url=${peer.peer_url}
       [ -n "$ca" ] && [ -n "$file" ] && [ ${peer.name} != ${here.name} ] && [ "$${url%%:*}" = https ] || exit 0

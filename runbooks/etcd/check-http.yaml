@@ -10,7 +10,7 @@ steps:
     when: $inputs.node.client_url | startswith("https")
     at: ${node}
     run: |
-      all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | sed -E '/^peer-transport/,/^[a-z]/ d; /(--|ETCD_)peer/I d') || exit
+      all=$(settings) && all=$(one_per_line "$all" | sed -E '/^peer-transport/,/^[a-z]/ d; /(--|ETCD_)peer/I d') || exit
       file=$({ path_of cert.file "$all"; path_of client.cert.file "$all"; } | tail -n 1)
       [ -n "$file" ] && [ -n "$(path_of trusted.ca.file "$all")" ] || exit 0
       uses=$(openssl x509 -noout -purpose -in "$file") || fail "belay could not read $file"

@@ -25,7 +25,7 @@ steps:
         # With DynamicUser, only the unit has a way there.
         [ "$(stat -Lc %U -- "$file")" != root ] || as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
       done
-      [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g' | grep -iE '(key|cert|ca|crl).file')"
+      [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(one_per_line "$all" | grep -iE '(key|cert|ca|crl).file')"
           path_of priv-key "$all"; path_of pub-key "$all"); do
         as_server test -r "$file" || fail "it would not start: the user $user cannot read $file"
       done

@@ -61,6 +61,8 @@ steps:
         case $records in *"$(printf %x "$id")removed"*) ;; *) echo "$id $urls" ;; esac
       done
     parse: { lines: '^(?<id>\w+) (?<urls>\S+)$' }
+    expect: length > 0
+    otherwise: '"belay could not read the voters there. Start etcd on \($inputs.keep.name)"'
     out:
       unnamed: 'group_by(.id) | map([.[].urls | splits(",")] | select(. - [$inputs.keep, $inputs.lost[] | .peer_url] == .)[0])'
     timeout: 10m

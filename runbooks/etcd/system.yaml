@@ -61,6 +61,7 @@ before_run: |
     # YAML has many words for true, and a unit may use a variable.
     if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
+  one_per_line() { printf '%s\n' "$1" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g'; }   # SETTINGS
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
@@ -85,7 +86,7 @@ before_run: |
     printf '%s\n' "$files" | while read -r name time file; do echo "$name $(($(date +%s) - time)) $(megabytes_in "$file")"; done
   }
   expired_certificates() {    # open connections outlive them
-    all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g') || return
+    all=$(settings) && all=$(one_per_line "$all") || return
     for file in $(path_of cert.file "$all" | sort -u); do
       said=$(openssl x509 -noout -checkend 0 -in "$file" 2>&1) || case $said in *'will expire'*) echo "$file"; continue ;; *) fail "belay could not read $file: $said" ;; esac
       for ca in $(path_of ca.file "$all" | sort -u); do
