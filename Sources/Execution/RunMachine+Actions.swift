@@ -82,7 +82,7 @@ extension RunMachine {
     return undos[task] == .pending && undosOfCurrentStep.contains(task)
   }
 
-  private func batch(of task: TaskKey) -> Int { step(task.step)?.tasks[task.index].batch ?? 0 }
+  func batch(of task: TaskKey) -> Int { step(task.step)?.tasks[task.index].batch ?? 0 }
 
   private func isPassed(_ step: StepID) -> Bool { self.step(step).map { isPassed($0) } ?? false }
 

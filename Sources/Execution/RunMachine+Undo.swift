@@ -68,12 +68,18 @@ extension RunMachine {
   package func undoBefore(_ task: TaskKey, on membership: Membership?) -> TaskKey? {
     guard let step = step(task.step), let node = sentTo[task] else { return nil }
     return stillToUndo.map(\.task).first { other in
+      if other.step == task.step { return batch(of: other) > batch(of: task) && undoMayHaveHarmed(other) }
       guard let later = self.step(other.step),
         !downtimes.kept.contains(other) || step.undo.effect?.kind != .start
       else { return false }
       return step.undoWaits(on: node, for: later, on: sentTo[other], in: membership, of: plan)
         && places[other.step, default: 0] > places[task.step, default: 0]
     }
+  }
+
+  /// A failed undo that has broken a node would break those of the next batch too.
+  private func undoMayHaveHarmed(_ task: TaskKey) -> Bool {
+    tasks[task] == .done && undoSentTo[task] != nil && !downtimes.declined.contains(task)
   }
 
   /// The new members that a rollback of an unfinished run takes out again: those after its last final act.

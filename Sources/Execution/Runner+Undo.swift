@@ -38,7 +38,8 @@ extension Runner {
       first = machine.undoBefore(key, on: now)
     }
     if let first {
-      return cannotUndo(key, "the undo of \(first.step) must succeed first")
+      let name = first.step == key.step ? "\(first)" : "\(first.step)"
+      return cannotUndo(key, "the undo of \(name) must succeed first")
     }
     if await stopsAgain(beforeUndoing: key, step) { return }
     guard machine.actions.contains(.undo(key)) else { return }

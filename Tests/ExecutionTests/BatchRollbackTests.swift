@@ -36,6 +36,24 @@ import Testing
     #expect(run.actions == [.undo(batched[0])])
   }
 
+  @Test("a failed undo holds back the next batch, unless it has changed nothing", arguments: [1, 75])
+  func failedBatch(exit: Int) async throws {
+    let bench = try Bench(
+      """
+      each:
+        act: Each
+        at: members
+        serial: 1
+        run: "true"
+        rollback: "echo undo >> ${here.home}/acts; [ ${here.name} != n2 ] || exit \(exit)"
+      check: { verify: Check, at: n1, run: "false" }
+      """)
+    #expect(try await bench.start(bench.transport()).rawValue == 6)
+    #expect(bench.acts(on: "n3") == ["undo"] && bench.acts(on: "n2") == ["undo"])
+    #expect(bench.acts() == (exit == 75 ? ["undo"] : []))
+    #expect(try bench.replay().machine.stillToUndo.count == (exit == 75 ? 1 : 2))
+  }
+
   @Test("guarantee 5: the journal of an older belay, which undid all batches at once, can still be read")
   func allBatchesAtOnce() throws {
     var run = try batchedRollback()
