@@ -54,6 +54,19 @@ steps:
     otherwise: '"The copy would fail, because PostgreSQL cannot read \(.). Move that away"'
     timeout: 5m
 
+  links:                                    # pg_basebackup skips them
+    diagnose: No setting names a link in the data directory
+    at: healthy
+    run: |
+      files=$(sql -c "select replace(file, current_setting('data_directory') || '/', '') from (select sourcefile from pg_file_settings
+        union select setting from pg_settings where name = 'hba_file' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool) named (file)
+        where file not in ('', current_setting('config_file'))") && cd -P ${here.data_dir} || exit
+      printf '%s\n' "$files" | while read -r file; do
+        case $file in '' | /* | ../*) ;; *) [ "$(realpath -m -- "$file")" = "$(realpath -ms -- "$file")" ] || echo "$file" ;; esac
+      done
+    expect: . == "" or ($here.member | .leads or .tags.clonefrom == true or .name == $inputs.node.name | not)
+    otherwise: '"A copy would lack the link \(split("\n") | sort | join(", ")), so PostgreSQL would not start. Write the real path into the setting, and reload"'
+
   method:
     diagnose: It has a program that makes the copy
     at: ${node}

@@ -53,7 +53,7 @@ steps:
     otherwise: '"PostgreSQL would not start again, or would refuse clients: \(split("\n") | join("; ")). Correct that first"'
 
   patroni:                                  # its open connection outlives a password, and its API a key
-    diagnose: Patroni on ${node} could load its key and log in to PostgreSQL again
+    diagnose: Patroni on ${node} could write its log, load its key and log in to PostgreSQL again
     at: ${node}
     run: |
       ${node.bin_dir}/pg_isready -q -p ${node.port}
@@ -68,6 +68,10 @@ steps:
       import os, ssl, subprocess, sys
       from patroni.config import Config
       config = Config(sys.argv[1], validator=None)
+      directory = (config.get("log") or {}).get("dir") or ""
+      log = os.path.join(directory, "patroni.log")
+      if os.path.isabs(log) and not os.access(log if os.path.exists(log) else directory, os.W_OK):
+          sys.exit("Patroni would not start again. Let the user postgres write " + log)
       api = config["restapi"]
       if os.path.isabs(api.get("certfile") or ""):
           try:

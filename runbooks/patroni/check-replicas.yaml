@@ -8,9 +8,11 @@ steps:
     diagnose: Another replica has all that ${node} had a moment ago
     when: '[$before.members[] | select(.healthy and (.leads | not))] | length > 1 and any(.name == $inputs.node.name)'
     expect: |
-      ($before.members[] | select(.name == $inputs.node.name).position) as $goal
-      | $goal != null and ($cluster.members | any(.healthy and (.leads | not) and .name != $inputs.node.name and .position >= $goal))
-    otherwise: '"No other replica receives the newest writes: \([$cluster.members[] | "\(.name) is at \(.position // "an unknown position")"] | join(", "))"'
+      ($before.members[] | select(.name == $inputs.node.name)) as $own
+      | [$cluster.members[] | select(.healthy and (.leads | not) and .name != $own.name)]
+      | if $own.barred == null and any(.barred == null) then map(select(.barred == null)) else . end
+      | $own.position != null and any(.position >= $own.position)
+    otherwise: '"No other replica receives the newest writes and may lead: \([$cluster.members[] | "\(.name) is at \(.position // "an unknown position")"] | join(", "))"'
     within: 15s
     every: 1s
 

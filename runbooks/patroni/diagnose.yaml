@@ -133,6 +133,12 @@ findings:
     means: Patroni is paused, so it will not replace a dead leader
     evidence: $it.names
     mend: patronictl -c ${it.file} resume
+  standby_names:
+    severity: warning
+    when: '[$cluster.members[] | select(.has_standby_names == true and (.synchronous_mode | not))]'
+    means: ${it.name} has a synchronous_standby_names that Patroni does not manage, so writes wait if that replica fails
+    evidence: '"synchronous_mode is off"'
+    mend: Unless you want that, run ALTER SYSTEM RESET synchronous_standby_names on ${it.name}, and reload it
   not_streaming:
     severity: critical
     when: '[$cluster.members[] | select($cluster.leader != null and (.leader | not) and .receiver != null and .receiver != "streaming")]'

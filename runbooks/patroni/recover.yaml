@@ -69,12 +69,13 @@ steps:
       else "\($here.name) is not a running replica with a known position: Patroni says \(.role), \(.state)" end
     out:
       position: '[.timeline, ([.xlog.received_location, .xlog.replayed_location] | max)]'
+      applied: .xlog.replayed_location
       allowed: .watchdog_failed != true and (.tags | if .nofailover == null then (.failover_priority // 1 | tonumber) > 0 else .nofailover == false end)
 
   first:
     diagnose: Choose the node with the newest data
-    out: { name: '$steps.position.nodes | max_by([.position, .allowed]) | .node' }
-    expect: $steps.position.nodes | max_by([.position, .allowed]) | .allowed
+    out: { name: '$steps.position.nodes | max_by([.position, .allowed, .applied]) | .node' }
+    expect: $steps.position.nodes | max_by([.position, .allowed, .applied]) | .allowed
     otherwise: '"\($steps.position.nodes | max_by(.position) | .node) has the newest data, but its tags or its watchdog do not let it lead. Change them, and reload Patroni"'
 
   histories:
@@ -184,7 +185,7 @@ steps:
     act: Tell Patroni to make ${steps.first.name} the leader
     at: ${left}
     run: |
-      [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node has newer data"; exit; }
+      [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node will lead"; exit; }
       rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}'
     timeout: 2m
     landed: $cluster.leader != null

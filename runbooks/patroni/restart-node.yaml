@@ -29,9 +29,10 @@ steps:
   serves:
     verify: It has restarted, and all replicas stream again
     expect: |
-      [$before.members[] | select(.healthy) | .name] + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
+      [$before.members[] | select(.healthy and (.postpones or .held | not)) | .name] + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
       and ($cluster.members | any(.name == $inputs.node.name and .started != null and .started != $steps.since.started))
-    otherwise: '"PostgreSQL has not restarted, or a member is not healthy. \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
+    otherwise: '"PostgreSQL has not restarted, or a member is not healthy. \([$cluster.nodes[] | select(.why != null) | "\(.name): \(.why)"] | join("; "))"'
     within: ${patience}
     every: 1s
     steady: 3
+    out: { todo: '[$cluster.members[] | select((.postpones or .held) and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }

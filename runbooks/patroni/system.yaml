@@ -42,6 +42,9 @@ before_run: |
   access="select 'access=' || md5(coalesce(string_agg(concat_ws(' ', type, database, user_name, address, netmask, auth_method, options), ',' order by line_number), '')
       || trim(regexp_replace(coalesce(pg_read_file(current_setting('ident_file'), 0, 1000000, true), ''), '(#[^\n]*|\s)+', ' ', 'g')))
     from pg_hba_file_rules where database <> '{replication}'"
+  # With the default, PostgreSQL cancels such a query after 30 s.
+  is_held="exists (select from pg_stat_activity where backend_type = 'startup' and (wait_event_type in ('Lock', 'BufferPin') or wait_event ~ '^RecoveryConflict'))
+    and exists (select from pg_settings where case when name ~ '^max_standby_.*_delay$' then setting::int not between 0 and 60000 end)"
   with_patroni() (            # ARGUMENTS…: runs the Python of Patroni
     program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
     as_postgres $python "$@"
@@ -92,11 +95,13 @@ before_run: |
         or name = 'synchronous_commit' and source ~ 'user|database|client'") || exit    # such a value hides that of the server
     [ -n "$back" ] || return 0
     # An idle session reads the file only at its next command. So synchronous_commit stays there, until the server is back.
-    take_back() {
+    take_back() {             # the restart after a crash keeps the values, and that of a switchover does not
+      status=$?
       for _ in $(seq 120); do
         echo "$back select pg_reload_conf()" | sql -v ON_ERROR_STOP=1 >/dev/null 2>&1 && return
-        case $back in *_commit*) sleep 1 ;; *) return ;; esac
+        case $status,$back in [1-9]* | *_commit*) sleep 1 ;; *) return ;; esac
       done
+      echo "When PostgreSQL is back on this node, run there:" $back "select pg_reload_conf()" >&2
     }
     trap take_back EXIT; trap 'exit 1' HUP INT TERM
     { case $back in *_names*) echo "alter system set synchronous_standby_names = :'name';" ;; esac
@@ -202,7 +207,8 @@ before_run: |
     [ "$count" = 0 ] || fail "writes could wait for a replica that does not exist. Run ALTER SYSTEM RESET synchronous_standby_names there, and reload it"
   )
   check_promotion() {         # HOOKS…, besides those without which a member holds the lock and never takes writes
-    can_commit || exit
+    can_commit && held=$(sql -c "select $is_held") || exit
+    [ "$held" = f ] || fail "it does not apply its log, and would stay read-only as the leader. End its long queries"
     all=$(configuration) && user=$(systemctl show -P User ${here.service}) && at_the_end=$(sql -c "select current_setting('recovery_end_command', true)") || exit
     for hook in pre_promote recovery_end_command "$@"; do
       command=$(configured "postgresql[.](recovery_conf[.])?$hook" "$all")
@@ -316,7 +322,7 @@ observe:
     file:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
-          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$sections" "$(realpath -m -- ${here.data_dir})" &&
+          printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$(echo $sections)" "$(realpath -m -- ${here.data_dir})" &&
           echo "copied=$(last_copy 2>/dev/null)" && problem=$(disk_trouble) && echo "disk=$problem"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
@@ -337,12 +343,14 @@ observe:
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
-          union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where pg_is_in_recovery() and state <> 'backup'
+          union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where state <> 'backup'
+            and (pg_is_in_recovery() or pid in (select pid from pg_stat_activity where datid is null))
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
           union all select 'wraps=' || min(datname::text) from pg_database where age(datfrozenxid) > 2100000000 and not pg_is_in_recovery() having count(*) > 0
           union all select 'pending=' || bool_or(pending_restart) from pg_settings
           union all select 'postpones=' || (current_setting('recovery_min_apply_delay') <> '0' and pg_is_in_recovery())
+          union all select 'held=' || case when pg_is_in_recovery() then pg_is_wal_replay_paused() or $is_held else false end
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
@@ -411,7 +419,6 @@ observe:
             elif ($file.disk // "") != "" then "cannot write: \($file.disk)"
             elif $tags.nofailover == null and ($tags.failover_priority // 1 | tonumber) <= 0 then "has the failover_priority 0"
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
-            elif ($file.read_only // "") != "" then "has a read-only disk"
             elif $only_local then "listens only on \($postgres.listen)"
             elif $postgres.read_only == "on" then "has default_transaction_read_only"
             elif $synchronous_mode and ($can_be_synchronous | not) then "cannot be synchronous" else null end),
@@ -420,7 +427,7 @@ observe:
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
+          held: ($postgres.held == "true"), postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
@@ -432,10 +439,10 @@ observe:
             then "another member has the same connect_address, so clients and replicas reach the wrong server"
             elif $listed.api_url != null and ($members | any(.name != $name and .api_url == $listed.api_url))
             then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
-          outsiders: ($postgres.followers // "" | split(",") - [$members[] | select(.tags.replicatefrom == $name).name]),
+          outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           local_commits: ($postgres.local_commits // ""),
           has_standby_names: ($postgres.has_standby_names == "true"),
-          standby: ($holder.role == "standby_leader"), raft: ($file.sections == "raft"), citus: ($file.sections == "citus"),
+          standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
           last_rewind_or_copy: $file.copied, started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
@@ -445,7 +452,7 @@ observe:
           tags: (.tags | if .clonefrom == null then . else . + {clonefrom: (.clonefrom | IN(false, 0, "") | not)} end)}]
       } end
   identify: $member.name == $node.member_name
-  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy}'
+  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy, synchronous_standby_names: (if .receiver == null then null else .has_standby_names and (.synchronous_mode | not) end)}'
 
 unsupported:
   standby_cluster:
@@ -529,11 +536,13 @@ guards:                       # `stop` includes `restart`
     on: stop
     require: $target.member.postpones != true
     because: after a start, ${target} would get no changes until its recovery_min_apply_delay has passed. To accept that, override this guard, and give it as much patience
-  delayed_follower:           # a new leader also ends its connection
-    on: transfer-leadership
-    require: $target.member.leads != true or ($cluster.members | all(.postpones != true or .receiver != "streaming"))
-    because: a delayed replica would get no changes from the next leader until its recovery_min_apply_delay has passed. To accept that, override this guard
-    evidence: '[$cluster.members[] | select(.postpones == true).name] | join(", ")'
+  delayed_follower:           # it connects again only when it has applied its log
+    on: [stop, transfer-leadership]
+    require: |
+      $target.member as $source | $source.healthy != true or ($cluster.members | all((.postpones or .held) and .receiver == "streaming"
+        and (if $effect == "transfer-leadership" then $source.leads else .tags.replicatefrom == $source.id end) | not))
+    because: a replica does not apply its log now. It would lose its connection, and get no changes until it does. End its long queries or its pause. To accept a delay, override this guard
+    evidence: '[$cluster.members[] | select(.postpones or .held) | "\(.name) \(if .held then "waits for a query, or is paused" else "has recovery_min_apply_delay" end)"] | join(", ")'
   next_synchronous:           # a switchover restarts PostgreSQL on the old leader
     on: transfer-leadership
     require: |

@@ -90,6 +90,9 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   let witnesses = current.filter { $0.members != nil && voterIDs.contains($0.selfID) }
   let isLeaderHeard = voting.trustsLeader && witnesses.contains { $0.selfID == $0.leader }
   guard isLeaderHeard || witnesses.count >= quorum(of: voterIDs.count) else {
+    if voting.trustsLeader, !voting.hasVotes {
+      return refused("no member says that it leads, and too few others confirm the list of members")
+    }
     return refused(
       "only \(witnesses.count) of \(voterIDs.count) voters answered, and a quorum needs \(quorum(of: voterIDs.count))"
     )

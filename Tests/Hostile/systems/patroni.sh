@@ -42,6 +42,17 @@ tag() {
   eventually 30 prints "$1" listed ".name == \"$1\" and .tags.$2 == $3"
 }
 
+# hold_replay NODE: a long query keeps it from applying its log.
+hold_replay() {
+  sql "$(leader)" 'create table held ()'
+  sql "$1" 'alter system set max_standby_streaming_delay = -1'
+  sql "$1" 'select pg_reload_conf()'
+  eventually 20 sql "$1" 'table held'
+  on "$1" "systemd-run --uid postgres psql -c 'select pg_sleep(600), count(*) from held'"
+  eventually 20 prints 1 sql "$1" "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+  sql "$(leader)" 'alter table held add more int'
+}
+
 case_store_without_quorum() {
   start 0
   lose_quorum
@@ -68,6 +79,7 @@ case_store_without_quorum_in_failsafe_mode() {
   says etcd
   never_says 'writes fail'
   belay 4 restart-node "$node" --yes
+  says 'does not reach its store'
   takes_writes
 }
 
@@ -131,9 +143,11 @@ case_successor_by_tags() {
   belay 4 move-leader --to "$first" --yes
   says nofailover
   belay 4 rolling-restart --yes
+  says 'no healthy replica can take over'
   tag "${others[0]}" failover_priority 1
   # The only other member that can take over must stay.
   belay 4 remove-node "${others[0]}" --yes
+  says 'keep_an_heir:'
   on "$first" 'systemctl stop patroni'
   belay 0 move-leader --to "${others[0]}" --yes
   prints "${others[0]}" leader
@@ -283,6 +297,8 @@ case_standby_names_set_by_hand() {
   eventually 30 prints "$node" sql "$(leader)" 'show synchronous_standby_names'
   belay 4 remove-node "$node" --yes
   says synchronous_standby_names
+  belay 4 diagnose lab
+  says 'that Patroni does not manage'
   takes_writes
 }
 
@@ -636,14 +652,10 @@ case_next_leader_does_not_apply_the_writes() {
   start 0
   local old next
   old=$(leader) next=$(follower)
-  sql "$old" 'create table held ()'
-  sql "$next" 'alter system set max_standby_streaming_delay = -1'
-  sql "$next" 'select pg_reload_conf()'
-  eventually 20 sql "$next" 'table held'
-  on "$next" "systemd-run --uid postgres psql -c 'select pg_sleep(200), count(*) from held'"
-  eventually 20 prints 1 sql "$next" "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
-  sql "$old" 'alter table held add more int'
-  belay 5 move-leader --to "$next" --yes
+  hold_replay "$next"
+  belay 4 move-leader --to "$(followers | tail -n 1)" --yes
+  says "$next waits for a query"
+  belay 5 move-leader --to "$next" --yes --override delayed_follower --override next_leader --because 'a test'
   says 'does not apply'
   prints "$old" leader
 }
@@ -1355,6 +1367,8 @@ case_clients_of_the_log_outside_the_cluster() {
   on "$old" "$receive -S barman && sleep 1; systemctl kill -s CONT --kill-who=main patroni"
   belay 4 move-leader --yes
   says 'would lack the slot barman'
+  belay 4 remove-node "$old" --yes
+  says "outside the cluster gets its changes from $old"
   prints "$old" leader
 }
 
@@ -1454,6 +1468,7 @@ case_replica_without_its_tablespace() {
   belay 4 status
   says 'is empty. Mount its disk'
   belay 4 move-leader --to "$next" --yes
+  says 'Mount its disk'
   on "$next" "umount $place && cp -a $place /root/space && mount -t tmpfs -o size=1m small $place && cp -aT /root/space $place"
   belay 4 move-leader --to "$next" --yes
   says 'MiB free'
@@ -1666,6 +1681,7 @@ case_next_leader_that_could_not_commit() {
   belay 4 status
   says '/srv/cold is read-only'
   belay 4 move-leader --to "$next" --yes
+  says 'is read-only'
   on "$next" 'mount -o remount,rw /srv/cold'
   # Patroni does not promote a replica that was not synchronous.
   tag "$next" nosync true
@@ -1788,4 +1804,93 @@ case_copy_that_could_not_begin() {
   sql "$other" "select pg_create_physical_replication_slot('s' || n) from generate_series(1, current_setting('max_replication_slots')::int) n"
   belay 4 plan reinit-node "$one"
   says 'remove its tag clonefrom'
+}
+
+case_features_that_belay_does_not_support() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  on "$node" "echo 'citus: { group: 0, database: shop }' >> $config"
+  belay 4 restart-node "$node" --yes
+  says 'manages a Citus cluster'
+  on "$node" "echo 'raft: { data_dir: /tmp }' >> $config"
+  belay 4 restart-node "$node" --yes
+  says 'in its own Raft'
+  on "$node" "sed -i -E '/^(citus|raft):/d' $config"
+  api "switchover -d '{\"leader\": \"$first\", \"scheduled_at\": \"$(date -Is -d tomorrow)\"}'"
+  belay 4 restart-node "$node" --yes
+  says 'A switchover is scheduled'
+  api 'switchover -X DELETE'
+  configure '{"standby_cluster": {"restore_command": "false"}}'
+  eventually 120 prints "$first" listed '.role == "standby_leader" and .state == "running"'
+  belay 4 restart-node "$node" --yes
+  says 'This is a standby cluster'
+}
+
+case_crash_while_the_next_leader_becomes_synchronous() {
+  start 0
+  local old checkpointer writer
+  old=$(leader)
+  checkpointer=$(sql "$old" "select pid from pg_stat_activity where backend_type = 'checkpointer'")
+  writer=$(sql "$old" "select pid from pg_stat_activity where backend_type = 'background writer'")
+  # The stopped process makes the restart after the crash last some seconds.
+  on "$old" 'cat > /usr/local/bin/psql && chmod +x /usr/local/bin/psql' <<END
+#!/bin/sh
+case \$* in *'count(*) > 0 from pg_stat_replication'*)
+  mkdir /tmp/crashed && kill -STOP $checkpointer && kill -9 $writer && sleep 0.5 && echo t && exit
+esac
+exec /usr/bin/psql "\$@"
+END
+  belay 5 move-leader --yes
+  on "$old" 'test -d /tmp/crashed'
+  prints '' sql "$old" 'show synchronous_standby_names'
+}
+
+case_linked_key_and_a_log_of_root() {
+  start 0
+  local first node
+  first=$(leader) node=$(follower)
+  on "$node" "mkdir -m 777 /var/log/own && touch /var/log/own/patroni.log && echo 'log: { dir: /var/log/own }' >> $config"
+  belay 4 restart-node "$node" --yes
+  says 'write /var/log/own/patroni.log'
+  on "$first" "cd /etc && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout server.key -out server.crt &&
+    chown postgres server.key && ln -s /etc/server.key /etc/server.crt $(sql "$first" 'show data_directory')"
+  sql "$first" 'alter system set ssl = on'
+  sql "$first" 'select pg_reload_conf()'
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'lack the link server.crt, server.key'
+}
+
+case_only_a_replica_that_may_not_lead_has_caught_up() {
+  lab 4 0
+  local others
+  mapfile -t others < <(followers)
+  configure '{"postgresql": {"parameters": {"wal_sender_timeout": "10min", "wal_receiver_timeout": "10min"}}}'
+  tag "${others[0]}" nofailover true
+  hold_back "${others[1]}"
+  takes_writes
+  belay 4 remove-node "${others[2]}" --yes
+  says 'No other replica receives'
+}
+
+case_restart_of_the_source_of_a_replica_that_waits() {
+  start 0
+  local others
+  mapfile -t others < <(followers)
+  on "${others[0]}" "sed -i '/^tags:/d' $config; echo 'tags: { replicatefrom: ${others[1]} }' >> $config; systemctl reload patroni"
+  eventually 60 prints 1 sql "${others[1]}" 'select count(*) from pg_stat_replication'
+  hold_replay "${others[0]}"
+  belay 4 restart-node "${others[1]}" --yes
+  says "${others[0]} waits for a query"
+}
+
+case_recover_with_a_replica_that_waits_for_a_query() {
+  start 0
+  local ready
+  ready=$(follower)
+  hold_replay "$(followers | tail -n 1)"
+  lose_the_leader "$(leader)"
+  killed_after 'wait *healthy' "${words[@]}" --yes
+  eventually 30 takes_writes
+  prints "$ready" leader
 }
