@@ -97,7 +97,7 @@ private struct Check {
         take(library.loadRunbook(text, clusters: clusters, systems: cache))
       case .system(let path):
         systems += 1
-        let system = loadSystem(path: path)
+        let system = loadSystem(path: path, library: library.directories)
         take(system)
         guard let value = system.value else { continue }
         for sample in Sample.all(beside: path) {

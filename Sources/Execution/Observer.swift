@@ -244,7 +244,7 @@ package struct Observer: Sendable {
   private func command(_ template: ShellTemplate, for node: NodeName) throws -> String {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = node
-    return try preamble(system.beforeRun?.text, values: scope, programs: system.dataPrograms)
+    return try preamble(system.beforeRun, values: scope, programs: system.dataPrograms)
       + template.render(programs: system.dataPrograms) { scope.text(at: $0.path) ?? "" }
   }
 

@@ -20,7 +20,7 @@ struct Allowances {
   init(in file: SourceFile, starts: [Int], shellComments: [(text: String, location: SourceLocation)]) {
     self.starts = starts.sorted()
     guard file.text.contains(Self.marker) else { return }
-    let written = yamlComments(in: file) + shellComments
+    let written = (file.path.hasSuffix(".sh") ? [] : yamlComments(in: file)) + shellComments
     for comment in written where comment.text.contains(Self.marker) {
       read(comment.text, comment.location, file)
     }

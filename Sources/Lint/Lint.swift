@@ -22,8 +22,8 @@ private func lines(of steps: [Step]) -> [Int] {
 }
 
 /// The lint warnings for a system's questions and values.
-package func lint(_ system: ClusterSystem, in file: SourceFile) -> [Diagnostic] {
-  let texts = (system.beforeRun.map { [$0] } ?? []) + system.observe.questions.map(\.run)
+package func lint(_ system: ClusterSystem, in files: [SourceFile]) -> [Diagnostic] {
+  let texts = system.beforeRunParts + system.observe.questions.map(\.run)
   let scripts = texts.map { text in
     LintScript(
       text, .question, step: nil, effect: nil, at: nil, system: system.name,
@@ -33,8 +33,8 @@ package func lint(_ system: ClusterSystem, in file: SourceFile) -> [Diagnostic] 
   for rule in LintRule.all {
     if case .system(let check) = rule.check { found += check(system).diagnostics(rule) }
   }
-  let starts = scripts.map(\.text.location.line) + system.nodeDefaults.compactMap(\.location?.line)
-  return allowed(found, in: file, starts: starts, scripts)
+  let places = scripts.map(\.text.location) + system.nodeDefaults.compactMap(\.location)
+  return allowed(found, in: files, starts: places, scripts)
 }
 
 /// The lint warnings for the inventory in these files.
@@ -43,12 +43,8 @@ package func lint(_ inventory: Inventory, in files: [SourceFile]) -> [Diagnostic
   for rule in LintRule.all {
     if case .inventory(let check) = rule.check { found += check(inventory).diagnostics(rule) }
   }
-  return files.flatMap { file in
-    let places = inventory.clusters.flatMap { [$0.location] + $0.nodes.map(\.location) }
-    return allowed(
-      found.filter { $0.location?.file == file.path }, in: file,
-      starts: places.filter { $0.file == file.path }.map(\.line), [])
-  }
+  let places = inventory.clusters.flatMap { [$0.location] + $0.nodes.map(\.location) }
+  return allowed(found, in: files, starts: places, [])
 }
 
 private func lint(_ scripts: [LintScript]) -> [Diagnostic] {
@@ -72,6 +68,17 @@ private let findingLimit = 100
 extension [LintFinding] {
   fileprivate func diagnostics(_ rule: LintRule) -> [Diagnostic] {
     prefix(findingLimit).map { $0.diagnostic(rule) }
+  }
+}
+
+private func allowed(
+  _ found: [Diagnostic], in files: [SourceFile], starts: [SourceLocation], _ scripts: [LintScript]
+) -> [Diagnostic] {
+  files.flatMap { file in
+    allowed(
+      found.filter { ($0.location?.file ?? files[0].path) == file.path }, in: file,
+      starts: starts.filter { $0.file == file.path }.map(\.line),
+      scripts.filter { $0.text.location.file == file.path })
   }
 }
 

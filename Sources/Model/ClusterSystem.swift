@@ -16,8 +16,12 @@ package struct ClusterSystem: Sendable {
   package var dataPrograms: [String] = []
   /// For each program, the arguments with which it changes a member. Empty if it always does.
   package var needsEffect: [String: [String]] = [:]
+  /// The files of `include`, then the text of `before_run`.
+  package var beforeRunParts: [ScalarText] = []
   /// Shell code at the beginning of every command on a node, such as exported variables and functions.
-  package var beforeRun: ScalarText?
+  package var beforeRun: String? {
+    beforeRunParts.isEmpty ? nil : beforeRunParts.map(\.text).joined(separator: "\n")
+  }
   /// The versions of the system, if they differ. The first is the default.
   package var dialects: [SystemDialect]
   package var location: SourceLocation

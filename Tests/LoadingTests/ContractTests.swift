@@ -22,7 +22,7 @@ import Testing
     let contract = try #require(Self.contract(system))
     #expect(contract.unfounded == [], "these do not say where they come from")
     let definition = try #require(library.loadSystem(SystemName(system)).value)
-    let functions = Usage.functions(in: definition.beforeRun?.text ?? "")
+    let functions = Usage.functions(in: definition.beforeRun ?? "")
     let cache = SystemCache()
     var undocumented: [String] = []
     for entry in library.entries() where entry.name.system?.rawValue == system {
@@ -44,7 +44,7 @@ import Testing
   /// One program in `before_run` that might run a value makes belay refuse every command of the system.
   @Test func chainfireTakesOptionsForItsClient() throws {
     let system = try #require(library.loadSystem(SystemName("chainfire")).value)
-    let template = ShellTemplate.parse(try #require(system.beforeRun).text).template
+    let template = ShellTemplate.parse(try #require(system.beforeRun)).template
     #expect(
       try template.display(programs: system.dataPrograms) {
         $0.text == "here.client_tls" ? "--identity n1" : "x"
@@ -122,7 +122,7 @@ struct Usage {
 
   init(of system: ClusterSystem, _ functions: [String: [ShellCommand.Word]]) {
     let questions = system.observe.questions + system.dialects.flatMap(\.observe.questions)
-    self.init(scripts: questions.map(\.run) + (system.beforeRun.map { [$0] } ?? []), functions)
+    self.init(scripts: questions.map(\.run) + system.beforeRunParts, functions)
   }
 
   static func functions(in beforeRun: String) -> [String: [ShellCommand.Word]] {

@@ -56,7 +56,7 @@ struct ShippedRunbook {
       view: ScalarText(".view", at: place), identify: ScalarText("$member.name == $node.name", at: place),
       timeout: .seconds(5))
     system.observe.listsDead = listsDead
-    system.beforeRun = nil
+    system.beforeRunParts = []
     for (index, declared) in system.guardRunbooks.enumerated() {
       system.guardRunbooks[index].runbook = declared.runbook.map(simulated)
     }

@@ -64,8 +64,7 @@ steps:
         own=$(printf '%s\n' "$saved" | awk '/ keys read$/ { count += $2 } / already expired$/ { count -= $2 } END { printf "%.0f\n", count }')
         case $(value repl-id) in
           "$(field master_replid "$its")") exit 0 ;;
-          "$(field master_replid2 "$its")")
-            related=yes
+          "$(field master_replid2 "$its")")    # this says nothing about a newer append-only file
             [ "$(value repl-offset)" -lt "$(field second_repl_offset "$its")" ] || fail "it has newer writes than $master. $remedy" ;;
           *) [ "$own" = 0 ] || fail "its snapshot is from a history that $master does not know. $remedy" ;;
         esac

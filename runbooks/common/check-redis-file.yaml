@@ -21,6 +21,9 @@ steps:
 
       lines() { found=$(values ${node.config_file} "$1") && printf '%s\n' "$found" | sed "/^\$/d; s/^/$1 /"; }
       file=$(setting ${node.config_file} aclfile) && directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
+      for module in $(lines loadmodule | tr -d "\"'" | awk '$2 ~ /\// { print $2 }'); do
+        as_server test -r "$module" || fail "it would not start: it cannot read the module $module. Install it, or delete its loadmodule line"
+      done
       if [ -z "$file" ]; then saved=$(lines user) || exit; else saved=$(as_server cat -- "$file") || fail "it would not start: it cannot read its aclfile"; fi
       trial=$(as_server mktemp -d) && cd / || exit
       ask_trial() { as_server env REDISCLI_AUTH="$trial" timeout 5 ${node.product}-cli -e -s "$trial/socket" --user belay-trial "$@" 2>/dev/null; }    # any password
@@ -38,7 +41,8 @@ steps:
         fail "an empty Redis server did not load its users, so it may not start. Check them, or save them again"
       fi
       # Another version, or a module, words the same rights differently. A server that does not answer has no rights to keep.
-      info=$(redis info server 2>&1) && [ -z "$(lines loadmodule)" ] || exit 0
+      [ -z "$(lines loadmodule)" ] || exit 0
+      info=$(redis info server 2>&1) || case $info in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "belay could not compare the rights of its users: $info" ;; esac
       its=$(ask_trial info server) && now=$(redis acl list) || exit
       [ "$(field '[a-z]*_version' "$info")" = "$(field '[a-z]*_version' "$its" | tr -d '\r')" ] || exit 0
       rights() { printf '%s\n' "$1" | awk -v user="$name" '$2 == user { for (i = 3; i <= NF; i++) if ($i ~ /^[-+~%&(]/) print $i }' | sort; }

@@ -15,10 +15,9 @@ steps:
       [ "$(field role "$info")" = master ] || exit 0
       diskless=$(redis config get repl-diskless-sync 2>/dev/null) || diskless=$(setting ${here.config_file} repl-diskless-sync) || exit
       case $diskless in *no) ;; *) exit 0 ;; esac
-      space=$(df --output=avail -B1 -- ${here.data_dir}) || exit
-      [ "$(echo "$space" | sed 1d)" -gt "$(field used_memory "$info")" ] || echo full
+      has_room
     out: { answered: . != "silent" }
-    expect: . != "full" or ($before.members | any(.name == $inputs.beside.name and .shard != $here.member.id))
+    expect: . != "no" or ($before.members | any(.name == $inputs.beside.name and .shard != $here.member.id))
     otherwise: '"Its disk may be too small for a snapshot, and then it refuses writes. Make room, or run CONFIG SET repl-diskless-sync yes there"'
 
   known:

@@ -73,7 +73,7 @@ steps:
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
-      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
+      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", all(.rdb_last_bgsave_status, .aof_last_write_status; . == "ok"), (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
       users: .users | split(" ")
 
   own_keys:                                 # a replica that has changed its master keeps the old data and offset until it has a full copy
@@ -145,9 +145,12 @@ steps:
     otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
 
   saves:
-    diagnose: Each remaining node can write its cluster-config-file
+    diagnose: Each remaining node can write its cluster-config-file, and each new master its data
     at: ${left}
-    run: can_save_list
+    # belay: allow text-may-run because the functions get no value
+    run: |
+      can_save_list || exit
+      case ,${steps.newest.masters}, in *,${here.name},*) ! is_replica || can_save ;; esac
 
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`

@@ -43,6 +43,11 @@ steps:
     each: { peer: healthy }
     run: at ${peer.address}:${peer.port} ping
 
+  login:
+    diagnose: It could follow the master
+    at: ${node}
+    run: would_follow ${leader.address}:${leader.port}
+
   watch:
     diagnose: Its sentinel can watch every master that the others watch
     needs: [whole, vacant]
@@ -61,6 +66,12 @@ steps:
           fail "a sentinel runs there, and does not watch $name at $place. Stop it first"
       done
 
+  undo:                                     # see `known_too`
+    diagnose: A rollback could restart each sentinel
+    when: any($before.members[].unseen[]?; true)
+    at: healthy
+    run: can_restart_sentinel
+
   room: { use: common/check-redis-room, needs: [vacant], with: { node: "${node}" } }
 
   files:                                    # another server may have its files in the same directory
@@ -78,7 +89,7 @@ steps:
 
   aside:                                    # otherwise it serves its old data until the copy is complete
     act: Set its snapshot aside
-    needs: [reach, watch, room, files]
+    needs: [login, undo, room, files]
     at: ${node}
     move-aside: { path: "${node.data_dir}/${steps.files.dump}", missing: ok }
 
@@ -155,6 +166,7 @@ steps:
         sentinel flushconfig >/dev/null || exit
         without() { awk -v gone=${node.address} '!($1 == "sentinel" && $2 ~ /^known-/ && $4 == gone)' ${here.sentinel_file}; }
         [ "$(without)" != "$(cat ${here.sentinel_file})" ] || exit 0
+        can_restart_sentinel || exit
         # belay: allow stop-without-effect because the sentinel starts again at once, and Redis runs on
         systemctl stop ${here.sentinel_service} && text=$(without) && printf '%s\n' "$text" > ${here.sentinel_file}
         status=$?

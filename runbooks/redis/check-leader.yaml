@@ -17,14 +17,16 @@ steps:
       said=$(client 5 "$user" "$secret" ${next.address}:${next.port} ping 2>&1) ||
         fail "its sentinel could not watch" ${next.name}". Check auth-user and auth-pass on each sentinel: $${said:-no answer}"
 
-  users:                                    # Sentinel sends CONFIG REWRITE, which copies them into the main file
+  followers:                                # it uses the same commands for the next master and for the others
+    diagnose: The sentinels can give each replica its new role
+    at: healthy
+    each: { replica: "healthy - ${node}" }
+    empty: ok
+    run: |
+      has_sentinel || exit 0
+      said=$(can_promote ${replica.address}:${replica.port} 2>&1) || fail ${replica.name} "would stay with the old master. $said"
+
+  users:                                    # Sentinel sends CONFIG REWRITE
     diagnose: No server has ACL users or modules in an included file
     at: answering
-    run: |
-      info=$(redis info server) || exit
-      case $(field redis_version "$info") in 6.*) exit 0 ;; esac
-      for key in user loadmodule; do
-        all=$(values ${here.config_file} $key) || exit
-        [ "$(printf %s "$all" | grep -c .)" = "$(grep -ciE "^\s*$key\s" ${here.config_file})" ] ||
-          fail "after a failover, it would have each $key line of its included files twice, and would not start again. Move these lines into" ${here.config_file}
-      done
+    run: can_rewrite

@@ -16,3 +16,9 @@ steps:
     expect: . == ""
     otherwise: |
       "Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass on each sentinel with SENTINEL SET"
+
+  undo:
+    diagnose: A rollback could start the sentinel of ${node} again
+    when: $inputs.effect == "remove" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: can_restart_sentinel

@@ -97,7 +97,7 @@ steps:
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
-      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
+      rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", all(.rdb_last_bgsave_status, .aof_last_write_status; . == "ok"), (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones
       users: .users | split(" ")
 
   newest:                                   # offsets can be compared only within one history of replication
@@ -142,6 +142,14 @@ steps:
     diagnose: No new master has more data than its maxmemory
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and .node == $steps.newest.name)] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
+
+  files:
+    diagnose: The new master can save its data, and each server would start again
+    at: ${left}
+    # belay: allow text-may-run because the functions get no value
+    run: |
+      can_rewrite || exit
+      [ ${here.name} != ${steps.newest.name} ] || can_save
 
   # Sentinel could elect an older replica, so belay promotes this one itself.
   # When lost sentinels return, the highest epoch decides who is the master, and the other server loses its data.

@@ -17,15 +17,9 @@ steps:
     otherwise: '"The sentinel at \([$before.members[].watches[]?.lost_sentinels[]] | unique | join(", ")) is down, so no failover would be possible during the upgrade. Start it first"'
 
   users:
-    diagnose: Each sentinel would keep its users in a restart
+    diagnose: Each sentinel would start again, and keep its users
     at: members - ${skip}
-    run: |
-      systemctl is-active --quiet ${here.sentinel_service} || exit 0
-      sentinel_login
-      own() { ask "$sentinel_user" "$sentinel_secret" "$watcher" "$@"; }
-      users=$(own acl list) && info=$(own info server) && unsaved_users ${here.sentinel_file} "$users" "$info"
-    expect: . == ""
-    otherwise: '"Its files differ from the running sentinel: \(split("\n") | join(" ")). Run SENTINEL FLUSHCONFIG there, or ACL SAVE for an aclfile"'
+    run: can_restart_sentinel
 
   fetch:
     use: common/fetch-package

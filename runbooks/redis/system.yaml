@@ -22,41 +22,14 @@ dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-before_run: |                 # passwords stay on the node
-  values() {                  # FILE KEY: also from included files
-    [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
-    sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
-      if [ "$kind" = v ]; then printf '%s\n' "$value"; else set +f; for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
-    done
-  }
-  setting() {                 # FILE KEY: the last value, without quotes
-    found=$(values "$1" "$2") || exit
-    [ -z "$found" ] || printf '%s\n' "$found" | LC_ALL=C awk 'function digit(at) { return index("123456789abcdef", tolower(substr(rest, RSTART + at, 1))) }
-      END { rest = /^(".*"|\047.*\047)$/ ? substr($0, 2, length($0) - 2) : $0
-        for (; /^"/ && match(rest, /\\(x[0-9a-fA-F][0-9a-fA-F]|.)/); rest = substr(rest, RSTART + RLENGTH))
-          printf "%s%c", substr(rest, 1, RSTART - 1), RLENGTH == 4 ? digit(2) * 16 + digit(3) : substr(rest, RSTART + 1, 1)
-        print rest }'
-  }
+include: [common/redis.sh]
+
+before_run: |
+  login_files='config_file and sentinel_file'
   follows() {                 # the master after the next start
     lines=$(setting ${here.config_file} '[a-z]+of') || exit              # replicaof or slaveof
     echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # a line without a port makes it a master
   }
-  password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
-  client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
-    limit=$1 user=$2 secret=$3 place=$4; shift 4
-    if [ -n "$secret" ]; then export REDISCLI_AUTH="$secret"; else unset REDISCLI_AUTH; fi
-    [ -z "$user" ] || set -- --user "$user" "$@"
-    set -- -e -h "$${place%:*}" -p "$${place##*:}" "$@"
-    if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
-  )
-  ask() (                     # USER PASSWORD HOST:PORT WORDS…
-    answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
-    case $answer in
-      *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check config_file and sentinel_file in the inventory, or set user and password_file" ;;
-      *) answer=$${answer%%, with args*}; fail "$3: $${answer:-no answer}" ;;    # they may have a password
-    esac
-  )
-  at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
   has_reserve=
   redis() (
     [ -n "$has_reserve" ] || { at ${here.address}:${here.port} "$@"; exit; }
@@ -80,114 +53,9 @@ before_run: |                 # passwords stay on the node
       *) fail ${here.address}:${here.port}": no answer" ;;
     esac
   )
-  is_running() {              # a server that loads or has lost its master may refuse PING
-    said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
-  }
-  field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
-  unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
-    file=$(setting "$1" aclfile) && saved=$(values "$${file:-/dev/null}" user && values "$1" user) || exit
-    users=$2; set -f
-    printf '%s\n' "$users" | while read -r _ user rules; do
-      [ -n "$user" ] || continue
-      line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
-      # With an aclfile, Redis ignores requirepass.
-      case "$user,$line,$rules" in default,,on*) line=" " known=$([ -n "$file" ] || setting "$1" requirepass)
-        if [ -n "$known" ]; then known="#$(printf %s "$known" | sha256sum)"; else known=nopass; fi ;; esac
-      for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
-      for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
-      # A password that an operator has revoked must not come back.
-      for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
-      # Redis rewrites categories of commands, so single commands count only in a line without them.
-      [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
-        *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
-        '&*,'*' allchannels '*) ;;
-        '&*,'*' resetchannels '*) line= ;;
-        '&*,'*) case $(setting "$1" acl-pubsub-default),$(field redis_version "$3") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
-        on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
-      esac; done
-      [ -n "$line" ] || echo "user=$user"
-    done
-    [ -z "$users" ] || for user in $(printf '%s\n' "$saved" | awk '/ on( |$)/ { print $1 }'); do
-      printf '%s\n' "$users" | cut -d ' ' -f 2 | grep -qxF -- "$user" || echo "deleted-user=$user"
-    done
-  )
-  unsaved() (                 # INFO: the users and settings that a restart would drop
-    users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
-    unsaved_users ${here.config_file} "$users" "$1" || exit
-    set -f
-    modules=$(redis module list 2>/dev/null) || {
-      modules=$(redis info modules) || exit
-      ! printf '%s\n' "$modules" | grep '^module:' | grep -qv name=lua, || echo "perhaps modules: MODULE LIST fails;"
-    }
-    for file in $(printf '%s\n' "$modules" | sed -n '/^path$/ { n; /^\//p; }'); do    # without its module, a replica skips writes
-      [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
-    done
-    [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
-    # An operator bars a replica from leading, or asks for more copies, and forgets the file.
+  unsaved_role() {            # INFO
+    # An operator bars a replica from leading, and forgets the file.
     case $(field slave_priority "$1"),$(setting ${here.config_file} '[a-z]+-priority') in 0,0 | ,*) ;; 0,* | *,0) echo replica-priority ;; esac
-    now=$(redis config get min-replicas-to-write) || exit
-    now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
-    [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
-    now=$(redis config get notify-keyspace-events) || exit
-    [ -z "$(echo "$now" | sed 1d)" ] || [ -n "$(setting ${here.config_file} notify-keyspace-events)" ] || echo notify-keyspace-events
-    case $(field aof_enabled "$1"),$(field master_link_status "$1") in 0, | 0,up)    # it would keep nothing on its disk
-      now=$(redis config get save) && next=$(values ${here.config_file} save) || exit
-      case $now,$next in *[0-9],*'""' | *[0-9],*"''") echo save ;; esac
-    esac
-    now=$(field maxmemory "$1") next=$(memory_limit) policy=$(setting ${here.config_file} maxmemory-policy)
-    [ "$next" = "$now" ] || { [ "$now" != 0 ] && [ "$next" -gt "$now" ]; } || echo maxmemory
-    [ "$now" = 0 ] || [ "$(field maxmemory_policy "$1")" = "$${policy:-noeviction}" ] || echo maxmemory-policy
-  )
-  memory_limit() {            # after the next start, in bytes
-    limit=$(setting ${here.config_file} maxmemory) || exit
-    echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
-      printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
-  }
-  has_room() {                # prints whether its disk would take a file with all its data
-    directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
-    [ -d "$directory" ] || directory=${here.data_dir}
-    free=$(df -B1 --output=avail -- "$directory") || exit
-    if [ "$${free##*[!0-9]}" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
-  }
-  is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
-    secret=$(password) || exit
-    for words in 'eval return 0' 'publish belay probe'; do
-      said=$(client 3 ${here.user} "$secret" ${here.address}:${here.port} $words 2>&1)
-      case $?,$said in 124,*) return 0 ;; *NOPERM* | *'unknown command'*) ;; *) return 1 ;; esac
-    done
-    fail "belay needs EVAL or PUBLISH to check whether writes are paused: $said"
-  }
-  can_follow() {              # USER PASSWORD SERVER
-    said=$(client 5 "$@" ping 2>&1)
-    case $said in PONG | NOPERM*) ;; *) fail "with its masteruser and masterauth, it could not follow $3: $${said:-no answer}" ;; esac
-    said=$(client 5 "$@" replconf capa eof 2>&1)
-    users=$(at "$3" acl list) || exit       # Redis 6 has no ACL DRYRUN. The last rule for a command wins
-    rule=$(printf '%s\n' "$users" | grep -F "user $${1:-default} " | sed 's/ (.*//' | grep -oE ' [+-](@all|@admin|@slow|@dangerous|psync)' | tail -n 1)
-    case $said$rule in 'OK +'*) ;; *) fail "its masteruser may not replicate from $3: it needs PSYNC and REPLCONF there" ;; esac
-  }
-  would_follow() {            # SERVER: after its next start
-    user=$(setting ${here.config_file} masteruser && setting ${here.config_file} primaryuser) || exit
-    secret=$(setting ${here.config_file} masterauth && setting ${here.config_file} primaryauth) || exit
-    can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$1"
-  }
-  same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
-    server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
-    theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
-    # A selector in brackets is one word.
-    words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
-    gives='^(on$|nopass|[#~%&+(])'
-    shared() { while read -r user word; do case $1 in *"user $user "*) echo "$user $word" ;; esac; done; }
-    lacking() {               # ONE OTHER: what only the first list allows
-      words "$1" "$gives" | grep -vxF -e "$(words "$2" "$gives")"
-      words "$2" '^-' | grep -vxF -e "$(words "$1" '^-')" | shared "$1"
-    }
-    missing=$(lacking "$theirs" "$users")
-    names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
-    [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
-    logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
-    more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
-    [ -n "$more" ] || more=$(lacking "$(printf '%s\n' "$users" | grep '^user [^ ]* on ')" "$theirs" | shared "$theirs")
-    [ -z "$more" ] || fail "$server accepts logins or commands that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
   }
   is_member() {
     state=$(systemctl is-enabled ${here.service} 2>&1) || case $state in disabled | masked* | not-found | *'No such file'*) echo no; return ;; *) fail "$state" ;; esac
@@ -435,10 +303,31 @@ before_run: |                 # passwords stay on the node
     case $problem in *NOAUTH*) fail "the new sentinel needs the password of $1. Write 'sentinel auth-pass $1 PASSWORD' into" ${here.sentinel_file} ;; esac
     fail "the new sentinel cannot watch $1: $problem"
   }
+  can_rewrite() (             # CONFIG REWRITE copies users and modules from included files into the main file
+    info=$(redis info server) || exit
+    case $(field redis_version "$info") in 6.*) exit 0 ;; esac
+    for key in user loadmodule; do
+      all=$(values ${here.config_file} $key) || exit
+      [ "$(printf %s "$all" | grep -c .)" = "$(grep -ciE "^\s*$key\s" ${here.config_file})" ] ||
+        fail "after a failover, it would have each $key line of its included files twice, and would not start again. Move these lines into" ${here.config_file}
+    done
+  )
   has_sentinel() {
     state=$(systemctl show -P ActiveState ${here.sentinel_service}) || exit
     [ "$state" = active ]
   }
+  can_restart_sentinel() (
+    has_sentinel || exit 0
+    sentinel_login
+    owner=$(systemctl show -P User ${here.sentinel_service}) && scripts=$(values ${here.sentinel_file} 'sentinel\s+\S+-script\s+\S+') || exit
+    runuser -u "$${owner:-root}" -- test -w ${here.sentinel_file} || fail "its sentinel would not start again. Give" ${here.sentinel_file} "to the user $owner"
+    for script in $(printf '%s\n' "$scripts" | tr -d '"' | grep ^/); do
+      runuser -u "$${owner:-root}" -- test -x "$script" || fail "its sentinel would not start again, because it cannot run $script. Correct that first"
+    done
+    own() { ask "$sentinel_user" "$sentinel_secret" "$watcher" "$@"; }
+    users=$(own acl list) && info=$(own info server) && lost=$(unsaved_users ${here.sentinel_file} "$users" "$info") || exit
+    [ -z "$lost" ] || fail "its files differ from the running sentinel:" $lost". Run SENTINEL FLUSHCONFIG there, or ACL SAVE for an aclfile"
+  )
   # Prints each server that this sentinel watches and could not log in to again. An open link outlives a changed password.
   stale_logins() (            # [HOST:PORT that does not matter]
     has_sentinel || exit 0
@@ -568,6 +457,8 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif ($info.master_last_io_seconds_ago // 0 | tonumber) > ($settings["repl-ping-replica-period"] // 10 | tonumber) * 2 + 10
+            then "its link is up, but it gets nothing from its master. Check their network"
             elif $lacks_log then "it cannot write a new append-only file, so a restart may lose its keys. Make room on its disk"
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
@@ -601,6 +492,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }

@@ -22,7 +22,8 @@ extension RunLog.Replay {
       if let command = pending.command { lines.append("    \(visible(shellLine(command)))") }
     }
     if machine.plan.beforeRun != nil, machine.pendingWork.contains(where: { $0.command != nil }) {
-      lines.append("  to type one of these commands yourself, first type `before_run` of system.yaml")
+      lines.append(
+        "  to type one of these commands yourself, first type `include` and `before_run` of system.yaml")
     }
     lines.append("  settle it with: \(pendingCommand)")
     return lines.joined(separator: "\n")

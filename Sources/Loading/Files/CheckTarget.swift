@@ -88,12 +88,12 @@ package func checkTargets(at path: String) throws(FileProblem) -> [CheckTarget] 
 }
 
 /// Loads a system file. The system's name must match the directory of its `system.yaml`.
-package func loadSystem(path: String) -> LoadResult<ClusterSystem> {
+package func loadSystem(path: String, library: [String] = []) -> LoadResult<ClusterSystem> {
   do throws(FileProblem) {
     let parts = path.split(separator: "/")
     let directory = parts.last == "system.yaml" ? parts.dropLast().last : nil
     let name = directory.flatMap { $0.contains(".") ? nil : SystemName(String($0)) }
-    return Loading.loadSystem(try readTextFile(path), name: name)
+    return Loading.loadSystem(try readTextFile(path), name: name, library: library)
   } catch {
     return LoadResult(error)
   }

@@ -85,7 +85,7 @@ package struct RunbookLibrary: Sendable {
           help: didYouMean(name.rawValue, among: known)
             ?? (known.isEmpty ? nil : "there are: \(known.joined(separator: ", "))"))
       }
-      return Loading.loadSystem(try readTextFile(path), name: name)
+      return Loading.loadSystem(try readTextFile(path), name: name, library: directories)
     } catch {
       return LoadResult(error)
     }
@@ -183,10 +183,6 @@ package struct RunbookLibrary: Sendable {
     let own = parent(of: place.path)
     guard let system = place.name?.system?.rawValue else { return [own] }
     return [own] + directories.map { join($0, system) }.filter { $0 != own }
-  }
-
-  private func staysInside(_ path: String) -> Bool {
-    path.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { !["", ".", ".."].contains($0) }
   }
 
   /// The path of a file that `copy:` sends to nodes. It is next to the runbook or in a directory of its system.

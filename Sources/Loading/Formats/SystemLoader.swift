@@ -4,17 +4,23 @@ package import Model
 import YAML
 
 /// Reads and checks a `system.yaml`. `name` is the name of its directory, or nil.
-package func loadSystem(_ file: SourceFile, name: SystemName? = nil) -> LoadResult<ClusterSystem> {
+/// Included files are searched in the directory that holds this system's directory, then in `library`.
+package func loadSystem(_ file: SourceFile, name: SystemName? = nil, library: [String] = []) -> LoadResult<
+  ClusterSystem
+> {
   let problems = Problems()
-  let reader = SystemReader(problems: problems, expectedName: name)
+  let included = IncludedScripts(of: file, library: library)
+  let reader = SystemReader(problems: problems, expectedName: name, included: included)
   let system = YAMLReader.read(file, problems).flatMap(reader.read)
-  if let system { lint(system, in: file).forEach(problems.report) }
-  return LoadResult(system, problems, sources: [file])
+  let sources = [file] + included.files
+  if let system { lint(system, in: sources).forEach(problems.report) }
+  return LoadResult(system, problems, sources: sources)
 }
 
 struct SystemReader {
   let problems: Problems
   let expectedName: SystemName?
+  var included: IncludedScripts?
 
   func read(_ root: YAMLNode) -> ClusterSystem? {
     guard var keys = MappingReader(root, "the system", problems) else { return nil }
@@ -32,6 +38,7 @@ struct SystemReader {
     let needsEffect = keys.entries(of: "needs_effect").compactMap { entry in
       entry.read(.list(of: .string), problems).map { (entry.key.value, $0.map { $0.lowercased() }) }
     }
+    let scripts = keys.optional("include", .list(of: Shape<String>.string.located())) ?? []
     let beforeRun = keys.optional("before_run", .text)
     let standard = keys.optional("standard_guards", .list(of: Shape<StandardGuard>.choice.located())) ?? []
     let guards =
@@ -51,7 +58,7 @@ struct SystemReader {
     written.needsEffect = Dictionary(needsEffect) { $0 + $1 }
     written.guardRunbooks = guardRunbooks
     written.unsupported = unsupported
-    written.beforeRun = beforeRun
+    written.beforeRunParts = (scripts.map { included?.read($0, problems) } + [beforeRun]).compactMap { $0 }
     let system = written.speaking(dialects?.first?.name) ?? written
     check(system)
     return system

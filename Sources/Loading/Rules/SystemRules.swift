@@ -11,7 +11,7 @@ struct SystemRules {
     checkView()
     checkDefaultCycles()
     checkGuards()
-    checkBeforeRun()
+    system.beforeRunParts.forEach(checkBeforeRun)
   }
 
   private func refuse(_ code: String, _ message: String, at place: SourceLocation?, help: String) {
@@ -42,7 +42,7 @@ struct SystemRules {
     [system.observe.service, system.observe.port].forEach(defaults.checkText)
 
     let commands = expressions(["here", "node"], nodes: ["here", "node"])
-    commands.checkCommand(system.beforeRun)
+    for part in system.beforeRunParts { commands.checkCommand(part) }
     for question in system.observe.questions { commands.checkCommand(question.run) }
     expressions(["member"], nodes: []).checkQuery(system.observe.compare)
     expressions(["node"], nodes: ["node"]).checkQuery(system.observe.view)
@@ -122,8 +122,7 @@ struct SystemRules {
 
   /// belay lets some programs take any value, because they run none of it. A function of `before_run` with such a name
   /// replaces the program for all commands, and might run the value.
-  private func checkBeforeRun() {
-    guard let before = system.beforeRun else { return }
+  private func checkBeforeRun(_ before: ScalarText) {
     for command in ShellScript.read(before.text).commands where command.definesFunction {
       guard let name = command.words.first, takesData(name.text), !system.dataPrograms.contains(name.text)
       else { continue }

@@ -96,7 +96,7 @@ extension StepPlanner {
     command.become = step.become
     let programs = basis.planner.system?.dataPrograms ?? []
     if !programs.isEmpty { command.dataPrograms = programs }
-    if local.here != .controller, let before = basis.planner.system?.beforeRun?.text {
+    if local.here != .controller, let before = basis.planner.system?.beforeRun {
       let own = local.forBeforeRun
       let values = ShellTemplate.parsedOnce(before).references.compactMap { reference in
         own.text(at: reference.path).map { (reference.text, $0) }

@@ -62,6 +62,7 @@ case_move_leader_with_a_half_moved_slot() {
   belay 4 move-leader n1 --yes
   says 'half moved'
   belay 4 move-leader n2 --yes
+  says 'slots_at_rest:'
   prints master role n1
   prints master role n2
 }
@@ -87,6 +88,7 @@ case_master_without_a_replica() {
   lab 3 1
   write_data
   belay 4 remove-node n2 --yes
+  says 'no healthy replica that can take over'
   belay 0 replace-node n2 --with n4 --yes
   prints master role n4
   is_whole 3
@@ -96,6 +98,7 @@ case_move_to_a_named_replica() {
   lab 7 0
   write_data
   belay 4 move-leader n1 --to n5 --yes
+  says 'not a healthy replica of n1'
   belay 2,3,4 move-leader n4 --yes
   belay 0 move-leader n1 --to n7 --yes
   prints master role n7
@@ -114,6 +117,7 @@ case_reshard_without_a_password() {
   local login=''
   redis n1 set '{06S}' moved
   belay 4 reshard n1 n2 --set slots=6000 --yes
+  says 'has only 5461 slots'
   belay 0 reshard n1 n2 --set slots=1 --yes
   prints 1 redis n2 cluster countkeysinslot 0
   is_whole 3
@@ -325,6 +329,7 @@ case_replica_that_a_master_does_not_reach() {
   fault n4 drop-from n2
   eventually 60 eval "$program status | grep 'n2 does not reach n4'"
   belay 4 move-leader n1 --yes
+  says 'rest_connected:'
   prints master role n1
 }
 
@@ -419,6 +424,7 @@ case_stop_that_would_make_a_replica_migrate() {
   says replica_stays
   redis n4 config set cluster-allow-replica-migration no
   belay 4 plan remove-node n6
+  says 'replica_stays:'
   redis n7 config set cluster-migration-barrier 2
   belay 0 remove-node n6 --yes
   sleep 10
@@ -713,6 +719,7 @@ case_reshard_to_a_master_that_cannot_take_it() {
   redis n1 setrange b 8000000 x
   redis n2 client pause 200000 write
   belay 4 reshard n1 n2 --set slots=10 --yes
+  says 'Not all nodes are healthy'
   redis n2 client unpause
   redis n2 config set repl-backlog-size 20mb maxmemory 14mb
   belay 4 reshard n1 n2 --set slots=5000 --yes
@@ -912,6 +919,7 @@ case_new_replica_without_room() {
   belay 4 status
   says 'cannot write a new append-only file'
   belay 4 move-leader n1 --yes
+  says 'not finished its append-only file'
   prints master role n1
 }
 

@@ -37,7 +37,9 @@ case_replica_cut_off() {
   hold_back n2
   write_data
   belay 4 restart-node n1 --yes
+  says 'Sentinel cannot elect one'
   belay 4 remove-node n1 --yes
+  says 'keep_a_replica:'
   # Now a healthy replica could take over, but Sentinel prefers the other one.
   redis n3 config set replica-priority 200
   belay 4 move-leader n1 --yes
@@ -74,6 +76,7 @@ case_move_to_a_named_replica() {
   belay 2,3,4 move-leader n1 --yes
   redis n1 config set replica-priority 0
   belay 4 move-leader --to n1 --yes
+  says 'n1 cannot take over'
   belay 0 move-leader --yes
   prints n2 leader
   is_whole 3
@@ -297,6 +300,7 @@ case_sentinels_with_an_old_password() {
   says 'takes the running master for dead'
   belay 4 diagnose lab
   belay 4 restart-node n3 --yes
+  says 'cannot agree on a new master'
 }
 
 case_spare_without_the_users() {
@@ -457,6 +461,7 @@ case_replicas_do_not_reach_each_other() {
   fault n3 drop-from n2
   eventually 60 eval "$program status | grep 'n2 does not reach n3'"
   belay 4 move-leader --to n2 --yes
+  says 'rest_connected:'
   prints n1 leader
 }
 
@@ -1351,6 +1356,7 @@ case_users_that_a_start_would_lose_or_reject() {
   start 0
   redis n3 "acl setuser app on '>hidden' +@all"
   belay 4 remove-node n3 --yes --rehearse-failure stop:after
+  says 'would lose users'
   redis n3 acl users | grep -x app
   local node
   for node in n1 n2 n3; do
@@ -1437,4 +1443,100 @@ case_other_replica_is_paused() {
   belay 4 remove-node n3 --yes
   says 'n2 is paused'
   prints 1000 redis n3 scard orders
+}
+
+case_other_replica_that_sentinel_cannot_command() {
+  start 0
+  redis n3 acl setuser default -slaveof
+  belay 4 move-leader --to n2 --yes
+  says 'n3 would stay with the old master'
+  prints n1 leader
+}
+
+case_rollback_that_would_drop_users_of_the_sentinels() {
+  start 1
+  on n2 "redis-cli -p 26379 acl setuser app on '>pw' +@all"
+  on n3 "systemctl stop $service"
+  eventually 30 eval 'sentinel n1 replicas orders | grep s_down'
+  belay 4 replace-node n3 --with n4 --yes
+  says user=app
+  prints OK on n2 'redis-cli -p 26379 auth app pw'
+}
+
+case_without_the_config_command() {
+  start 0
+  on n3 "echo 'rename-command CONFIG \"\"' >> /etc/redis/redis.conf && systemctl restart $service"
+  eventually 30 prints 3 member_count
+  belay 4 restart-node n2 --yes
+  says "unknown command 'config'"
+}
+
+case_sentinel_or_module_that_would_not_start() {
+  start 0
+  on n2 'echo sentinel notification-script orders /usr/lib/notify.sh >> /etc/redis/sentinel.conf'
+  belay 4 remove-node n2 --yes
+  says 'cannot run /usr/lib/notify.sh'
+  on n3 'echo loadmodule /usr/lib/absent.so >> /etc/redis/redis.conf'
+  belay 4 restart-node n3 --yes
+  says 'cannot read the module'
+  prints 3 member_count
+}
+
+case_link_that_is_up_and_carries_nothing() {
+  start 0
+  local port node
+  for node in n1 n3; do redis $node config set repl-timeout 600; done
+  port=$(redis n3 client list type master | sed -E 's/.*laddr=[^:]*:([0-9]+).*/\1/')
+  on n3 "iptables -I INPUT -p tcp --dport $port -j DROP"
+  write_data
+  prints 0 redis n3 scard orders
+  belay 4 remove-node n2 --yes
+  says 'receives the newest writes'
+  sleep 20
+  belay 4 status
+  says 'gets nothing from its master'
+}
+
+case_recover_with_an_included_user_and_a_disk_that_fails() {
+  start 0
+  local node
+  write_data
+  for node in n2 n3; do sentinel $node set orders quorum 3; done
+  on n1 "systemctl stop redis-sentinel $service"
+  on n2 'cd /etc/redis && echo user app on nopass > users.conf && echo include /etc/redis/users.conf >> redis.conf'
+  recover_words n2,n3 n1
+  belay 4 "${words[@]}" --yes
+  says 'would not start again'
+  on n2 'sed -i /users.conf/d /etc/redis/redis.conf'
+  for node in n2 n3; do
+    redis $node "config set save '3600 1'"
+    on $node 'chmod 555 /var/lib/redis'
+    redis $node bgsave
+  done
+  belay 4 "${words[@]}" --yes
+  says 'would refuse writes as the master'
+  on n2 'chmod 750 /var/lib/redis'
+  redis n2 save
+  redis n3 config set stop-writes-on-bgsave-error no
+  belay 0 "${words[@]}" --yes
+  prints n2 leader
+  is_whole 2
+}
+
+case_old_snapshot_beside_a_newer_append_only_file() {
+  start 0
+  local node
+  redis n1 save
+  sleep 3
+  for node in n2 n3; do fault n1 drop-from $node; fault $node drop-from n1; done
+  write_data
+  eventually 90 eval '{ role n2; role n3; } | grep master'
+  on n1 "systemctl kill -s KILL $service; systemctl stop $service"
+  for node in n1 n2 n3; do fault $node accept-all; done
+  takes_writes
+  on n1 "echo replicaof $(address "$(leader)") 6379 >> /etc/redis/redis.conf"
+  eventually 60 prints 2 member_count
+  belay 4 restart-node n1 --yes
+  says 'what the append-only file here has'
+  on n1 'grep -rq orders /var/lib/redis/appendonlydir'
 }

@@ -56,6 +56,17 @@ extension EndToEndTests.Databases {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       _ = try await lab.output("n5", "sed -i 's/masterauth lab/masterauth old/' /etc/redis/redis.conf")
+      let refused = try await belay.run("add-node n5 --yes", exits: 4)
+      #expect(refused.says("could not follow"), "\(refused)")
+      // Now the password changes at the start, after all checks.
+      _ = try await lab.output(
+        "n5",
+        """
+        sed -i 's/masterauth old/masterauth lab/' /etc/redis/redis.conf
+        cd /etc/systemd/system && mkdir -p redis-server.service.d
+        printf '[Service]\\nExecStartPre=+/bin/sed -i /^masterauth/s/lab/old/ /etc/redis/redis.conf\\n' \
+          > redis-server.service.d/old.conf && systemctl daemon-reload
+        """)
       let result = try await belay.run("add-node n5 --yes --set patience=10s", exits: 5)
       #expect(result.says("FAILED healthy"), "\(result)")
       #expect(
