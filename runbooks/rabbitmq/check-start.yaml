@@ -54,7 +54,9 @@ steps:
       state=$(systemctl show -P ActiveState ${node.service}) && since=$(TZ=UTC systemctl show -P InactiveExitTimestamp ${node.service}) && settings >/dev/null || exit
       advanced=$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)
       files=$(for file in "$${main%.conf}.conf" $more $more/*.conf; do [ ! -f "$file" ] || echo "$file"; done)
-      [ "$state" = active ] && [ -n "$(find -H $files "$advanced" -newerct "$since" 2>/dev/null)" ] || exit 0
+      [ "$state" = active ] || exit 0
+      changed=$(for file in $files "$advanced"; do [ ! -e "$file" ] || find -H "$file" -newerct "$since" || exit; done) || exit
+      [ -n "$changed" ] || grep -qE '^\s*include\s' $files /dev/null || exit 0
       rabbit 'Refuse = fun(Why) -> throw(["it would not start. Correct its configuration: ", Why]) end,
         case file:consult(_2) of {error, {Line, _, _}} -> Refuse([_2, ", line ", integer_to_list(Line)]); _ -> ok end,
         Places = [Place ++ "/*/priv" || Place <- string:lexemes(rabbit_plugins:plugins_dir(), ":")] ++ [code:priv_dir(App) || App <- [rabbit | rabbit_plugins:active()]],

@@ -11,6 +11,8 @@ steps:
       fail() { echo "clients could not connect over TLS: $*" >&2; exit 1; }
       all=$(settings) && user=$(systemctl show -P User ${node.service}) || exit
       as_server() { runuser -u "$${user:-root}" -- "$@" </dev/null 2>/dev/null; }
+      passwords=$(printf '%s\n' "$all" | sed -nE "/^[a-z_.]+[.]password *=/ { s/^[^=]*= *//; /^'/! s/ *(#.*)?\$//; s/^'(.*)'.*/\\1/; p; }"'
+        s/^erlang: .*[{] *password *, *"([^"]*)".*/\1/p')
       printf '%s\n' "$all" | awk -F ' *= *' '
         /^[a-z_.]+[.](cert|key)file *=/ { split($2, words, " "); files[$1] = words[1] }
         /^erlang: / { while (match($0, /[{] *(cert|key)file *, *"[^"]+/)) {
@@ -29,5 +31,9 @@ steps:
               *'certificate has expired'*) fail "an authority of $certificate in $authorities has expired" ;;
             esac
           done
-          grep -q ENCRYPTED -- "$key" || [ "$public" = "$(as_server openssl pkey -pubout -in "$key")" ] || fail "$key is not the key of $certificate"
+          own=$(printf '\n%s\n' "$passwords" | while IFS= read -r secret; do
+            export secret && as_server openssl pkey -pubout -passin env:secret -in "$key" && break
+          done)
+          [ -n "$own" ] || fail "belay cannot open $key, with or without a plain password from the configuration"
+          [ "$public" = "$own" ] || fail "$key is not the key of $certificate"
         done

@@ -238,6 +238,7 @@ case_partition_while_all_run() {
   belay 4 status
   says 'does not reach'
   belay 4 plan remove-node n1
+  says 'do not reach each other'
 }
 
 case_classic_queue_and_missing_plugin() {
@@ -932,6 +933,7 @@ case_policy_that_leaves_out_the_master() {
   belay 4 add-node n4 --yes
   says 'queue mirrored is on rabbit@n1'
   belay 4 restart-node n3 --yes
+  says 'master_in_policy:'
   on n1 "$ctl set_policy mirrors ^mirrored '{\"ha-mode\":\"nodes\",\"ha-params\":[\"rabbit@n1\",\"rabbit@n4\"]}'"
   client n1 "[c.basic_publish('', 'mirrored', b'x' * 1000000) for _ in range(60)]"
   on n4 'echo vm_memory_high_watermark.absolute = 200MB >> /etc/rabbitmq/rabbitmq.conf'
@@ -975,4 +977,29 @@ case_typing_error_and_parts_that_hang() {
   on n2 "$ctl eval 'spawn(fun() -> erlang:suspend_process(rabbit_vhost_msg_store:vhost_store_pid(<<47>>, msg_store_persistent)), timer:sleep(90000) end).'"
   belay 4 status
   says 'its message store for / does not answer'
+}
+
+case_mqtt_and_a_ram_node() {
+  lab 3 0
+  on n1 'rabbitmq-plugins enable rabbitmq_mqtt'
+  belay 4 remove-node n3 --yes
+  says 'a Raft cluster of its own'
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  on n3 "$ctl stop_app && $ctl change_cluster_node_type ram && $ctl start_app"
+  belay 4 restart-node n2 --yes
+  says 'a RAM node'
+}
+
+case_key_with_a_password_in_an_included_file() {
+  lab 3 0
+  on n2 'cd /etc/rabbitmq && touch more.conf && echo include /etc/rabbitmq/more.conf >> rabbitmq.conf && sleep 2 && systemctl restart rabbitmq-server &&
+    openssl req -x509 -newkey rsa:2048 -passout pass:right -subj /CN=n2 -keyout own.key -out own.crt && chmod 644 own.key &&
+    printf "ssl_options.%s = %s\n" certfile /etc/rabbitmq/own.crt keyfile /etc/rabbitmq/own.key password wrong > more.conf'
+  belay 4 restart-node n2 --yes
+  says 'cannot open /etc/rabbitmq/own.key'
+  on n2 'sed -i s/wrong/right/ /etc/rabbitmq/more.conf'
+  belay 0 plan restart-node n2
+  on n2 'echo hartbeat = 30 >> /etc/rabbitmq/more.conf'
+  belay 4 restart-node n2 --yes
+  says hartbeat
 }
