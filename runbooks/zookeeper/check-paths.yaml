@@ -13,6 +13,7 @@ steps:
     run: |
       host=$({ ask conf 2>/dev/null; saved_members | tr ' ' '\n'; } | grep -E '^(server[.])?'${peer.server_id}'=[[:alnum:]]' | head -n 1 | cut -d = -f 2 | cut -d : -f 1)
       [ -n "$host" ] || host=${peer.address}
+      [ "$host" != 0.0.0.0 ] || [ ${here.name} = ${peer.name} ] || fail "it knows" ${peer.name} "only as 0.0.0.0. Correct that address with reconfig"
       nc -z -w 3 "$host" ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name} "at $host"
       # Only the leader listens at this port. The others refuse with a reset, and a firewall with an ICMP message.
       rejections() { awk '$1 == "Icmp:" { if (!at) { for (at = NF; at > 1 && $at != "InDestUnreachs"; at--); } else print $at }' /proc/net/snmp; }
@@ -27,8 +28,7 @@ steps:
     diagnose: With sslQuorum, no certificate of a member has expired
     at: ["healthy - ${without}", "${new}"]
     run: |
-      uses=$(setting sslQuorum) || exit
-      case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
+      is_on sslQuorum || exit 0
       found=$(certificate_at ${here.election_port}) || exit
       case $found in
         expired) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
@@ -42,8 +42,7 @@ steps:
     at: ["healthy - ${without} - ${stops}", "${new}"]
     empty: ok
     run: |
-      uses=$(setting sslQuorum) || exit
-      case $uses in [Tt][Rr][Uu][Ee]) ;; *) exit 0 ;; esac
+      is_on sslQuorum || exit 0
       lines=$(java_properties && properties) && conf=$(ask conf) || exit
       store=ssl.quorum.trustStore
       file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit

@@ -58,21 +58,24 @@ steps:
     otherwise: '"The members run with a higher jute.maxbuffer than the files of \($inputs.node.name) have. Raise it, or name it in the variable may_differ of the inventory"'
 
   logins:                                   # a server checks the passwords of all others only when it leads
-    diagnose: Read short digests of the passwords for SASL between the servers
-    when: any($steps.read.nodes[]?; .values["quorum.auth.serverRequireSasl"] != null)
+    diagnose: Read short digests of the passwords for SASL
+    when: any($steps.read.nodes[]?; .values["quorum.auth.serverRequireSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
     at: ["${node}", "healthy - ${node}"]
     unreachable: skip
     run: |
       lines=$(java_properties && properties) || exit
       file=$(tls_file -Djava.security.auth.login.config) && server=$(setting quorum.auth.server.saslLoginContext) && learner=$(setting quorum.auth.learner.saslLoginContext) || exit
-      [ -n "$file" ] && setting quorum.auth.serverRequireSasl | grep -qix true || exit 0
+      [ -n "$file" ] || exit 0
+      is_on quorum.auth.serverRequireSasl || server=none learner=none
+      clients=$(tls_setting sasl.serverconfig)
       found=$(as_server perl -0777 -e 'open(FILE, "<", shift) or die "cannot read its file for JAAS: $!\n"; $_ = <FILE>; s{("(?:\\.|[^"])*")|/\*.*?\*/|//[^\n]*}{$1}gs;
         sub options { /\b\Q$_[0]\E\s*\{((?:"(?:\\.|[^"])*"|[^}])*)/ ? $1 =~ /([\w.-]+)\s*=\s*(?|"((?:\\.|[^"])*)"|([^\s;]+))/g : () }
-        %server = options($ARGV[0]); %learner = options($ARGV[1]);
+        %server = options($ARGV[0]); %learner = options($ARGV[1]); %clients = options($ARGV[2]);
+        print join(" ", "clients", map { "$_=$clients{$_}" } sort grep /^user_/, keys %clients), "\n";
         print "sends user_$learner{username} $learner{password}\n" if exists $learner{password};
-        print "accepts $_ $server{$_}\n" for grep /^user_/, keys %server' "$file" "$${server:-QuorumServer}" "$${learner:-QuorumLearner}") || exit
-      [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-6)"; done
-    out: { sends: '[scan("sends (.+)")[0]]', accepts: '[scan("accepts (.+)")[0]]' }
+        print "accepts $_ $server{$_}\n" for grep /^user_/, keys %server' "$file" "$${server:-QuorumServer}" "$${learner:-QuorumLearner}" "$${clients:-Server}") || exit
+      [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-3)"; done
+    out: { clients: '[scan("clients (.+)")[0]]', sends: '[scan("sends (.+)")[0]]', accepts: '[scan("accepts (.+)")[0]]' }
 
   accepts:
     diagnose: It accepts the password of each other member
@@ -80,3 +83,10 @@ steps:
       [$steps.logins.nodes[]? | select(.node != $inputs.node.name).sends[]] as $sent
       | all($steps.logins.nodes[]?; .node != $inputs.node.name or .sends + .accepts == [] or $sent - .accepts == [])
     otherwise: '"As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"'
+
+  clients:
+    diagnose: If it is new, it accepts the clients that a member accepts
+    when: ($before.members | all(.name != $inputs.node.name)) and ($inputs.node.may_differ | contains("java.security.auth.login.config") | not)
+    expect: |
+      [$steps.logins.nodes[]?] | length < 2 or (map(select(.node == $inputs.node.name))[0].clients as $own | any(.node != $inputs.node.name and .clients == $own))
+    otherwise: '"\($inputs.node.name) has other users or passwords for clients than the members. Correct the section Server in its file for JAAS"'

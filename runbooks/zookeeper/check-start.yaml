@@ -52,6 +52,27 @@ steps:
     run: dynamic=$(setting dynamicConfigFile) && cat -- ${node.config_file} "$${dynamic:-/dev/null}" | awk '/^server[.]/ && !/:observer/ { n++ } END { print n + 0 }'
     expect: tonumber * 2 > ($before | if .agreed then .voters | length else 2 end)
     otherwise: '"Its configuration lists only \(.) of the voters, so it could serve without a majority. Correct its `server` lines"'
+    out: { count: tonumber }
+
+  majority:                                 # it joins a leader only if a majority of its own list does, without itself
+    diagnose: If its list is longer, enough of the other servers in it serve
+    when: $inputs.effect != "start" and $before.agreed and ($before.members | any(.name == $inputs.node.name and .healthy and .static)) and $steps.voters.count > ($before.voters | length)
+    at: ${node}
+    run: |
+      servers=$(saved_members) || exit
+      for server in $servers; do
+        [ "$${server%=*}" = ${node.server_id} ] || printf srvr | nc -w 3 "$${server#*=}" ${node.port} || true
+      done
+    expect: ([scan("Mode. (leader|follower)")] | length) * 2 > $steps.voters.count
+    otherwise: '"Its configuration lists \($steps.voters.count) voters, and too few of them serve, so it would not join again. Start the new server first, or remove its line"'
+
+  address:                                  # with reconfigEnabled, a leader gives its own list to all others
+    diagnose: The others could use its list
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: '! is_on reconfigEnabled || saved_members'
+    expect: contains("=0.0.0.0") | not
+    otherwise: '"With reconfigEnabled, the other members would get the address 0.0.0.0 from its `server` lines. Write the real address there. To listen on all addresses, set quorumListenOnAllIPs=true"'
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 

@@ -5,13 +5,18 @@ inputs:
 
 steps:
   directories:
-    diagnose: ${node} can write to its directories
+    diagnose: ${node} can use its directories
     at: ${node}
     run: |
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       for place in "$data/version-2" "$${logs:-$data}/version-2"; do
-        [ ! -d "$place" ] || as_server test -w "$place" || fail "ZooKeeper cannot write to $place, so it would not start. Correct its owner, or repair the disk"
+        [ -d "$place" ] || continue
+        closed=$(as_server sh -c '[ -w "$1" ] || { echo "write to $1"; exit; }
+          for file in "$1"/log.* "$1"/*Epoch; do [ -r "$file" ] || [ ! -e "$file" ] || { echo "read $file"; exit; }; done' closed "$place") || exit
+        [ -z "$closed" ] || fail "ZooKeeper cannot $closed, so it would not start. Correct its owner, or repair the disk"
       done
+      set -- "$data"/version-2/log.*
+      [ "$${logs:-$data}" -ef "$data" ] || [ ! -e "$1" ] || fail "it has a dataLogDir, and would not start with logs in $data/version-2. Stop it and move them, or remove that setting"
 
   snappy:                                   # a follower starts without the native library. Each new leader writes a snapshot, and dies
     diagnose: It does not begin to compress its snapshots with Snappy

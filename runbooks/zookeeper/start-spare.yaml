@@ -51,7 +51,7 @@ steps:
     run: |
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
-      [ "$(setting reconfigEnabled)" = true ] || fail ${node.config_file} "needs reconfigEnabled=true"
+      is_on reconfigEnabled || fail ${node.config_file} "needs reconfigEnabled=true"
       check_files && check_no_link
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
       directories

@@ -53,6 +53,7 @@ before_run: |
   }
   properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
+  is_on() { value=$(setting "$1") || exit; case $value in [Tt][Rr][Uu][Ee]) ;; *) false ;; esac; }
   tls_setting() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?$1=//p" | tail -n 1; }   # in `lines`, from java_properties and properties
   tls_file() {                # a relative path begins in the working directory of the unit
     path=$(tls_setting "$1") && base=$(systemctl show -P WorkingDirectory ${here.service} | sed 's/^[-!]*//') || exit
@@ -86,7 +87,8 @@ before_run: |
     process=$(systemctl show -P MainPID ${here.service}) && user=$(systemctl show -P User ${here.service}) &&
       script=$(systemctl show -P SourcePath ${here.service}) && sockets=$(ss -Hltnp "sport = :${here.election_port}") || return
     case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
-    if [ "$process" != 0 ]; then user=$(stat -c %U "/proc/$process"); elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
+    owner=$(stat -c %U "/proc/$process" 2>/dev/null) || process=0    # it may have crashed just now
+    if [ "$process" != 0 ]; then user=$owner; elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
   is_newer_than_server() {    # FILE [m]. With `m`, only a change of its contents counts
     began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" "-newer$${2:-c}t" "$began") || exit
@@ -258,12 +260,12 @@ observe:
         since=$(date +%s.%N -d '-0.02 seconds')
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
           # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.
-          [ "$(setting localSessionsEnabled)" != true ] || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
+          ! is_on localSessionsEnabled || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
           printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
           nc -w 3 ${here.address} ${here.port} | wc -c)
         now=$(mismatches) || exit
         # A write that fails has no digest. Then each mismatch since its start counts, and so does the number of znodes.
-        if [ "$(setting localSessionsEnabled)" = true ]; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
+        if is_on localSessionsEnabled; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
         else [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
         case $before in *'Mode: observer'*) exit 0 ;; esac
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
@@ -273,10 +275,10 @@ observe:
         fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
     tls:                      # it opens this port even if it cannot read its key
       run: |
-        conf=$(ask conf) && host=$(setting secureClientPortAddress) && both=$(setting client.portUnification) || exit
+        conf=$(ask conf) && host=$(setting secureClientPortAddress) || exit
         port=$(echo "$conf" | sed -n 's/^secureClientPort=\([1-9]\)/\1/p')
         case $host in 0.0.0.0 | ::) host= ;; esac
-        if [ -n "$port" ]; then certificate_at "$port" "$host"; elif [ "$both" = true ] && ! is_edited; then certificate_at ${here.port}; fi
+        if [ -n "$port" ]; then certificate_at "$port" "$host"; elif is_on client.portUnification && ! is_edited; then certificate_at ${here.port}; fi
     file:                     # `conf` does not show `reconfigEnabled`
       run: |
         lines=$(properties) || exit
@@ -310,6 +312,7 @@ observe:
                version: ($state | capture("version: (?<number>[^-,]+)").number),
                differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
                trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
+                 elif $members | any(.name == "0.0.0.0" and .id != $conf.serverId) then "it knows another member only as 0.0.0.0, so an election can fail. Correct that address with reconfig"
                  elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
                  elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
                followers: (.synced // "" | if . == "" then null else tonumber end),
@@ -341,6 +344,9 @@ unsupported:
   oracle:
     found: .oracle
     means: the ensemble decides with `oraclePath`, and belay can count only a plain majority
+  addresses:
+    found: .line // "" | test("^[^;]*[|\\[]")
+    means: a `server` line has several addresses or one of IPv6, and belay cannot check whether the members reach it
   static_members:
     found: .static
     means: ZooKeeper runs without reconfigEnabled=true, so its members cannot change. Set it, and use `belay rolling-restart`

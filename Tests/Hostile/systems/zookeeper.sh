@@ -110,6 +110,7 @@ case_weights() {
   belay 4 restart-node n1 --yes
   says weight
   belay 4 remove-node n1 --yes
+  says 'only a plain majority'
   takes_writes
 }
 
@@ -120,6 +121,7 @@ case_two_dead_of_five() {
   on n2 "systemctl stop $service"
   eventually 60 takes_writes
   belay 4 restart-node n3 --yes
+  says '2 healthy of 5 voters'
   belay 0 remove-node n1 --yes
   belay 0 remove-node n2 --yes
   is_whole 3
@@ -144,7 +146,9 @@ case_observers() {
   on n1 "systemctl stop $service"
   eventually 60 takes_writes
   belay 4 restart-node n2 --yes --override one_at_a_time --because test
+  says '1 healthy of 3 voters'
   belay 4 remove-node n2 --yes
+  says '1 healthy of 2 voters'
   is_whole 3
 }
 
@@ -1065,4 +1069,50 @@ case_recovery_that_could_not_write_a_snapshot() {
   on n1 "sed -i s/=snappy/=gz/ $config"
   belay 7 "${words[@]}" --yes
   is_whole 1
+}
+
+case_static_list_that_would_not_work() {
+  start 1
+  reboot_with "sed -i -e /^reconfigEnabled/d -e /^dynamicConfigFile/d $config && echo localSessionsEnabled=True >> $config &&
+    { [ ! -e $config.dynamic ] || cat $config.dynamic >> $config; }"
+  belay 0 status
+  on n1 "echo server.4=$(address n4):2888:3888 >> $config"
+  belay 4 restart-node n1 --yes
+  says 'would not join again'
+  on n2 "sed -i 's/^server.2=[^:]*/server.2=0.0.0.0/' $config && echo reconfigEnabled=true >> $config"
+  belay 4 restart-node n2 --yes
+  says 'would get the address 0.0.0.0'
+  reboot_with "sed -i '/^server.4/d; /^reconfigEnabled/d; /^server.3=/s/=[^:]*/=0.0.0.0/' $config"
+  belay 4 status
+  says 'only as 0.0.0.0'
+}
+
+case_logs_and_logins_that_a_start_could_not_use() {
+  start 1
+  local node
+  write_data
+  on n2 'chown root: /var/lib/zookeeper/version-2/log.* && chmod 600 /var/lib/zookeeper/version-2/log.*'
+  belay 4 restart-node n2 --yes
+  says 'ZooKeeper cannot read'
+  on n2 'chown -R zookeeper: /var/lib/zookeeper'
+  for node in n1 n2 n3 n4; do
+    java_options $node -Djava.security.auth.login.config=/etc/jaas
+    on $node 'cat > /etc/jaas' <<<'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_app="new"; };'
+  done
+  belay 0 plan add-node n4
+  on n4 'sed -i s/new/old/ /etc/jaas'
+  belay 4 add-node n4 --yes
+  says 'other users or passwords for clients'
+  on n3 "echo dataLogDir=/tmp >> $config"
+  belay 4 restart-node n3 --yes
+  says 'would not start with logs in'
+}
+
+case_server_with_two_addresses() {
+  start 0
+  local node
+  for node in n1 n2 n3; do java_options $node -Dzookeeper.multiAddress.enabled=true; done
+  reboot_with "echo multiAddress.reachabilityCheckEnabled=false >> $config && sed -i '/^server.1=/s/:3888/&|$(address n1):2889:3889/' $config*"
+  belay 4 restart-node n2 --yes
+  says 'has several addresses'
 }
