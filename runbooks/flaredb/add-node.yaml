@@ -27,7 +27,7 @@ steps:
     diagnose: The new node reaches PD
     needs: []
     at: ${node}
-    run: nc -z -w 3 ${node.pd_address} ${node.pd_port}
+    run: nc -z -w 3 ${node.pd_address} ${node.pd_port} || fail "it cannot connect to PD at" ${node.pd_address}:${node.pd_port}
 
   reach:
     diagnose: The new node reaches every healthy store

@@ -25,6 +25,7 @@ case_late_rollback_of_a_split_brain() {
   recover_all
   belay 0 "${words[@]}" --yes
   belay 4 rollback last --yes --confirm 'roll back across start'
+  says 'the cluster serves again'
   prints n1 leader
 }
 
@@ -70,6 +71,7 @@ case_member_without_data_or_with_a_damaged_log() {
   says 'corrupted log entry'
   on n1 'systemctl stop chainfire && rm /var/lib/chainfire/*'
   belay 4 restart-node n1 --yes
+  says 'do not agree on the membership'
   prints '' on n1 'ls /var/lib/chainfire'
 }
 
@@ -127,6 +129,7 @@ case_inventory_names_only_the_smaller_part() {
   eventually 30 eval 'client n3 status | grep -x "leader: 3" && client n4 status | grep -x "leader: [45]"'
   belay 4 status
   belay 4 unbootstrap n4 --yes
+  says 'n4 is not a spare'
   client n5 put probe 1
   local node
   for node in n3 n4 n5; do on "$node" 'systemctl stop chainfire'; done
@@ -161,6 +164,7 @@ case_start_members_with_a_placeholder_for_data() {
   on n1 'systemctl stop chainfire; mv /var/lib/chainfire/* /root; touch /var/lib/chainfire/.keep'
   eventually 30 takes_writes
   belay 4 start-members n1 --yes
+  says 'no data in /var/lib/chainfire'
   on n1 'echo not mounted > /var/lib/chainfire/README'
   belay 7 start-members n1 --yes
   prints $'n2\nn3' running

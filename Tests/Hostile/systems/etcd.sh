@@ -78,6 +78,7 @@ case_leftover_force_new_cluster() {
   belay 4 restart-node n2 --yes
   says 'would remove all other members'
   belay 4 rolling-restart --yes
+  says 'would remove all other members'
   prints 3 voters
   on n2 'sed -i s/CLUSTER=true/CLUSTER=false/ /etc/default/etcd'
   belay 0 restart-node n2 --yes
@@ -167,6 +168,7 @@ case_authentication() {
   never_says critical
   recover_all
   belay 4 "${words[@]}" --yes
+  says 'n2 still serves'
   is_whole 3
 }
 
@@ -241,6 +243,7 @@ case_late_rollback_of_a_recovery() {
   belay 0 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
   etcd n1 put after recovery
   belay 4 rollback last --yes --confirm 'roll back across start'
+  says 'the cluster serves again'
   prints recovery etcd n1 get after --print-value-only
 }
 

@@ -30,7 +30,9 @@ case_no_quorum() {
   never_says ': healthy'
   belay 4,10 diagnose lab
   belay 4 restart-node n1 --yes
+  says 'no member answered'
   belay 4 add-node n4 --yes
+  says 'cannot connect to PD'
 }
 
 # At its real speed, PD lists the store as Up for 20 more seconds.
@@ -98,6 +100,7 @@ case_certificates_and_what_pd_says() {
   mkdir own
   echo mine > own/ca.crt
   belay 4 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/own" --yes
+  says 'without its ca.key'
   prints mine cat own/ca.crt
   belay 0 run flaredb/make-certs --set stores=n1,n2 --set "certs=$PWD/short" --set days=3 --yes
   belay 5 run flaredb/make-certs --set stores=n1,n2 --set "certs=$PWD/short" --yes

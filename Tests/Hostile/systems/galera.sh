@@ -59,12 +59,15 @@ case_recover_beside_a_hidden_member() {
   on n3 'systemctl stop ssh'
   recover n1,n2
   belay 4 "${words[@]}" --yes --set patience=20s
+  says 'name n3 too'
   recover n1,n2 n3
   belay 4 "${words[@]}" --yes
+  says 'could not check n3'
   # The inventory does not know n3 either.
   sed -i '/^ *n3: /d' "$BELAY_INVENTORY"
   recover n1,n2
   belay 4 "${words[@]}" --yes
+  says 'Galera still runs'
   prints n3 serving
   is_whole 1
 }
@@ -179,6 +182,7 @@ case_arbitrator() {
   # The arbitrator has a vote, but no data.
   on n3 'systemctl stop mariadb'
   belay 4 restart-node n1 --yes --set patience=25s
+  says 'no other member with data'
   is_whole 1
 }
 
@@ -195,6 +199,7 @@ case_arbitrator_that_one_member_does_not_reach() {
   fault n3 drop-from n2
   eventually 60 eval "$program status | grep 'n2 does not reach arbitrator-1'"
   belay 4 restart-node n1 --yes
+  says 'n2 does not reach arbitrator'
   on n2 'mv /usr/bin/ss /root/'
   belay 4,10 status
   says 'ss: not found'
@@ -432,6 +437,7 @@ case_members_that_connect_and_get_no_link() {
   for pair in n2,n3 n3,n2; do on "${pair%,*}" "iptables -I INPUT -p tcp -s $(address "${pair#*,}") --tcp-flags PSH PSH -j DROP"; done
   eventually 60 eval "$program status | grep 'n2 does not reach n3'"
   belay 4 restart-node n1 --yes
+  says 'rest_connected:'
   eventually 30 takes_writes
 }
 
@@ -529,6 +535,7 @@ case_replacement_that_clients_cannot_use() {
   start 1
   on n4 "printf '[mysqld]\nport=3307\n' >> $config"
   belay 4 replace-node n1 --with n4 --yes
+  says 'listen on port 3307'
   on n4 "sed -i /^port=/d $config"
   drop_in n4 own 'ExecStartPre=+/bin/systemctl set-environment MYSQLD_OPTS=--port=3307'
   belay 5 replace-node n1 --with n4 --yes
@@ -1387,4 +1394,11 @@ case_key_with_a_passphrase() {
   belay 0,4 plan restart-node n2 "${accept[@]}"
   never_says 'needs a passphrase'
   prints 3 member_count
+}
+
+case_removal_beside_a_member_that_is_behind() {
+  lab 4 0
+  hold_back n2
+  belay 4 remove-node n3 --yes
+  says 'another member is not synced yet'
 }

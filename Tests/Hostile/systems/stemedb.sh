@@ -200,6 +200,7 @@ case_listed_replicas_without_the_data() {
   says 'that no other member has'
   sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {counts: shares, |' "$BELAY_INVENTORY"
   belay 4 force-remove n3 --yes --confirm 'lose what only n3 holds'
+  says 'assertions that no other member has'
   prints 3 member_count
 }
 
@@ -225,6 +226,7 @@ case_late_rollback_of_a_bootstrap_without_the_last_writes() {
   on n1 'standin fault lose-writes node1'
   ask n2 "18180/v1/assert -d '{\"concept_path\": \"late\", \"predicate\": \"count\", \"value\": 1}'"
   belay 4 rollback last --yes --confirm 'roll back across start'
+  says 'copies of each assertion'
   prints 3 member_count
 }
 
@@ -249,6 +251,7 @@ case_rollback_of_a_paused_bootstrap() {
   lab 1 3
   belay 7 bootstrap n1 n2 n3 --yes --rehearse-failure works.write:before
   belay 4 rollback last --yes --confirm 'roll back across start'
+  says 'copies of each assertion'
   prints 3 member_count
 }
 
@@ -324,4 +327,11 @@ case_missing_log_and_taken_port() {
   on n2 'mv /data/wal /data/away'
   belay 4 backup n2 --yes
   says 'is missing, or links to nothing'
+}
+
+case_member_without_a_node_id() {
+  start 0
+  on n2 'sed -i /node_id/d /etc/stemedb/cluster.toml'
+  belay 4 remove-node n3 --yes
+  says 'finds no node_id'
 }
