@@ -74,7 +74,7 @@ steps:
         print join(" ", "clients", map { "$_=$clients{$_}" } sort grep /^user_/, keys %clients), "\n";
         print "sends user_$learner{username} $learner{password}\n" if exists $learner{password};
         print "accepts $_ $server{$_}\n" for grep /^user_/, keys %server' "$file" "$${server:-QuorumServer}" "$${learner:-QuorumLearner}" "$${clients:-Server}") || exit
-      [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-3)"; done
+      [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-6)"; done
     out: { clients: '[scan("clients (.+)")[0]]', sends: '[scan("sends (.+)")[0]]', accepts: '[scan("accepts (.+)")[0]]' }
 
   accepts:
@@ -86,7 +86,7 @@ steps:
 
   clients:
     diagnose: If it is new, it accepts the clients that a member accepts
-    when: ($before.members | all(.name != $inputs.node.name)) and ($inputs.node.may_differ | contains("java.security.auth.login.config") | not)
+    when: any($steps.read.nodes[]?; .values["java.security.auth.login.config"] != null) and ($before.members | all(.name != $inputs.node.name)) and ($inputs.node.may_differ | contains("java.security.auth.login.config") | not)
     expect: |
-      [$steps.logins.nodes[]?] | length < 2 or (map(select(.node == $inputs.node.name))[0].clients as $own | any(.node != $inputs.node.name and .clients == $own))
-    otherwise: '"\($inputs.node.name) has other users or passwords for clients than the members. Correct the section Server in its file for JAAS"'
+      [$steps.logins.nodes[]?] | (map(select(.node == $inputs.node.name))[0].clients as $own | any(.node != $inputs.node.name and .clients == $own))
+    otherwise: '"\($inputs.node.name) has other users or passwords for clients than the members, or none of them has answered. Check the section Server in its file for JAAS"'
