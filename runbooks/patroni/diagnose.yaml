@@ -135,7 +135,7 @@ findings:
     mend: patronictl -c ${it.file} resume
   standby_names:
     severity: warning
-    when: '[$cluster.members[] | select(.has_standby_names == true and (.synchronous_mode | not))]'
+    when: '[$cluster.members[] | select(.manual_standbys)]'
     means: ${it.name} has a synchronous_standby_names that Patroni does not manage, so writes wait if that replica fails
     evidence: '"synchronous_mode is off"'
     mend: Unless you want that, run ALTER SYSTEM RESET synchronous_standby_names on ${it.name}, and reload it

@@ -65,12 +65,12 @@ steps:
     verify: Another member is the leader, and the others follow it
     expect: |
       $cluster.leader != null and $cluster.leader != $inputs.node.name and $cluster.leader == ($inputs.to.name // $cluster.leader)
-      and [$before.members[] | select(.healthy and (.postpones or .held | not)) | .name] - [$cluster.members[] | select(.healthy) | .name] == []
+      and [$before.members[] | select(.healthy and (.waits | not)) | .name] - [$cluster.members[] | select(.healthy) | .name] == []
     otherwise: '"The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 2m
     every: 1s
     steady: 2
-    out: { todo: '[$cluster.members[] | select((.postpones or .held) and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }
+    out: { todo: '[$cluster.members[] | select(.waits and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }
 
   whole:                                    # PostgreSQL does not show which session has switched synchronous_commit off
     verify: The new leader has all the log of ${node}

@@ -28,11 +28,12 @@ steps:
 
   serves:
     verify: It has restarted, and all replicas stream again
-    expect: |
-      [$before.members[] | select(.healthy and (.postpones or .held | not)) | .name] + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
+    expect: |                               # a delayed replica loses its source only if the guard delayed_follower was overridden
+      [$before.members[] | select(.healthy and (.waits and ($before.leader == $inputs.node.name or .tags.replicatefrom == $inputs.node.member_name) | not)).name]
+      + [$inputs.node.name] - [$cluster.members[] | select(.healthy) | .name] == []
       and ($cluster.members | any(.name == $inputs.node.name and .started != null and .started != $steps.since.started))
     otherwise: '"PostgreSQL has not restarted, or a member is not healthy. \([$cluster.nodes[] | select(.why != null) | "\(.name): \(.why)"] | join("; "))"'
     within: ${patience}
     every: 1s
     steady: 3
-    out: { todo: '[$cluster.members[] | select((.postpones or .held) and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }
+    out: { todo: '[$cluster.members[] | select(.waits and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }

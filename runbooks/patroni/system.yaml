@@ -427,7 +427,7 @@ observe:
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
-          held: ($postgres.held == "true"), postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
+          waits: ($postgres.held == "true" or $postgres.postpones == "true"), postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
           trouble: (if $postgres.full == "true" then "clients cannot connect: it has reached max_connections"
             elif $only_local then "clients cannot connect: it listens only on \($postgres.listen)"
@@ -441,7 +441,7 @@ observe:
             then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           local_commits: ($postgres.local_commits // ""),
-          has_standby_names: ($postgres.has_standby_names == "true"),
+          manual_standbys: ($postgres.has_standby_names == "true" and ($synchronous_mode | not)),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
@@ -452,7 +452,7 @@ observe:
           tags: (.tags | if .clonefrom == null then . else . + {clonefrom: (.clonefrom | IN(false, 0, "") | not)} end)}]
       } end
   identify: $member.name == $node.member_name
-  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy, synchronous_standby_names: (if .receiver == null then null else .has_standby_names and (.synchronous_mode | not) end)}'
+  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy, synchronous_standby_names: (if .receiver == null then null else .manual_standbys end)}'
 
 unsupported:
   standby_cluster:
@@ -539,10 +539,10 @@ guards:                       # `stop` includes `restart`
   delayed_follower:           # it connects again only when it has applied its log
     on: [stop, transfer-leadership]
     require: |
-      $target.member as $source | $source.healthy != true or ($cluster.members | all((.postpones or .held) and .receiver == "streaming"
+      $target.member as $source | $source.healthy != true or ($cluster.members | all(.waits and .receiver == "streaming"
         and (if $effect == "transfer-leadership" then $source.leads else .tags.replicatefrom == $source.id end) | not))
     because: a replica does not apply its log now. It would lose its connection, and get no changes until it does. End its long queries or its pause. To accept a delay, override this guard
-    evidence: '[$cluster.members[] | select(.postpones or .held) | "\(.name) \(if .held then "waits for a query, or is paused" else "has recovery_min_apply_delay" end)"] | join(", ")'
+    evidence: '[$cluster.members[] | select(.waits) | "\(.name) \(if .postpones then "has recovery_min_apply_delay" else "waits for a query, or is paused" end)"] | join(", ")'
   next_synchronous:           # a switchover restarts PostgreSQL on the old leader
     on: transfer-leadership
     require: |
@@ -551,9 +551,9 @@ guards:                       # `stop` includes `restart`
     because: with synchronous_mode_strict, writes would wait until ${target} has restarted as a replica. Add a replica first
   standby_names:              # also `join`, because its undo is a removal
     on: [stop, remove, wipe, transfer-leadership, join]
-    require: $cluster.members | all(.has_standby_names != true or .synchronous_mode)
+    require: $cluster.members | all(.manual_standbys != true)
     because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Use Patroni's synchronous_mode
-    evidence: '[$cluster.members[] | select(.has_standby_names == true) | .name] | join(", ")'
+    evidence: '[$cluster.members[] | select(.manual_standbys).name] | join(", ")'
   unlogged_tables:
     on: transfer-leadership
     require: $target.member | .leads != true or (.unlogged // "") == ""

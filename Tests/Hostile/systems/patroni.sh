@@ -1243,12 +1243,7 @@ case_replay_that_waits_with_remote_apply() {
   eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
   synchronous=$(listed '.role == "sync_standby"') other=$(listed '.role == "replica"')
   belay 0 plan remove-node "$synchronous"
-  sql "$first" 'create table held ()'
-  sql "$other" 'alter system set max_standby_streaming_delay = -1'
-  sql "$other" 'select pg_reload_conf()'
-  on "$other" "systemd-run runuser -u postgres -- psql -c 'begin; table held; select pg_sleep(300)'"
-  sleep 3
-  sql "$first" 'truncate held'
+  hold_replay "$other"
   sleep 4
   belay 4 remove-node "$synchronous" --yes
   says "commits would wait for $other"
