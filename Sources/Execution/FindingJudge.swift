@@ -21,11 +21,11 @@ struct FindingJudge {
   private static let limit = 100
 
   func findings() -> [FoundProblem] {
-    let scope = scope
+    let scope = scope(with: steps)
     let shared = scope.bindings
-    var hopeful = scope
+    var hopeful = self.scope(with: steps.map(withoutUnknownNodes))
     hopeful.now?.membership = observation?.membership?.ifUnknownMembersServe
-    let ifAllServe = hopeful.now == scope.now ? nil : hopeful.bindings
+    let ifAllServe = hopeful.now == scope.now && hopeful.additions == scope.additions ? nil : hopeful.bindings
     return outages + missingMembers + unsupportedFeatures(shared)
       + planner.runbook.findings.filter(canBeJudged).flatMap { finding -> [FoundProblem] in
         do throws(QueryError) {
@@ -49,10 +49,20 @@ struct FindingJudge {
   /// Whether the item is an unknown member, or a question that belay could not send to a node which may work well.
   private func isOnlyUnknown(_ item: Value) -> Bool {
     if item["health"] == "unknown" { return true }
-    guard let observation, item["problem"]?.stringValue != nil,
+    guard item["problem"]?.stringValue != nil,
       let node = (item["node"] ?? item["from"])?.stringValue.map({ NodeName($0) })
     else { return false }
-    return observation.unreachableNodes.contains(node) && observation.report(of: node)?.state == .unknown
+    return mayWorkUnseen(node)
+  }
+
+  private func mayWorkUnseen(_ node: NodeName) -> Bool {
+    observation?.unreachableNodes.contains(node) == true && observation?.report(of: node)?.state == .unknown
+  }
+
+  private func withoutUnknownNodes(_ report: Diagnosis.StepReport) -> Diagnosis.StepReport {
+    var report = report
+    report.answers.removeAll { $0.isUnchecked && $0.node.map(mayWorkUnseen) == true }
+    return report
   }
 
   /// The diagnosis of a whole cluster must not be milder than `belay status`, whatever its findings look for.
@@ -140,7 +150,7 @@ struct FindingJudge {
     }
   }
 
-  private var scope: Scope {
+  private func scope(with steps: [Diagnosis.StepReport]) -> Scope {
     var scope = Scope(
       nodes: planner.nodeValues, inputs: planner.inputs, before: observation, now: observation)
     let nodes = (planner.cluster?.nodes ?? []).map {
