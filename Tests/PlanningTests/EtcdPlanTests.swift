@@ -39,9 +39,10 @@ import Testing
     let plan = try EtcdScenario.addNode.plan()
     #expect(plan.isApplicable)
     #expect(
-      plan.commands(of: "reach") == [
-        "nc -z -w 3 10.0.0.1 2380", "nc -z -w 3 10.0.0.2 2380", "nc -z -w 3 10.0.0.3 2380",
-      ])
+      plan.commands(of: "reach")
+        == (1...3).map {
+          #"nc -z -w 3 10.0.0.\#($0) 2380 || fail "it cannot connect to port" 2380 of n\#($0)". Check the firewall""#
+        })
     #expect(
       plan.commands(of: "join") == [
         "etcdctl --endpoints=http://10.0.0.1:2379 member add n4 --learner --peer-urls=http://10.0.0.4:2380"

@@ -25,7 +25,8 @@ import Testing
     ])
     #expect(seen.membership == nil)
     let said = try #require(seen.disagreements.first)
-    #expect(said.contains("a, b follow a in term 7") && said.contains("two clusters"), "\(said)")
+    #expect(
+      said.contains("a, b are a majority and follow a in term 7") && said.contains("two clusters"), "\(said)")
   }
 
   @Test(arguments: [nil, "a"]) func oneAloneIsAStraggler(_ leader: String?) {

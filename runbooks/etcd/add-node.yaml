@@ -10,7 +10,7 @@ steps:
     diagnose: The new node reaches the peer port of every healthy member
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.peer_port}
+    run: nc -z -w 3 ${peer.address} ${peer.peer_port} || fail "it cannot connect to port" ${peer.peer_port} of ${peer.name}". Check the firewall"
 
   vacant:
     diagnose: etcd is installed there, is not running and has no data

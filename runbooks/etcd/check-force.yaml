@@ -4,7 +4,7 @@ summary: Check that no member would drop a new one at its next start. A recovery
 steps:
   forced:
     diagnose: No member starts as a new cluster
-    at: healthy
+    at: answering
     run: forces_new
     expect: . == "false"
     otherwise: '"Its next start would remove all other members. Resume its recovery, or delete ETCD_FORCE_NEW_CLUSTER from its settings"'

@@ -99,7 +99,7 @@ findings:
   member_down:
     severity: critical
     when: |
-      ([$nodes[] | select(.member == null) | .name][0] // "SPARE") as $spare
+      ([$nodes[] | select(.member == null and .state == "spare") | .name][0] // "SPARE") as $spare
       | [$steps.clock.nodes[] | select(.ok) | .node] as $up
       | [$cluster.voters[] | select(.health != "healthy" and (.name as $name | $up | any(. == $name) | not))
          | {name, health, spare: $spare}]

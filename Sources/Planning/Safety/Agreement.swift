@@ -173,8 +173,9 @@ private func secondCluster(_ stale: [MemberView], newest: Int) -> String? {
       guard followers.contains(where: { $0.selfID == leader }) else { continue }
       guard followers.count >= quorum(of: voters.count) else { continue }
       let names = followers.map(\.reporter.rawValue).sorted().joined(separator: ", ")
+      let claim = followers.count == 1 ? "leads alone" : "are a majority and follow \(leader)"
       return
-        "\(names) follow \(leader) in term \(term) and are a majority, but other nodes are in term \(newest): "
+        "\(names) \(claim) in term \(term), but other nodes are in term \(newest): "
         + "there may be two clusters"
     }
   }
