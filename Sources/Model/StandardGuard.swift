@@ -9,6 +9,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
   case oneAtATime = "one_at_a_time"
   case connected
   case restConnected = "rest_connected"
+  case restUntroubled = "rest_untroubled"
 
   package func declared(at place: SourceLocation) -> SystemGuard {
     func rule(on effects: [Effect.Kind], _ require: String, because: String, evidence: String) -> SystemGuard
@@ -67,6 +68,15 @@ package enum StandardGuard: String, CaseIterable, Sendable {
           ? [.stop, .remove, .wipe, .join] : [.stop, .remove, .wipe, .transferLeadership],
         cuts + " == []", because: "members that run do not reach each other. Repair the network first",
         evidence: cuts + #" | join(", ")"#)
+    case .restUntroubled:
+      let troubles =
+        others + #" | map(select(.healthy and .trouble and (.learner | not)) | "\(.name): \(.trouble)")"#
+      return rule(
+        on: [.stop, .remove, .wipe, .transferLeadership],
+        #"($target.member | .healthy != true or .learner or .trouble != null) or (\#(troubles)) == []"#,
+        because:
+          "the cluster would depend on a member that may take no writes. Repair or replace that one first",
+        evidence: troubles + #" | join(", ")"#)
     case .hasSuccessor:
       return rule(
         on: [.transferLeadership], "\(others) | any(.healthy)", because: "no healthy replica can take over",

@@ -169,3 +169,21 @@ END
   for node in $(members); do on "$node" "! dpkg-query -W $1 | grep -F +lab"; done
   is_whole "$count"
 }
+
+# disk_that_takes_no_writes DIRECTORY: for the systems whose servers do not notice it.
+disk_that_takes_no_writes() {
+  start 1
+  local node other before
+  node=$(follower) other=$(members | grep -vx "$(follower)" | tail -n 1)
+  started() { on "$node" "systemctl show -P InvocationID $service" && on "$other" "systemctl show -P InvocationID $service"; }
+  before=$(started)
+  on "$node" "mount --bind $1 $1 && mount -o remount,ro,bind $1"
+  belay 4 status
+  says "$node: the disk of $1"
+  belay 4 "$restart" "$other" --yes
+  says 'may take no writes'
+  belay 4 "$restart" "$node" --yes
+  says 'would not start, because the disk'
+  prints "$before" started
+  belay 0 plan replace-node "$node" --with "${spares[0]}"
+}

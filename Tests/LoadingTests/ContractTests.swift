@@ -18,6 +18,16 @@ import Testing
     return (try? JSONReader.parse(file.text)).map(Contract.init)
   }
 
+  /// `client_tls` has blanks in the dialect `mtls`. One unknown program in an included file would fail each command.
+  @Test func chainfireTakesItsOptionsForTLS() throws {
+    let system = try #require(library.loadSystem(SystemName("chainfire")).value)
+    let template = ShellTemplate.parse(try #require(system.beforeRun)).template
+    let script = try template.render(programs: system.dataPrograms) {
+      $0.text == "here.client_tls" ? "--ca-file ca.crt" : "word"
+    }
+    #expect(script.contains("tls='--ca-file ca.crt'"))
+  }
+
   @Test(arguments: systems) func runbooksUseWhatTheDocumentsShow(_ system: String) throws {
     let contract = try #require(Self.contract(system))
     #expect(contract.unfounded == [], "these do not say where they come from")

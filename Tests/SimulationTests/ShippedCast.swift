@@ -64,6 +64,9 @@ struct ShippedCast {
   /// Checks of Ledger's metrics, which the simulation does not have.
   private static let metrics = ["ledger/add-node:caught_up", "ledger/remove-node:writes"]
 
+  /// The guard of each removal from StemeDB, also in an undo. It needs the members' files.
+  private static let seeds = ["stemedb/check-seeds:joined"]
+
   private static let parts: [String: [Part]] = [
     "chainfire/add-node": ["learner-first", "voter", "learner-only"].map {
       Part(with: ["way": $0], granted: ["chainfire/add-node:cluster"])
@@ -126,18 +129,21 @@ struct ShippedCast {
     ],
     "ledger/transfer-leadership": [Part(with: ["node": "blocks-1"])],
     "stemedb/restore": [Part(granted: ["stemedb/restore:unlisted"])],
-    "stemedb/add-node": [Part(outside: ["claims-3"])],
+    "stemedb/add-node": [Part(outside: ["claims-3"], granted: seeds)],
     "stemedb/bootstrap": [
       Part(
         with: ["first": "claims-1", "second": "claims-2", "third": "claims-3"],
-        outside: ["claims-2", "claims-3"], granted: ["stemedb/bootstrap:alone", "stemedb/bootstrap:formed"])
+        outside: ["claims-2", "claims-3"],
+        granted: seeds + ["stemedb/bootstrap:alone", "stemedb/bootstrap:formed"])
     ],
     "stemedb/firewall": [Part(with: ["group": "sg-0a1", "balancer_group": "sg-0b2"])],
-    "stemedb/join": [Part(outside: ["claims-3"])],
+    "stemedb/join": [Part(outside: ["claims-3"], granted: seeds)],
     "stemedb/load-balancer": ["nginx", "envoy"].map { Part(with: ["balancer": "claims-lb", "kind": $0]) },
     "stemedb/provision": [
       Part(with: ["name": "claims-5", "image": "ami-0a1", "subnet": "subnet-0a1", "group": "sg-0a1"])
     ],
-    "stemedb/replace-node": [Part(with: ["new": "claims-4"])],
+    "stemedb/replace-node": [Part(with: ["new": "claims-4"], granted: seeds)],
+    "stemedb/remove-node": [Part(granted: seeds)],
+    "stemedb/force-remove": [Part(granted: seeds)],
   ]
 }

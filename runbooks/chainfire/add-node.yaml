@@ -26,7 +26,7 @@ steps:
       # belay: allow tcp-probe-of-udp because Chainfire gossips over TCP: its documents probe and open that port as TCP
       [ ${peer.member.health} = healthy ] || exit 0
       nc -z -w 3 ${peer.address} ${peer.client_port} && nc -z -w 3 ${peer.address} ${peer.raft_port} &&
-        nc -z${peer.gossip} -w 3 ${peer.address} ${peer.gossip_port}
+        nc -z${peer.gossip} -w 3 ${peer.address} ${peer.gossip_port} || fail "it cannot connect to each port of" ${peer.name}". Check the firewall"
 
   near:
     diagnose: Latency and packet loss to the members are low (100 pings)
@@ -78,6 +78,15 @@ steps:
         . as $sockets | $here | {client_port, raft_port, gossip_port} | map_values(. as $port
           | if $sockets | test(" ([*]|0[.]0[.]0[.]0|.::.):\($port) ") then "0.0.0.0" else $inputs.node.address end)
 
+  tuned:
+    diagnose: Read which settings of the leader belay will not write
+    at: leader
+    run: sed -nE 's/^\s*([a-z_]+[.])*([a-z0-9_]+)\s*=\s*[^ {].*/\2/p' ${here.config}
+    out:
+      todo: |
+        (split("\n") | unique) - ("id name role bootstrap initial_members api_addr raft_addr gossip_addr data_dir cert_file key_file ca_file require_client_cert" | split(" "))
+        | if . == [] then "" else "\($here.name) also sets \(join(", ")). Copy that to \($inputs.node.name), and restart it" end
+
   unique:
     diagnose: The node_id is valid and not in use
     needs: []
@@ -122,7 +131,7 @@ steps:
 
   configure:
     act: Write the new member's configuration
-    needs: [reach, near, version, listens, cluster, trusted, client_auth]
+    needs: [reach, near, version, tuned, cluster, trusted, client_auth]
     at: ${node}
     file: { path: "${node.config}", template: chainfire.toml, mode: "0644" }
 

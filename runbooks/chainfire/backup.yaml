@@ -15,6 +15,8 @@ steps:
     otherwise: '"Find out why with belay diagnose"'
     out: { ids: '[$before.voters[].id] | sort | join(",")' }
 
+  current: { use: common/check-current, with: { node: "${node}" } }
+
   lead:
     use: chainfire/step-down
     when: $before.leader == $inputs.node.name

@@ -6,6 +6,8 @@ inputs:
 steps:
   start: { use: chainfire/check-start, with: { node: "${node}" } }   # the transfer restarts it
 
+  disks: { use: common/check-writable, with: { node: "${node}", unit: "${node.unit}" } }
+
   paths:                                    # followers talk only to the leader, so a missing firewall rule shows only in an election
     diagnose: The other members reach each other
     at: healthy - ${node}

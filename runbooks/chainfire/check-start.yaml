@@ -12,5 +12,6 @@ steps:
     diagnose: ${node} has its data
     at: ${node}
     run: |
+      [ ! -e ${here.data_dir}/.own-cluster ] || fail "it has served as a cluster of its own with this data. Save what clients wrote there, then: belay rejoin" ${here.name}
       [ -n "$(find -H ${here.data_dir} -name lost+found -prune -o -type f -size +0 ! -name '.*' ! -name 'LOG*' ! -name 'OPTIONS*' ! -name IDENTITY -print -quit)" ] ||
         { echo "no data in" ${here.data_dir}", so it could start a cluster of its own: belay rejoin" ${here.name} >&2; exit 1; }

@@ -117,7 +117,8 @@ findings:
     when: |                                 # only voters count, and only a node that can be reached can be started
       ([$steps.list.nodes[] | select(.ok) | .ids | split(" ")[] | select(endswith("L")) | rtrimstr("L")] | unique) as $learners
       | [$steps.unit.nodes[] | select(.number | IN($learners[]) | not)] as $voters
-      | [$voters[] | select(.state != "active")] as $down
+      | [$cluster.nodes[] | select(.state == "down" or .listens == false).name] as $off
+      | [$voters[] | select(if .ok then .state != "active" else .node | IN($off[]) end)] as $down
       | if ($down | length) > 0 and ($down | length) * 2 >= ($voters | length)
         then {nodes: ([$down[] | select(.ok) | .node] | if . == [] then "NODE" else join(",") end)} else null end
     means: too few members run for a majority, so the cluster cannot elect a leader or accept writes
@@ -151,7 +152,7 @@ findings:
   member_down:
     severity: critical
     when: |
-      ([$nodes[] | select(.member == null) | .name][0] // "SPARE") as $spare
+      ([$nodes[] | select(.member == null and .state == "spare") | .name][0] // "SPARE") as $spare
       | [$steps.unit.nodes[] | select(.state != "active") | {node, problem, state, spare: $spare}]
     means: Chainfire does not run on ${it.node}
     evidence: $it.problem // "the unit is \($it.state)"

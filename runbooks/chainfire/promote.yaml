@@ -21,6 +21,12 @@ steps:
       ([$cluster.members[] | select(.leader) | .index][0]) - ([$cluster.members[] | select(.name == $inputs.node.name) | .index][0])
     stalled: ${stalled}
 
+  role:                                     # add-node writes that for a node that was to stay a learner
+    act: Configure it as a voter
+    when: $before.learners | any(.name == $inputs.node.name)
+    at: ${node}
+    file: { path: "${node.config}", format: toml, set: { raft.role: voter } }
+
   promote:
     act: Promote it to a voter
     at: leader

@@ -19,7 +19,7 @@ steps:
       sed -nE '/^ *\[node\]/,/^ *\[/p; /^ *node *=/p' ${node.config} | grep -qE '^([^#]*[ ,{])?id *= *'${node.node_id}'\b' ||
         { echo "its configuration has another ID than" ${node.node_id}". Correct node_id in the inventory" >&2; exit 1; }
 
-  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+  place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
   leave: { use: chainfire/remove-node, with: { node: "${node}", settle: "${settle}" } }
 

@@ -12,6 +12,7 @@ steps:
     needs: []
     out: { answers: '$before.members | any(.name == $inputs.node.name and .health != "unknown")' }
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
+    otherwise: '"belay finds no other healthy voter. See belay status"'
 
   place:                                    # a dead member must stay removable, also without its files
     use: chainfire/check-data-dir

@@ -16,7 +16,7 @@ steps:
     at: ${node}
     run: need rocksdb_ldb
 
-  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+  place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.data_dir}.set-aside" } }
 

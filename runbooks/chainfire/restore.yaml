@@ -31,7 +31,7 @@ steps:
     out: { path: .backup, sum: .sum }
     expect: .backup != null and .sum != null
 
-  place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
+  place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
   members:                                  # the data includes the member list. With an old one, it could elect itself
     diagnose: The cluster had the same voters at the time of the backup

@@ -18,7 +18,7 @@ steps:
     expect: $before.agreed | not
     otherwise: '"the members agree, and only lack a leader: belay start-members"'
 
-  place: { use: chainfire/check-data-dir, with: { nodes: "${losers}" } }
+  place: { use: chainfire/check-files, with: { nodes: "${losers}" } }
 
   sound:
     diagnose: ${keep} has logged no corruption
@@ -47,6 +47,7 @@ steps:
     out: { known: '[.[].url] | join("\n")' }
     expect: |
       ([$inputs.keep, $inputs.losers[]] | map(.peer_url)) as $named | length > 0 and all(.[]; .url | IN($named[]))
+    otherwise: '"\($inputs.keep.name) lists the members \([.[].url] | join(", ")). Name each other one as a loser"'
 
   voter:
     diagnose: The kept member can be elected
@@ -54,6 +55,14 @@ steps:
     run: client ${keep.client_url} member-list
     expect: split("\n") | any(contains("[\($inputs.keep.peer_url)]") and contains("IsLearner=false"))
     otherwise: '"\($inputs.keep.name) has no vote, so it could not lead. Keep a voter"'
+
+  paths:                                    # the cause of the split may still be there
+    diagnose: The members that ${keep} lists reach each other
+    at: ["${keep}", "${losers}"]
+    each: { peer: ["${keep}", "${losers}"] }
+    run: need nc && if nc -z -w 3 ${peer.address} ${peer.raft_port}; then echo open; else echo closed; fi
+    expect: . == "open" or $here.name == $each.name or [$here.peer_url, $each.peer_url] - ($steps.everybody.known | split("\n")) != []
+    otherwise: '"It does not reach the Raft port of \($each.name), so they could not elect \($inputs.keep.name). Repair the network first"'
 
   able:
     diagnose: There is room for the archives
@@ -68,7 +77,7 @@ steps:
   # belay: allow all-at-once, stop-without-effect because no quorum can be counted while two leaders write
   stop:
     act: Stop all members at once, without a quorum check, to end the conflicting writes
-    needs: [sound, ahead, voter, able]
+    needs: [sound, ahead, paths, able]
     at: ["${keep}", "${losers}"]
     service: { name: "${here.unit}", state: stopped }
 

@@ -11,12 +11,11 @@ inputs:
 # anyway. First, belay looks for faults that a restart does not fix.
 steps:
   data:
-    diagnose: Each member has logged no corruption, and has free disk space
+    diagnose: No member has logged corruption
     needs: []
     at: ${nodes}
     run: |
       ! is_damaged all || { echo "its data is damaged. When a majority of the others serves: belay repair" ${here.name} >&2; exit 1; }
-      [ "$(df -P -- ${here.data_dir} | awk 'NR == 2 { print $4 }')" -gt 0 ] || { echo "its disk is full" >&2; exit 1; }
 
   paths:
     diagnose: The raft ports between the members are not blocked (a refused connection is fine)
@@ -85,7 +84,7 @@ steps:
     run: |
       members=$(client ${here.client_url} member-list) || exit
       [ "$(echo "$members" | grep -c PeerURLs)" = 1 ] || { echo "not needed: it lists other members"; exit; }
-      systemctl stop ${here.unit} || exit
+      systemctl stop ${here.unit} && mkdir -p -- ${here.data_dir}/.own-cluster || exit    # for check-start
       echo "it has served as a cluster of its own, so belay has stopped it. Save what clients wrote there, then: belay rejoin" ${here.name} >&2
       exit 1
     idempotent: true

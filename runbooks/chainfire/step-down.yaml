@@ -14,6 +14,7 @@ steps:
         [$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .peer_url
         | sub(":[0-9]+$"; "") | "\($inputs.node.scheme)://\(.):\($inputs.node.client_port)"
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
+    otherwise: '"belay finds no other healthy voter. See belay status"'
 
   transfer:                                 # the command asks the node first, and does nothing if it is not the leader
     act: Move leadership away from ${node} if it is the leader

@@ -1,5 +1,6 @@
 system: chainfire
 summary: Chainfire, a replicated key-value store, with chainfire-client on every node and systemd to start it.
+standard_guards: [rest_untroubled]
 
 node:                       # defaults for every node; the inventory can override them
   scheme: http              # https in the dialect `mtls`; client_url uses it
@@ -22,7 +23,9 @@ node:                       # defaults for every node; the inventory can overrid
   client_tls: ""                  # extra arguments for chainfire-client, if servers require a client certificate
   gossip: ""                      # a flag of nc: "u" if gossip uses UDP
 
+include: [common/machine.sh]
 before_run: |
+  data_dirs() { printf '%s\n' ${here.data_dir}; }
   tls=${here.client_tls}
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
@@ -52,7 +55,7 @@ before_run: |
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [chainfire-client, check_tls_paths, client, status, journalctl]
+data_programs: [chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
@@ -66,6 +69,7 @@ observe:
       run: cat -- ${here.config}
       parse:                # [node] and id = 4, or node = { id = 4, … }
         lines: '^\s*((?<key>id|\[[a-z.]+\])\s*(=\s*(?<value>[0-9]{1,15}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,15})\b.*\})\s*(#.*)?$'
+    trouble: { run: 'problem=$(data_dirs | disk_trouble) && echo "$${problem:-ok}"' }
   view: |                   # ignores undocumented lines and fields; an incomplete line is an error
     def said($question; $lines): "\($question) says \(if $lines == [] then "nothing" else $lines | join("\n") | .[0:60] end | tojson)";
     def told($lines; $key): [$lines[] | capture("^\\s*" + $key + ":\\s*(?<value>none|[0-9]{1,15})\\b").value][0]
@@ -74,7 +78,8 @@ observe:
       // error("\(said("member-list"; [$line])) and not \($key)");
     [.status[].line] as $status | ($status | index("damaged") != null) as $damaged
     | "it has logged a corrupted log entry. See belay repair" as $damage
-    | if $damaged and (.list // []) == [] then {down: $damage} else
+    | if $damaged and (.list // []) == [] then {down: $damage}
+      elif .list == [] and told($status; "raft_index") == "0" then {down: "it runs without data"} else
       {leader: told($status; "leader"), term: told($status; "raft_term"), index: told($status; "raft_index")} as $status
     | [.list[].line] as $list
     | [$list[] | select(test("(^|[\\s,])ID=")) | {id: field("ID"; "(?<value>[0-9]{1,15})\\b"), name: field("Name"; "(?<value>[^,]*)"),
@@ -96,6 +101,7 @@ observe:
         index: ($status.index | tonumber),
         leader: (if $status.leader == "none" then null else $status.leader end),
         healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
+        own: {trouble: (.trouble | if . == "ok" then null else . end)},
         down: (if $damaged then $damage else null end),
         members: (if $damaged and $status.leader != $self then null else $members end)    # its list no longer changes
       } end
@@ -118,6 +124,8 @@ guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
   readable: { on: start, use: common/check-toml }
   keys: { on: start, use: common/check-keys, except: [chainfire/fix-certs, chainfire/install-certs] }
+  no_empty_voter: { on: start, use: chainfire/check-votes, except: [chainfire/split-brain, chainfire/fix-certs, chainfire/install-certs] }
+  writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }

@@ -25,11 +25,11 @@ steps:
     diagnose: Every member has enough memory for the profile
     needs: []
     at: members
-    run: awk '$1 == "MemTotal:" { print $2 * 1024 }' /proc/meminfo
-    parse: { lines: '^(?<bytes>[0-9.e+]+)$' }
+    run: memory_of ${here.unit}
     expect: |
       ({write: 1610612736, read: 2147483648, latency: 0, disk: 671088640, cpu: 0}[$inputs.profile]) * 100
-      <= (.[0].bytes | tonumber) * $inputs.memory_share
+      <= tonumber * $inputs.memory_share
+    otherwise: '"The profile needs more than \($inputs.memory_share) % of the \(tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
 
   before:
     needs: []

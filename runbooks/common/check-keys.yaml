@@ -5,17 +5,23 @@ inputs:
 
 steps:
   files:                                    # `unit_and_file` is a function of system.yaml
-    diagnose: The user of ${node} can read the files for TLS, and its key is still private
+    diagnose: The user of ${node} can read the files for TLS, and its key fits and is still private
     when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
     at: ${node}
     run: |
       set -- $(unit_and_file)
       [ -e "$2" ] || exit 0                 # the guard `next_start` knows whether it needs one
       user=$(systemctl show -P User "$1") && since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp "$1") || exit
-      sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2" | while read -r kind file; do
+      files=$(sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2") || exit
+      [ -n "$files" ] || exit 0
+      certified=$(for file in $(echo "$files" | sed -n 's/^cert //p'); do openssl x509 -noout -pubkey -in "$file" 2>/dev/null; done)
+      echo "$files" | while read -r kind file; do
         runuser -u "$${user:-root}" -- test -r "$file" 2>/dev/null || { echo "the user $${user:-root} cannot read $file"; continue; }
+        [ "$kind" = key ] || continue
+        public=$(openssl pkey -pubout -passin pass: -in "$file" 2>/dev/null) || { echo "openssl cannot read the key $file"; continue; }
+        case $certified in *"$public"*) ;; *) echo "$file is not the key of its certificate" ;; esac
         # A server that has started with this mode accepts it.
-        [ "$kind" != key ] || find -L "$file" -perm /077 -newerct "$since" -printf 'others may read %p now\n'
+        find -L "$file" -perm /077 -newerct "$since" -printf 'others may read %p now\n'
       done
     expect: . == ""
     otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'

@@ -34,7 +34,7 @@ steps:
     needs: []
     at: ${node}
     each: { peer: members }
-    run: nc -z -w 3 ${peer.address} ${peer.store_port} || [ ${peer.member.health} != healthy ]
+    run: nc -z -w 3 ${peer.address} ${peer.store_port} || [ ${peer.member.health} != healthy ] || fail "it cannot connect to port" ${peer.store_port} of ${peer.name}". Check the firewall"
 
   vacant:
     diagnose: FlareDB is not running there and has no data, and its port is free
@@ -57,6 +57,7 @@ steps:
     expect: >-
       $inputs.node.store_id > 0
       and ([.stores[] | (.store // .).id] | (all(type == "number") and (index($inputs.node.store_id) | not)))
+    otherwise: '"Give \($inputs.node.name) a store_id in the inventory that no store has ever had. It has \($inputs.node.store_id)"'
 
   client:                                   # if the client fails, the store still joins, but belay skips the test write
     diagnose: Check whether flaredb-client gets an answer from PD

@@ -6,7 +6,7 @@ inputs:
 steps:
   paths:
     diagnose: The regions of ${node} keep their majority without it
-    when: $before.members | any(.name == $inputs.node.name and .healthy and .regions != 0)
+    when: $before.members | any(.name == $inputs.node.name and (.healthy or .listens) and .regions != 0)
     at: healthy - ${node}
     each: { peer: "healthy - ${node}" }
     empty: ok

@@ -12,5 +12,14 @@ steps:
     at: ${node}
     run: |
       next=$(sed -nE "/^ *\[/q; s/^ *data_dir *= *[\"']([^\"']+).*/\\1/p" ${node.settings}) || exit
-      [ "$next" -ef ${node.data_dir} ] && [ -n "$(ls -A -I lost+found -- "$next")" ] ||
-        { echo "it would start from $${next:-a directory that its settings do not name}, and belay expects its data in" ${node.data_dir}". Mount its disk, or correct data_dir" >&2; exit 1; }
+      [ "$next" = ${node.data_dir} ] || [ "$next" -ef ${node.data_dir} ] ||
+        { echo "it would start from $${next:-a directory that its settings do not name}, and belay expects its data in" ${node.data_dir}". Correct data_dir" >&2; exit 1; }
+      [ -n "$(ls -A -I lost+found -- "$next" 2>/dev/null)" ] || fail "there is no data in $next. Mount its disk"
+
+  id:
+    diagnose: ${node} will start as the same store
+    when: $before.members | any(.name == $inputs.node.name)
+    at: ${node}
+    run: sed -nE '/^ *\[/q; s/^ *store_id *= *([0-9]+).*/\1/p' ${node.settings}
+    expect: . as $id | $before.members | any(.name == $inputs.node.name and .id == $id)
+    otherwise: '"PD knows it as store \($before.members[] | select(.name == $inputs.node.name).id). Write that store_id into \($inputs.node.settings)"'

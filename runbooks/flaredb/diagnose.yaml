@@ -113,7 +113,7 @@ findings:
     severity: critical
     when: |
       [$steps.unit.nodes[] | select(.ok and .state != "active") | .node] as $stopped
-      | [$nodes[] | select(.member == null) | .name][0] // "SPARE" | . as $spare
+      | [$nodes[] | select(.member == null and .state == "spare") | .name][0] // "SPARE" | . as $spare
       | [$cluster.members[] | select(.healthy | not) | select(.state != "Offline" and (.name | IN($stopped[]) | not))
          | {name, state, health, spare: $spare}]
     means: ${it.name} does not serve

@@ -62,6 +62,7 @@ steps:
   emptied:
     verify: PD has moved the regions and no longer lists the store
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    otherwise: '"PD has not emptied \($inputs.node.name). See belay diagnose flaredb/rebalancing"'
     within: ${patience}
     every: 1s
     progress: '[$cluster.members[] | select(.name == $inputs.node.name) | .regions // (.capacity - .available)] | add'

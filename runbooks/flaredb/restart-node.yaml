@@ -7,6 +7,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
+  stays:
+    diagnose: PD is not emptying this store
+    expect: $before.members | all(.name != $inputs.node.name or .state != "Offline" or .listens != true)
+    otherwise: '"PD is emptying \($inputs.node.name), so it would not be Up again. Finish that with belay remove-node \($inputs.node.name)"'
+
   stop:
     act: Stop FlareDB on it
     at: ${node}

@@ -1,5 +1,6 @@
 system: flaredb
 summary: FlareDB stores at a placement driver (PD), with flaredb-client, curl and nc on every node and systemd to start them.
+standard_guards: [rest_untroubled]
 
 node:                         # defaults for every node; the inventory can override them
   store_id: 0                 # set this in the inventory, to an ID that no store has ever used
@@ -25,7 +26,9 @@ node:                         # defaults for every node; the inventory can overr
   cert_file: ${certs}/flaredb-node-${store_id}.crt
   key_file: ${certs}/flaredb-node-${store_id}.key
 
+include: [common/machine.sh]
 before_run: |
+  data_dirs() { printf '%s\n' ${here.data_dir}; }
   unit_and_file() { echo flaredb ${here.settings}; }
   check_tls_paths() {         # of the store, or with `pd` of PD
     if [ "$1" = pd ]; then
@@ -97,7 +100,7 @@ observe:
         request ${here.metrics_url} >/dev/null 2>&1
         [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
         echo silent = $(for peer in $(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4); do
-          { timeout 2 nc -z "$${peer%:*}" "$${peer##*:}" >/dev/null 2>&1; [ $? != 124 ] || echo "$peer"; } &
+          { timeout 2 nc -z "$${peer%:*}" "$${peer##*:}" >/dev/null 2>&1; case $? in 1 | 124) echo "$peer" ;; esac; } &
         done; wait)
       parse: keys
     metrics:                  # a missing metric counts as unknown, never as 0
@@ -109,6 +112,7 @@ observe:
         answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
         case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
+    trouble: { run: 'problem=$(data_dirs | disk_trouble) && echo "$${problem:-ok}"' }
   view: |
     if .stores != null and .unfinished == null then error("PD does not count the regions, so it may hide a store that still has some") else . end
     | .process as $process
@@ -130,7 +134,7 @@ observe:
         self: ($self.id // "none at \($process.address)"),
         healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
         own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-              pending: $pending, listens: $serves, other_id: (if $self.address == null and $process.store_id != $process.id then $process.store_id else null end)},
+              trouble: (.trouble | if . == "ok" then null else . end), pending: $pending, listens: $serves, other_id: (if $self.address == null and $process.store_id != $process.id then $process.store_id else null end)},
         members: $stores
       }
   identify: |                 # by store_id in the inventory, if PD lists no addresses
@@ -144,6 +148,7 @@ guard_runbooks:
   next_start: { on: start, use: flaredb/check-start }
   readable: { on: start, use: common/check-toml }
   keys: { on: start, use: common/check-keys, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
+  writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
@@ -262,6 +267,6 @@ dialects:
             self: ($self.id // "none at \($process.address)"),
             healthy: ($self.state == "Up" and $serves | if . and $process.hangs != null then null else . end),
             own: {unseen: [$stores[] | select(.address | IN($process.silent // "" | split(" ")[])).id],
-                  pending: $pending, listens: $serves, replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
+                  trouble: (.trouble | if . == "ok" then null else . end), pending: $pending, listens: $serves, replicas: [$cluster // "" | scan("\"max_peer_count\": ?([0-9]+)")[0]][0]},
             members: $stores
           }

@@ -54,6 +54,7 @@ steps:
     needs: []
     at: members
     run: |
+      [ ${here.scheme} = https ] || [ -e ${here.cert_file} ] || { echo unused; exit; }
       openssl verify -CAfile ${here.ca_file} -verify_ip ${here.address} -untrusted ${here.cert_file} ${here.cert_file} 2>&1 | tail -n 2 | tr '\n' ' '
       [ "$(openssl x509 -noout -pubkey -in ${here.cert_file})" = "$(openssl pkey -pubout -in ${here.key_file})" ] &&
         echo fits || echo "another key"

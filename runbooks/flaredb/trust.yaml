@@ -74,6 +74,8 @@ steps:
       for file in "$key" ${here.certs}/placement-driver.crt ${here.ca_file}; do
         runuser -u "$${user:-root}" -- test -r "$file" || { echo "its user cannot read $file" >&2; exit 1; }
       done
+      public=$(openssl x509 -noout -pubkey -in ${here.certs}/placement-driver.crt) && [ "$public" = "$(openssl pkey -pubout -passin pass: -in "$key")" ] ||
+        fail "PD would not start again, because $key is not the key of its certificate. Put the pair back that it runs with"
       open=$(find -L "$key" -perm /077 -newerct "$since") || exit
       [ -z "$open" ] || { echo "PD may refuse a key that others may read. Run: chmod 600 $key" >&2; exit 1; }
 

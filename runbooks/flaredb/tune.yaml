@@ -21,11 +21,11 @@ steps:
     diagnose: The settings fit into the memory of every store
     needs: []
     at: members
-    run: cat /proc/meminfo
-    parse: keys
+    run: memory_of flaredb
     expect: >-
-      ({ingest: 1536, query: 4096, "slow-disk": 1024, throttle: 0}[$inputs.profile]) * 1024 * 100
-      <= (.MemTotal | rtrimstr(" kB") | tonumber) * $inputs.memory_share
+      ({ingest: 1536, query: 4096, "slow-disk": 1024, throttle: 0}[$inputs.profile]) * 1048576 * 100
+      <= tonumber * $inputs.memory_share
+    otherwise: '"The profile needs more than \($inputs.memory_share) % of the \(tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
 
   client:
     diagnose: Check whether belay can time a get with flaredb-client

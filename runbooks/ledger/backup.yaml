@@ -12,6 +12,8 @@ steps:
     at: ${node}
     run: systemctl is-active --quiet ledger || { echo "the unit ledger does not run there" >&2; exit 1; }
 
+  current: { use: common/check-current, with: { node: "${node}" } }
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   lead:
@@ -35,6 +37,7 @@ steps:
   serves:
     verify: It serves again
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
+    otherwise: '"\($inputs.node.name) does not serve again. See belay status, and its log"'
     within: ${patience}
     every: 1s
     steady: 2

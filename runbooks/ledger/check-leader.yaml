@@ -6,6 +6,8 @@ inputs:
 steps:
   start: { use: ledger/check-start, with: { node: "${node}" } }      # the transfer may restart it
 
+  disks: { use: common/check-writable, with: { node: "${node}", unit: ledger } }
+
   paths:                    # followers talk only to the leader, so a missing firewall rule shows only under the next one
     diagnose: The other members reach each other
     at: healthy - ${node}

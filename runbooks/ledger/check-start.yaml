@@ -10,16 +10,7 @@ steps:
       $inputs.node.pod == "" and ($before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name))
     at: ${node}
     run: |
-      if [ -n ${node.container} ]; then       # a container keeps its command, and the host sees its process
-        for command in $(grep -lszx -e '--singl[e]' /proc/[0-9]*/cmdline); do
-          ! grep -qs ledger "$command" || fail "It would start a cluster of its own. Create its container again without --single"
-        done
-        exit 0
-      fi
-      check_data_dir
-      script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
-      [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
-      case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
+      check_not_single
+      [ -z "$container" ] || exit 0
       [ -s ${node.data_dir}/node_id ] || fail "There is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory"
-      peers=$(printf '%s\n' "$all" | sed -nE 's,.*--peers[= ](/[^ ;]+).*,\1,p' | tail -n 1)
-      [ -z "$peers" ] || [ -s "$peers" ] || fail "It may not start without $peers, which its unit names with --peers"
+      check_options && check_peers

@@ -147,7 +147,7 @@ findings:
   member_down:
     severity: critical
     when: |
-      ([$nodes[] | select(.member == null) | .name][0] // "SPARE") as $spare
+      ([$nodes[] | select(.member == null and .state == "spare") | .name][0] // "SPARE") as $spare
       | [$cluster.voters[] | select(.health != "healthy") | {name, health, spare: $spare}]
     means: ${it.name} is a voter and does not serve
     evidence:

@@ -22,6 +22,7 @@ steps:
   measured:                 # belay needs this metric for the check after the removal
     diagnose: The leader reports its pending writes
     expect: $before.members | any(.leader and .pending != null)
+    otherwise: '"belay cannot read proposals_pending on the leader. See belay status, and check metrics_url in the inventory"'
 
   logged:
     diagnose: belay can read the logs
@@ -153,5 +154,6 @@ steps:
           lines=$(log ${settle}) || exit
           printf '%s\n' "$lines" | grep -E 'ERROR|panicked' | tail -n 1
         expect: . == ""
+        otherwise: '"Its log has an error: \(.). To accept that, set logs: none in the inventory for the next run"'
         within: ${patience}
         every: 1s

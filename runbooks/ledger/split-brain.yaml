@@ -27,7 +27,7 @@ steps:
   command:
     diagnose: belay can add --single to the unit of ${survivor}
     at: ${survivor}
-    run: check_data_dir && check_command --single
+    run: check_data_dir && check_command --single && check_options
 
   kept:
     diagnose: ${survivor} has data
@@ -35,6 +35,7 @@ steps:
     at: ${survivor}
     run: |
       [ -s ${survivor.data_dir}/node_id ] || fail "There is no data in" ${survivor.data_dir}". Mount its disk, or name a backup with --set backup=FILE"
+      check_data_dir && check_peers
 
   most:                     # read before anything is stopped; an index that cannot be read is unknown
     diagnose: No other node has more data than ${survivor}
@@ -43,11 +44,12 @@ steps:
     each: { peer: "${others} - ${lost}" }
     empty: ok
     run: |
-      curl -s ${survivor.metrics_url} && curl -s ${peer.metrics_url} ||
+      curl -s ${peer.metrics_url} && curl -s ${survivor.metrics_url} ||     # last, as its index may still grow
         { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first" >&2; exit 1; }
     parse: prometheus
     expect: >-
-      [.[] | select(.name | endswith("raft_commit_index")) | .value] | length == 2 and .[0] >= .[1]
+      [.[] | select(.name | endswith("raft_commit_index")) | .value] | length == 2 and .[0] <= .[1]
+    otherwise: '"\($each.name) has a higher raft_commit_index than \($inputs.survivor.name), or one of them reports none. Keep the node with the highest one"'
 
   recent:
     diagnose: The backup can be read, and is no older than ${rpo}
@@ -160,9 +162,18 @@ steps:
     rollback: { run: systemctl stop ledger }
     final: true             # clients write to it from then on, and a rollback would put the old data back
 
+  runs:                     # without this, belay would wait for a server that has crashed
+    verify: Ledger keeps running there
+    at: ${survivor}
+    run: 'systemctl is-active --quiet ledger || fail "it has stopped: $(log 1m | tail -n 4)"'
+    within: 10s
+    every: 500ms
+    steady: 3
+
   alone:                    # fails on versions that resume the old cluster: use a backup for those
     verify: The survivor is the leader of a one-node cluster
     expect: $cluster.healthy and ($cluster.voters | length) == 1 and $cluster.leader == $inputs.survivor.name
+    otherwise: '"\($inputs.survivor.name) does not lead a cluster of one. See belay status, and its log"'
     within: ${rto}
     every: 1s
     steady: 2

@@ -11,7 +11,7 @@ steps:
     needs: []
     at: ${node}
     each: { peer: members }
-    run: '[ ${peer.name} = "${without}" ] || nc -z -w 3 ${peer.address} ${peer.rpc_port}'
+    run: '[ ${peer.name} = "${without}" ] || nc -z -w 3 ${peer.address} ${peer.rpc_port} || fail "it cannot connect to port" ${peer.rpc_port} of ${peer.name}". Check the firewall"'
 
   size:
     diagnose: Read the leader's data size and version

@@ -1,5 +1,6 @@
 system: ledger
 summary: InferaDB Ledger under systemd, in Docker or in Kubernetes, managed with grpcurl and curl.
+standard_guards: [rest_untroubled]
 
 node:                       # defaults for every node; the inventory can override them
   rpc_port: 50051           # gRPC and Raft
@@ -16,10 +17,20 @@ node:                       # defaults for every node; the inventory can overrid
   pod: ""                   # its pod, where Kubernetes runs it; ssh goes to a machine that has kubectl
   chart: ./deploy/helm/inferadb-ledger
 
+include: [common/machine.sh]
 before_run: |
+  data_dirs() { [ -n ${here.pod} ] || printf '%s\n' ${here.data_dir}; }
   schema=${here.schema} pod=${here.pod} container=${here.container}
   rpc() { timeout 30 $${pod:+kubectl exec $pod --} grpcurl -plaintext $${schema:+-protoset $schema} "$@"; }
-  metrics() { $${pod:+kubectl exec $pod --} curl -s ${here.metrics_url}; }
+  metrics() { timeout "$${1:-30}" $${pod:+kubectl exec $pod --} curl -s ${here.metrics_url}; }
+  failing_writes() {        # a few errors may be those of clients
+    count() { metrics 3 | awk '/^[a-z_]*ledger_writes_total/ { all += $NF; if (/status="error"/) bad += $NF } END { printf "%.0f %.0f", bad, all }'; }
+    set -- $(count)
+    [ "$1" != 0 ] || return 0
+    # belay: allow fixed-sleep because it takes two readings to see whether a counter grows
+    sleep 1 && set -- "$@" $(count) && set -- $(($3 - $1)) $(($4 - $2))
+    [ "$1" -lt 3 ] || [ $(($1 * 4)) -lt "$2" ] || echo "$1 of its last $2 writes have failed"
+  }
   log() {                   # TIME, until now
     if [ -n "$pod" ]; then kubectl logs --since "$1" "$pod"
     elif [ -n "$container" ]; then docker logs --since "$1" "$container" 2>&1
@@ -54,6 +65,32 @@ before_run: |
   check_command() {         # OPTION, after check_data_dir: `start_mode` appends it to the command of the unit
     case $data,$all in ?*,*'inferadb-ledger ; argv'*) ;; *) fail "belay cannot add $1 to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
   }
+  check_not_single() {
+    if [ -n "$container" ]; then       # a container keeps its command, and the host sees its process
+      for command in $(grep -lszx -e '--singl[e]' /proc/[0-9]*/cmdline); do
+        ! grep -qs ledger "$command" || fail "It would start a cluster of its own. Create its container again without --single"
+      done
+      return
+    fi
+    check_data_dir
+    script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
+    [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
+    case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
+  }
+  check_options() {         # the server has accepted those that it runs with
+    process=$(systemctl show -P MainPID ledger) && next=$(systemctl show -P ExecStart ledger) || exit
+    case $process,$next in [1-9]*'inferadb-ledger ; argv'*) ;; *) return 0 ;; esac
+    known=" --listen --data --peers --join --single $(tr '\0=' '  ' < "/proc/$process/cmdline")" || exit
+    for option in $(printf '%s\n' "$next" | grep -oE ' --[a-z0-9-]+'); do
+      case $known in *" $option "*) ;; *) fail "Its unit has the new option $option, so belay cannot tell whether it would start. Take that out first" ;; esac
+    done
+  }
+  check_peers() {           # after check_data_dir
+    peers=$(printf '%s\n' "$all" | sed -nE 's,.*--peers[= ](/[^ ;]+).*,\1,p' | tail -n 1)
+    [ -n "$peers" ] || return 0
+    [ -s "$peers" ] || fail "It may not start without $peers, which its unit names with --peers"
+    [ "$(tr -dc '{' < "$peers" | wc -c)" = "$(tr -dc '}' < "$peers" | wc -c)" ] || fail "It may not start, because $peers is cut off. Copy that file from another member"
+  }
   check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
     files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show-environment && systemctl show -P Environment ledger &&
       for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&
@@ -80,6 +117,7 @@ observe:
       run: metrics
       parse: prometheus
       optional: true
+    trouble: { run: 'problem=$(data_dirs | disk_trouble && failing_writes) && echo $${problem:-ok}' }
   # grpcurl prints nodeId, quotes 64-bit numbers, and omits fields that are 0 or false. The document uses node_id. This
   # query reads both forms. It returns null for a removed node.
   view: |
@@ -88,6 +126,8 @@ observe:
     def values($name): [(.metrics // [])[] | select(.name | endswith($name))];
     (.info | snake) as $info | (.self | snake | .node_id | id) as $self | ($info.leader_id | id) as $leader
     | if $self == null or ($info.members // [] | all(.node_id | id != $self)) then null
+      elif $leader != null and (.health.status // "NOT_SERVING" | . != $node.serving and (test("(NOT_SERVING|UNAVAILABLE|DEGRADED)$") | not))
+      then error("its health is \(.health.status). If that is good, set serving: \(.health.status) in the inventory")
       else {
         cluster: "ledger",  # Ledger reports no cluster name
         self: $self,
@@ -96,6 +136,7 @@ observe:
         healthy: (.health.status == $node.serving and $leader != null),
         index: values("raft_commit_index")[0].value,
         own: {
+          trouble: (.trouble | if . == "ok" then null else . end),
           pending: values("proposals_pending")[0].value,
           writes: ([values("ledger_writes_total")[].value] | add),
           failed: ([values("ledger_writes_total")[] | if .labels.status == "error" then .value else 0 end] | add)
@@ -111,8 +152,10 @@ observe:
 
 guard_runbooks:
   next_start: { on: start, use: ledger/check-start }
+  writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
+  no_single: { on: [add-learner, add-voter], use: ledger/check-single }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }

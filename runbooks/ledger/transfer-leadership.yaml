@@ -37,7 +37,7 @@ steps:
         sleep 0.5
         case $(timeout 5 grpcurl -plaintext $${schema:+-protoset $schema} \
           ${steps.heir.rpc} ledger.v1.HealthService/Check 2>/dev/null) in
-          *'"SERVING"'*) break ;;
+          *'"'${node.serving}'"'*) break ;;
         esac
       done
       if [ -n "$container" ]; then docker start "$container"; else systemctl start ledger; fi

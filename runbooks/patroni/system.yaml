@@ -21,6 +21,7 @@ node:                         # defaults for every node; the inventory can overr
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
 data_programs: [rest]
+include: [common/machine.sh]
 before_run: |
   rest() {                    # curl's own --fail hides what Patroni says
     answer=$(curl -sS --proto =http,https --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
@@ -185,18 +186,9 @@ before_run: |
       case $word in ssh | */ssh | docker | */docker) exit ;; *[%\$]*) ;; /*bin/* | /*.sh | /*.py | /*.pl) [ -e "$word" ] || fail "its $1 script $word is missing, and a leader needs it" ;; esac
     done
   )
-  disk_trouble() {            # prints that of the first disk. A replica streams until a client writes there
-    for place in ${here.data_dir}/ ${here.data_dir}/pg_wal/ ${here.data_dir}/pg_tblspc/*/; do
-      [ -d "$place" ] || continue
-      if [ -w "$place" ]; then
-        free=$(stat -fc '%a/%b %d/%c' -- "$place") || exit    # some file systems count no inodes
-        case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac
-      else problem="is read-only"; fi
-      echo "the disk of $(realpath -- "$place") $problem"; return
-    done
-  }
+  data_dirs() { printf '%s\n' ${here.data_dir}/ ${here.data_dir}/pg_wal/ ${here.data_dir}/pg_tblspc/*/; }
   can_commit() (              # as the leader
-    problem=$(disk_trouble) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
+    problem=$(data_dirs | disk_trouble) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
     [ -z "$problem" ] || fail "$problem, so writes would fail. Repair it"
     disks=$(df --output=avail,itotal,iavail,target -m . pg_wal/ $spaces) || exit
     full=$(echo "$disks" | awk 'NR == 1 { next } $1 < 32 { print $4, "has", $1, "MiB free"; exit } $2 + 0 > 0 && $3 < 16 { print $4, "has", $3, "inodes free"; exit }')
@@ -323,7 +315,7 @@ observe:
       run: |
         name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
           printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$(echo $sections)" "$(realpath -m -- ${here.data_dir})" &&
-          echo "copied=$(last_copy 2>/dev/null)" && problem=$(disk_trouble) && echo "disk=$problem"
+          echo "copied=$(last_copy 2>/dev/null)" && problem=$(data_dirs | disk_trouble) && echo "disk=$problem"
       parse: keys
     postgres:                 # Patroni 3.0 calls a replica `running` whether it streams or not
       run: |

@@ -11,6 +11,14 @@ steps:
     expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
     otherwise: '"\($inputs.node.name) is cut off, so its backup would lack the newest assertions. Back up another member"'
 
+  complete:
+    diagnose: It has as many assertions as the others had a moment ago
+    when: $inputs.node.counts == "equal"
+    expect: ([$before.members[].assertion_count] | max) as $goal | $cluster.members | length == 1 or $goal != null and any(.name == $inputs.node.name and .assertion_count >= $goal)
+    otherwise: '"Its backup would lack assertions: \([$cluster.members[] | "\(.name) has \(.assertion_count)"] | join(", ")). Back up another member"'
+    within: 10s
+    every: 1s
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   stop:                                     # a copy of a running server's files is inconsistent

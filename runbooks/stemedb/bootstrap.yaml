@@ -23,7 +23,7 @@ steps:
   seeds:
     diagnose: List the gossip addresses of the two new nodes
     needs: []
-    out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")' }
+    out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")', id: $inputs.first.node_id | tostring, factor: $inputs.first.factor | tonumber }
 
   room: { use: common/check-room, with: { node: "${first}", data: "${first.data_dir}", to: "${first.backup_dir}" } }
 
@@ -85,9 +85,20 @@ steps:
   copy: { use: common/archive, with: { node: "${first}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
 
   configure:
-    act: Write the cluster settings of the first node
+    act: Write the cluster settings of the first node, and keep its other settings
     at: ${first}
-    file: { path: "${first.config_file}", template: cluster.toml, mode: "0644" }
+    file:
+      path: ${first.config_file}
+      format: toml
+      create: true
+      set:
+        cluster.enabled: true
+        cluster.node_id: ${steps.seeds.id}
+        cluster.bind_addr: ${first.address}:${first.gateway_port}
+        cluster.rpc_addr: ${first.address}:${first.rpc_port}
+        cluster.swim_addr: ${first.address}:${first.gossip_port}
+        cluster.seeds: ${steps.seeds.list}
+        replication.factor: ${steps.seeds.factor}
 
   # The undo declares no effect, so the guards do not check it. It stops the only node with the data. The undo of `stop`
   # then starts that node with its old settings.

@@ -16,15 +16,17 @@ steps:
     within: ${settle}
     every: 1s
     steady: 3
+    out: { goal: '[$cluster.members[].assertion_count] | max' }   # under load, the counts never meet
 
   counts:                                   # factor 2 on three nodes cannot give equal counts: `counts` says which rule applies
-    verify: The members' assertion counts differ by at most one
+    verify: Each member has as many assertions as any had a moment ago, or one fewer
     when: $inputs.node.counts == "equal"
     expect: |
-      [$cluster.members[].assertion_count] | length > 0 and all(type == "number") and (max - min) <= 1
+      [$cluster.members[].assertion_count] | length > 0 and all(type == "number") and $steps.up.goal - min <= 1
+    otherwise: '"Some assertions are not copied: \([$cluster.members[] | "\(.name) has \(.assertion_count // "an unknown number")"] | join(", "))"'
     within: ${patience}
     every: 1s
-    progress: '[$cluster.members[].assertion_count | numbers] | if length == 0 then error("no counts") else max - min end'
+    progress: '[$cluster.members[].assertion_count | numbers] | if length == 0 then error("no counts") else $steps.up.goal - min end'
     stalled: 20s
 
   # A member may report its own lag without a label, or the lag of others by name. A missing value fails the check. Values
@@ -36,6 +38,7 @@ steps:
       | [$cluster.members[] | .id as $from | (.lags // [])[] | select(.of | any(IN($gone[])) | not) | . + {from: $from}] as $lags
       | $cluster.agreed and ($cluster.members | all(.alone or (.id as $id | $lags | any(.from == $id or (.of | index($id))))))
       and ($lags | all(.seconds != null and .seconds >= 0 and .seconds < $inputs.lag_limit))
+    otherwise: '"The lag is unknown or too high: \([$cluster.members[] | "\(.name) reports \([.lags[]?.seconds] | max | if . then "\(.) s" else "none" end)"] | join(", "))"'
     out: { most_seconds: '[$cluster.members[].lags[]?.seconds | numbers] | max' }
     within: ${patience}
     every: 1s

@@ -148,7 +148,7 @@ findings:
   member_down:
     severity: critical
     when: |
-      ([$nodes[] | select(.member == null and .role != "balancer") | .name][0] // "SPARE") as $spare
+      ([$nodes[] | select(.member == null and .state == "spare" and .role != "balancer") | .name][0] // "SPARE") as $spare
       | [$cluster.members[] | select(.status == "DOWN" or (.healthy | not)) | {name, health, status, last_seen, spare: $spare}]
     means: ${it.name} is a member and does not serve
     evidence: '"gossip reports \($it.name) as \($it.status), and belay finds it \($it.health)" + (if $it.last_seen then ", last seen \($it.last_seen)" else "" end)'

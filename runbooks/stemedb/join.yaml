@@ -57,6 +57,7 @@ steps:
   seen:
     verify: Every member sees the node, several times in a row
     expect: $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name) and all(.healthy and .whole))
+    otherwise: '"Not all members see each other. Check the log of \($inputs.node.name), and whether its firewall lets UDP in at port \($inputs.node.gossip_port)"'
     within: ${settle}
     every: 1s
     steady: 2

@@ -1,7 +1,7 @@
 system: stemedb
 summary: StemeDB, whose members find one another by gossip and keep copies of shards; there is no leader.
 quorum: external            # belay counts no quorum: the guards below protect the cluster
-standard_guards: [same_node]
+standard_guards: [same_node, rest_untroubled]
 
 node:                       # defaults for every node; the inventory can override them
   node_id: ${name}          # cluster.node_id; a replacement needs one that was never used before
@@ -42,7 +42,9 @@ node:                       # defaults for every node; the inventory can overrid
   certificate_key: /etc/nginx/tls/stemedb.key
   envoy_file: /etc/envoy/stemedb-cds.json
 
+include: [common/machine.sh]
 before_run: |
+  data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
   joins_a_cluster() {
@@ -58,6 +60,12 @@ before_run: |
       host=$(getent ahostsv4 "$${seed%:*}" | head -n 1 | cut -d ' ' -f 1)
       echo "$seed $${host:-$${seed%:*}}:$${seed#*:}"
     done
+  }
+  cut_seeds() {             # gossip goes on while the port for replication is closed
+    for host in $(seeds | sed -E 's/.* (.*):[0-9]+$/\1/'); do
+      { nc -z -w 1 "$host" ${here.gateway_port} && ! nc -z -w 2 "$host" ${here.rpc_port} && nc -z -w 1 "$host" ${here.gateway_port} &&
+        echo "it cannot replicate to $host:"${here.rpc_port}; } 2>/dev/null &
+    done | sort
   }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
@@ -102,6 +110,7 @@ observe:
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
       run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p; s/^ *factor *= *([0-9]+).*/factor=\1/p" ${here.config_file}'
+    trouble: { run: 'problem=$(data_dirs | disk_trouble && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |
@@ -120,7 +129,7 @@ observe:
             identified: ($alone or $id != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
             address: $node.address, api_port: ($node.api_port | tonumber), gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
-            trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" else null end),
+            trouble: (if $quorum.quorum == false and ($alone | not) then "it has no quorum" elif .trouble == "ok" then null else .trouble end),
             quorum: (if $alone then true else $quorum.quorum end), counts: ($members | map({key: .id, value: .assertion_count}) | from_entries),
             whole: ($alone or ($quorum.quorum == true and $quorum.status == "healthy" and ($members | all(.status == "UP")))),
             lags: [$metrics // [] | .[] | select(.name | test("replication_lag_seconds$"))
@@ -154,9 +163,11 @@ guard_runbooks:
   alone: { on: start, use: stemedb/check-alone, except: [stemedb/bootstrap] }
   readable: { on: start, use: common/check-toml }
   keys: { on: start, use: common/check-keys }
+  writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  seeds: { on: remove, use: stemedb/check-seeds }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

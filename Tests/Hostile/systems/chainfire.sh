@@ -48,6 +48,7 @@ case_rollback_of_a_promotion_with_a_member_down() {
   start 1
   belay 0 add-node n4 --set way=learner-only --yes
   belay 0 promote n4 --yes
+  on n4 '! grep learner /etc/centra-cloud/chainfire.toml'
   on "$(running | grep -vx -e n4 -e "$(leader)" | sed -n 1p)" 'systemctl stop chainfire'
   on "$(running | grep -vx -e n4 -e "$(leader)" | sed -n 1p)" 'systemctl stop chainfire'
   belay 4,6 rollback last --yes
@@ -167,6 +168,8 @@ case_start_members_with_a_placeholder_for_data() {
   says 'no data in /var/lib/chainfire'
   on n1 'echo not mounted > /var/lib/chainfire/README'
   belay 7 start-members n1 --yes
+  belay 4 plan restart-node n1
+  says 'has served as a cluster of its own'
   prints $'n2\nn3' running
 }
 
@@ -397,4 +400,66 @@ case_certificates_of_an_intermediate_authority() {
   says 'n3 serves'
   belay 0 add-node n4 --yes
   on n4 "grep -x 'require_client_cert = false' /etc/centra-cloud/chainfire.toml"
+}
+
+case_read_only_disk() { disk_that_takes_no_writes /var/lib/chainfire; }
+
+case_start_beside_an_empty_voter() {
+  start 0
+  local node
+  on n1 'systemctl stop chainfire'
+  eventually 30 write_data
+  fault n3 stop-host
+  on n2 'systemctl stop chainfire; rm /var/lib/chainfire/*; systemctl start chainfire'
+  eventually 30 eval 'client n2 status | grep -x "raft_index: 0"'
+  for node in n1 n1,n2; do
+    belay 4 start-members $node --yes
+    says 'n2 runs without data'
+  done
+  on n2 'systemctl stop chainfire'
+  fault n3 start-host
+  eventually 30 client n3 status
+  belay 0 start-members n1 --yes
+  data_is_whole
+}
+
+case_diagnosis_with_a_majority_without_ssh() {
+  start 1
+  on n1 'systemctl stop ssh'
+  on n2 'systemctl stop ssh'
+  belay 10 diagnose chainfire/diagnose
+  never_says critical
+  # shellcheck disable=SC2016 # a query
+  printf '%s\n' 'runbook: chainfire/naive' 'summary: Count units.' \
+    'steps: { unit: { diagnose: Ask, at: members, run: systemctl is-active chainfire || true, out: { state: . } } }' 'findings:' '  stopped:' \
+    '    severity: critical' '    means: a member is stopped' '    when: $steps.unit.nodes | any(.state != "active")' >runbooks/chainfire/naive.yaml
+  belay 10 diagnose chainfire/naive
+  on n2 'systemctl start ssh; systemctl stop chainfire'
+  eventually 30 takes_writes
+  belay 4 diagnose chainfire/diagnose
+  never_says no_majority
+  says 'replace-node n2 --with n4'
+  belay 4 diagnose chainfire/naive
+  says 'a member is stopped'
+}
+
+case_split_brain_whose_members_could_not_return() {
+  start 0
+  on n1 'standin fault own-cluster behind; standin fault close-port 2380'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  words=(split-brain n3 --set 'losers=n1,n2' --set behind=true --confirm 'discard what only n1,n2 have written and keep n3' --yes)
+  belay 4 "${words[@]}"
+  says 'does not reach the Raft port of n1'
+  drop_in n2 more ExecStart= 'ExecStart=/usr/local/bin/chainfire-server --config /etc/centra-cloud/chainfire.toml --fast'
+  belay 4 "${words[@]}"
+  says 'gives it --fast'
+  client "$(leader | tail -n 1)" put probe 1
+}
+
+case_new_member_beside_tuned_ones() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on $node 'sed -i "/^.raft.$/a tick_interval_ms = 100" /etc/centra-cloud/chainfire.toml'; done
+  belay 0 add-node n4 --yes
+  says 'also sets tick_interval_ms'
 }

@@ -344,3 +344,54 @@ case_rollback_of_a_store_that_pd_has_dropped() {
   belay 0,5 rollback last --yes
   on n4 '! systemctl is-active flaredb'
 }
+
+case_read_only_disk() { disk_that_takes_no_writes /var/lib/flaredb; }
+
+case_file_with_another_store_id() {
+  start 0
+  on n2 'sed -i "s/^store_id.*/store_id = 1/" /etc/centra-cloud/flaredb.toml'
+  belay 4 restart-node n2 --yes
+  says 'PD knows it as store 2'
+  prints 3 member_count
+}
+
+case_partition_that_answers_at_once() {
+  start 0
+  on n2 "ip route add prohibit $(address n3)"
+  belay 4 status
+  says 'n2 does not reach n3'
+}
+
+case_diagnosis_without_certificates() {
+  start 0
+  on n2 'rm -f /etc/centra-cloud/certs/*'
+  belay 0 diagnose flaredb/tls
+  never_says 'could not check'
+}
+
+case_certificate_without_its_key() {
+  STANDIN_PROFILE=documented-tls start 0
+  local certs=/etc/centra-cloud/certs
+  on n1 "cat $certs/ca.crt" > ca.crt
+  on n1 "openssl genrsa 2048 > $certs/placement-driver.key"
+  belay 4 run flaredb/trust --set "authorities=$PWD/ca.crt" --yes
+  says 'PD would not start again'
+  on n1 'systemctl is-active placement-driver'
+  on n2 "cp -p $certs/flaredb-node-2.key $certs/next.key && openssl genrsa 2048 > $certs/next.key && sed -i s/flaredb-node-2.key/next.key/ /etc/centra-cloud/flaredb.toml"
+  belay 4 restart-node n2 --yes
+  says 'next.key is not the key of its certificate'
+}
+
+case_restart_of_a_store_that_leaves() {
+  lab 4 0
+  on n1 "standin fault stuck && curl -fsS -X DELETE $(address n1):2379/pd/api/v1/store/3"
+  belay 4 restart-node n3 --yes
+  says 'PD is emptying n3'
+}
+
+case_tuning_above_the_limit_of_the_unit() {
+  start 0
+  drop_in n2 memory MemoryMax=1G
+  belay 4 plan flaredb/tune --set profile=slow-disk
+  says 'of the 1024 MiB'
+}

@@ -269,3 +269,47 @@ case_spare_with_its_own_list_of_peers() {
   belay 5 add-node n4 --yes --rehearse-failure machine.start:before
   prints own on n4 'cat /var/lib/ledger/peers.json'
 }
+
+case_read_only_disk() { disk_that_takes_no_writes /var/lib/ledger; }
+
+case_unknown_word_for_health() {
+  start 0
+  on n1 'standin fault without answers'
+  belay 4,10 status
+  says 'set serving: HEALTHY'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  prints $'n1\nn2\nn3' running
+}
+
+# more_options NODE WORDS
+more_options() { on "$1" "sed -i '/^ExecStart=/s/\$/ $2/' /etc/systemd/system/ledger.service && systemctl daemon-reload"; }
+
+case_files_that_would_keep_it_from_starting() {
+  start 0
+  on n2 'truncate -s 20 /var/lib/ledger/peers.json'
+  belay 4 backup n2 --yes --set patience=10s
+  says 'peers.json is cut off'
+  more_options n1 --fast
+  on n1 'standin fault two-leaders n1 n2'
+  recover_all
+  belay 4 "${words[@]}" --yes --set rto=8s
+  says 'the new option --fast'
+  prints $'n1\nn2\nn3' running
+}
+
+case_first_node_that_keeps_single() {
+  lab 1 2
+  more_options n1 --single
+  belay 4 scale-out n2,n3 --yes
+  says 'Take --single out'
+  prints n1 running
+}
+
+case_writes_that_fail_after_a_rollback() {
+  lab 4 0
+  on n1 'standin fault write-errors'
+  belay 6 remove-node n4 --yes --set settle=2s --set patience=8s
+  belay 4 status
+  says 'writes have failed'
+}

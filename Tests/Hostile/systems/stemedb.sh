@@ -335,3 +335,56 @@ case_member_without_a_node_id() {
   belay 4 remove-node n3 --yes
   says 'finds no node_id'
 }
+
+case_read_only_disk() { disk_that_takes_no_writes /data; }
+
+case_bootstrap_keeps_the_settings_of_the_first_node() {
+  lab 1 3
+  printf '%s\n' '[cluster]' 'enabled = false' 'node_id = "node1"' {bind,rpc,swim}'_addr = "127.0.0.1:1"' 'seeds = []' '[replication]' 'factor = 1' \
+    '[auth]' 'enabled = true' | on n1 'mkdir -p /etc/stemedb && cat > /etc/stemedb/cluster.toml'
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {may_differ: auth, |' "$BELAY_INVENTORY"
+  belay 0 bootstrap n1 n2 n3 --yes
+  on n1 'grep -F "[auth]" /etc/stemedb/cluster.toml'
+  prints 3 member_count
+}
+
+case_backup_of_a_member_that_gets_no_writes() {
+  start 0
+  local number
+  on n1 'standin fault lose-writes node3'
+  for number in 1 2 3 4 5; do write "order$number"; done
+  belay 4 backup n3 --yes
+  says 'would lack assertions'
+}
+
+case_removal_of_the_only_seed() {
+  start 0
+  on n2 "sed -i '/$(address n3):/d' /etc/stemedb/cluster.toml"
+  belay 0 plan remove-node n1
+  on n3 "sed -i '/$(address n2):/d' /etc/stemedb/cluster.toml"
+  belay 4 remove-node n1 --yes
+  says 'would start as separate clusters'
+  prints 3 member_count
+}
+
+case_closed_port_for_replication() {
+  start 0
+  on n3 'iptables -I INPUT -p tcp --dport 18182 -j DROP'
+  belay 4 status
+  says "cannot replicate to $(address n3):18182"
+}
+
+case_log_that_its_user_cannot_write() {
+  lab 1 1
+  on n1 'chown root: /data/wal && chmod 755 /data/wal'
+  belay 4 backup n1 --yes --set patience=10s
+  says 'cannot write to /data/wal'
+  write orders
+}
+
+case_new_member_under_load() {
+  lab 2 2
+  on n1 'standin fault writes 100'
+  belay 0 add-node n3 --yes
+  prints 3 member_count
+}

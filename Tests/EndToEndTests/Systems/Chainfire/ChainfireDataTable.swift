@@ -11,7 +11,7 @@ extension ChainfireTable {
   static let data: [Procedure] = [
     Procedure(
       runbook: "chainfire/repair", command: ["repair", "{follower}"],
-      prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("start"),
+      prepare: [.standIn("corrupt minor", on: "{follower}")], rollback: .rehearsed("repair"),
       faults: [
         ProcedureFault(
           what: "the disk is full", trouble: [.fullDisk("{follower}")], exit: 4,
@@ -87,7 +87,15 @@ extension ChainfireTable {
           what: "it is the first one, and there is no directory for it", trouble: [.noBackups("{follower}")],
           exit: 0, says: ["every verification passed"], unchanged: false),
         ProcedureFault(
-          what: "the new backup is damaged", trouble: [.standIn("corrupt minor", on: "{follower}")], exit: 5,
+          what: "the member is damaged", trouble: [.standIn("corrupt minor", on: "{follower}")], exit: 4,
+          says: ["could lack the newest writes"], unchanged: false),
+        ProcedureFault(
+          what: "the check finds damage in the new backup",
+          trouble: [
+            .run(
+              "echo 'echo block checksum mismatch >&2; exit 1' | install /dev/stdin /usr/local/sbin/rocksdb_ldb",
+              on: "{follower}", cure: "rm /usr/local/sbin/rocksdb_ldb")
+          ], exit: 5,
           says: ["FAILED proven", "block checksum mismatch"], unchanged: false),
       ]),
     Procedure(

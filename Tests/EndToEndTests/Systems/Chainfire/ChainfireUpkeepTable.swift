@@ -11,6 +11,10 @@ extension ChainfireTable {
           says: ["belay repair n2"], unchanged: false),
         ProcedureFault(
           what: "one member runs but does not answer, so it may still serve", trouble: [.silent("n2")],
+          exit: 4, says: ["could not check whether n2 has its data"], unchanged: false),
+        ProcedureFault(
+          what: "the operator overrides that refusal", trouble: [.silent("n2")],
+          more: ["--override", "no_empty_voter", "--because", "it has its data"],
           exit: 7, says: ["FAILED restart @n2", "does not show its leader"], unchanged: false),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),

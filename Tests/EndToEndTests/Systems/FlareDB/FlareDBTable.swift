@@ -77,7 +77,7 @@ enum FlareDBTable {
           what: "it does not restart, because its settings are damaged",
           trouble: [
             .run(
-              "sed -i.kept 's/^store_id/= store_id/' /etc/centra-cloud/flaredb.toml", on: "n2",
+              "sed -i.kept 's/^addr/= addr/' /etc/centra-cloud/flaredb.toml", on: "n2",
               cure: "cd /etc/centra-cloud && mv flaredb.toml.kept flaredb.toml && systemctl restart flaredb")
           ], exit: 6, says: ["FAILED serves", "still to undo"]),
       ]),
@@ -91,7 +91,7 @@ enum FlareDBTable {
           what: "it does not start with its settings",
           trouble: [
             .run(
-              "sed -i.kept 's/^store_id/= store_id/' /etc/centra-cloud/flaredb.toml", on: "n2",
+              "sed -i.kept 's/^addr/= addr/' /etc/centra-cloud/flaredb.toml", on: "n2",
               cure: "cd /etc/centra-cloud && mv flaredb.toml.kept flaredb.toml")
           ], exit: 5, says: ["FAILED serves"]),
         ProcedureFault(

@@ -126,7 +126,7 @@ extension LedgerTable {
           calls: ["kubectl scale": 0]),
         ProcedureFault(
           what: "writes fail between two removals", trouble: [.standIn("write-errors")],
-          command: ["remove-node", "n5", "--set", "settle=0s", "--set", "patience=3s"], exit: 5,
+          command: ["remove-node", "n5", "--set", "settle=0s", "--set", "patience=3s"], exit: 6,
           says: ["FAILED writes"]),
         ProcedureFault(
           what: "a pod that stays writes errors into its log", trouble: [.standIn("errors n2")],

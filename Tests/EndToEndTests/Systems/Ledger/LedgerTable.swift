@@ -118,7 +118,7 @@ enum LedgerTable {
           says: ["stop on {follower}: "], unchanged: false, calls: ["LeaveCluster": 1]),
         ProcedureFault(
           what: "writes fail afterwards", trouble: [.standIn("write-errors")],
-          more: ["--set", "patience=3s"], exit: 5, says: ["FAILED writes"]),
+          more: ["--set", "patience=3s"], exit: 6, says: ["FAILED writes"]),
         ProcedureFault(
           what: "a member that only follows writes errors into its log",
           trouble: [.standIn("errors {other}")],

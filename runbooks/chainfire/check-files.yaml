@@ -1,0 +1,14 @@
+runbook: chainfire/check-files
+summary: Check that members could start with other data. The guards of a start come too late for that, when the old data is gone.
+inputs:
+  nodes: { type: nodes, help: the members that get other data }
+
+steps:
+  place: { use: chainfire/check-data-dir, with: { nodes: "${nodes}" } }
+
+  each:
+    for: { node: "${nodes}" }
+    steps:
+      unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
+      settings: { use: common/check-toml, with: { node: "${node}" } }
+      keys: { use: common/check-keys, with: { node: "${node}" } }
