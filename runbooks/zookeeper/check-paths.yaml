@@ -43,12 +43,7 @@ steps:
     empty: ok
     run: |
       is_on sslQuorum || exit 0
-      lines=$(java_properties && properties) && conf=$(ask conf) || exit
-      store=ssl.quorum.trustStore
-      file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit
-      [ -z "$secret_file" ] || secret=$(head -n 1 -- "$secret_file") || exit
-      trusted=$(sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}") || exit
-      [ -n "$trusted" ] || trusted=$(printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null) || fail "keytool cannot read its trust store $file"
+      lines=$(java_properties && properties) && conf=$(ask conf) && trusted=$(trusted_by ssl.quorum.trustStore) || exit
       echo "$conf" | sed -nE 's/^server[.]([0-9]+)=([^:]+):[0-9]+(:[0-9]+):participant.*/\1 \2\3/p' | while read -r id place; do
         [ "$id" != ${here.server_id} ] || continue
         said=$(printf '%s\n' "$trusted" | timeout 10 openssl s_client -connect "$place" -partial_chain -verifyCAfile /dev/fd/3 3<&0 </dev/null 2>&1)

@@ -62,6 +62,30 @@ steps:
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 
+  authorities:
+    diagnose: Read which CAs each server trusts for its clients
+    when: $inputs.node.may_differ | contains("ssl.trustStore") | not
+    at: ["${node}", healthy]
+    run: |
+      lines=$(java_properties && properties) || exit
+      [ -n "$(tls_setting ssl.trustStore.location)" ] || exit 0
+      text=$(trusted_by ssl.trustStore) && authorities_in "$text"
+    out: { all: 'split("\n") | unique' }
+    timeout: 2m
+
+  lacking:
+    diagnose: Compare them
+    out:
+      names: |
+        [$steps.authorities.nodes[]? | select(.node != $inputs.node.name).all] as $members
+        | [$members[0][]? | select(. as $one | $members | all(any(. == $one)))] - [$steps.authorities.nodes[]? | select(.node == $inputs.node.name).all[]] | map(.[17:])
+
+  trusts:
+    diagnose: It trusts each CA that all members trust
+    expect: $steps.lacking.names == []
+    otherwise: |
+      "\($inputs.node.name) would reject the clients with a certificate from \($steps.lacking.names[:3] | join("; ")). Add that CA to its ssl.trustStore, or name ssl.trustStore in the variable may_differ of the inventory"
+
   ttl: { use: zookeeper/check-ttl, when: $before.leader != null, with: { node: "${node}" } }
 
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.

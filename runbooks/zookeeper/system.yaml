@@ -20,6 +20,7 @@ node:                         # defaults for every node; the inventory can overr
 
 data_programs: [save, keep, use_members_file]
 
+include: [common/machine.sh]
 before_run: |
   ask() (                     # with a line break, the answer can get lost
     answer=$(printf %s "$1" | nc -w 3 ${here.address} ${here.port})
@@ -59,6 +60,12 @@ before_run: |
     path=$(tls_setting "$1") && base=$(systemctl show -P WorkingDirectory ${here.service} | sed 's/^[-!]*//') || exit
     case $path in '' | /*) echo "$path" ;; *) echo "$base/$path" ;; esac
   }
+  trusted_by() (              # STORE, such as ssl.trustStore. Prints its certificates
+    file=$(tls_file "$1.location") && secret=$(tls_setting "$1.password") && secret_file=$(tls_file "$1.passwordPath") || exit
+    [ -z "$secret_file" ] || secret=$(head -n 1 -- "$secret_file") || exit
+    sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}" | grep . ||
+      printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null || fail "keytool cannot read its trust store $file"
+  )
   directories() {             # sets `snapshots` and `logs`
     snapshots=$(setting dataDir) && logs=$(setting dataLogDir) || exit
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"
@@ -87,7 +94,10 @@ before_run: |
     process=$(systemctl show -P MainPID ${here.service}) && user=$(systemctl show -P User ${here.service}) &&
       script=$(systemctl show -P SourcePath ${here.service}) && sockets=$(ss -Hltnp "sport = :${here.election_port}") || return
     case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
-    owner=$(stat -c %U "/proc/$process" 2>/dev/null) || process=0    # it may have crashed just now
+    owner=$(stat -c %U "/proc/$process" 2>/dev/null) || {                # it may have crashed just now
+      [ ! -e "/proc/$process" ] || fail "belay could not read the user of its process $process"
+      process=0
+    }
     if [ "$process" != 0 ]; then user=$owner; elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
   }
   is_newer_than_server() {    # FILE [m]. With `m`, only a change of its contents counts

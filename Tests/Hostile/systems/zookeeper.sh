@@ -1116,3 +1116,16 @@ case_server_with_two_addresses() {
   belay 4 restart-node n2 --yes
   says 'has several addresses'
 }
+
+case_spare_that_does_not_trust_the_clients() {
+  start 1
+  local node name
+  for name in apps other; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=apps -keyout key.pem -out $name.pem; done
+  for node in n1 n2 n3; do on $node 'cat > /etc/clients.pem' <apps.pem; done
+  on n4 'cat > /etc/clients.pem' <other.pem
+  reboot_with "echo ssl.trustStore.location=/etc/clients.pem >> $config"
+  belay 4 plan add-node n4
+  says 'would reject the clients with a certificate from CN = apps'
+  on n4 'cat >> /etc/clients.pem' <apps.pem
+  belay 0 plan add-node n4
+}
