@@ -1015,3 +1015,20 @@ case_lost_masters_that_still_serve_reads() {
   says 'still serves reads'
   prints 1000 redis n1 scard b
 }
+
+case_link_that_is_up_and_carries_nothing() {
+  start 1
+  local port node
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  for node in n1 n7; do redis $node config set repl-timeout 600; done
+  redis n1 config set repl-ping-replica-period 300
+  redis n7 config set repl-ping-replica-period 300
+  port=$(redis n7 client list type master | sed -E 's/.*laddr=[^:]*:([0-9]+).*/\1/')
+  on n7 "iptables -I INPUT -p tcp --dport $port -j DROP"
+  write_data
+  prints 0 redis n7 dbsize
+  belay 4 remove-node n4 --yes
+  says 'receives the newest writes'
+  prints 7 member_count
+}
