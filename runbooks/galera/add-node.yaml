@@ -106,7 +106,7 @@ steps:
   synced:
     verify: It is synced, and so are all others
     expect: $cluster.members | length > 1 and all(.healthy) and any(.name == $inputs.node.name)
-    otherwise: '"Not all members are synced with \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // .health)"] | join(", "))"'
+    otherwise: '"Not all members are synced with \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // .health)\(if .id == "AUTO" then " (set wsrep_node_incoming_address)" else "" end)"] | join(", "))"'
     within: 5m
     every: 1s
     steady: 3
@@ -120,3 +120,16 @@ steps:
     within: 20s
 
   started: { use: galera/check-started, with: { node: "${node}" } }
+
+  ports:
+    diagnose: Try the port for clients from a member
+    at: any(healthy - ${node})
+    each: { peer: [healthy, "${node}"] }
+    run: if connects ${peer.address} ${peer.port}; then echo open; else echo closed; fi
+    out: { peer: $each.name, own: $each.name == $here.name, open: . == "open" }
+
+  reachable:                                # a firewall may keep the members from all these ports
+    verify: If the port of each other member is open, so is that of ${node}
+    expect: '[$steps.ports.nodes[] | select(.own | not)] | length < 2 or map(select(.open | not).peer) != [$inputs.node.name]'
+    otherwise: '"Clients could not connect to port \($inputs.node.port) of \($inputs.node.name). Check its firewall and its bind-address"'
+    within: 1s

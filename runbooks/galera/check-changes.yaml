@@ -24,6 +24,7 @@ steps:
         }
         /^-----/ { table = 1; next }
         !table && sub(/^--(loose.)?/, "") {
+          if (key($0) ~ /^(binlog_)?expire_logs_/) kept = substr($0, index($0, "=") + 1) * (key($0) ~ /days/ ? 86400 : 1)
           if (key($0) ~ /^(skip_|disable_)?log_bin$/) { logs = key($0) == "log_bin"; place = substr($0, 9); sub(/[.][^\/]*$/, "", place) }
           named[key($0)] = substr($0, index($0, "=") + 1); sub(/^(skip|enable|disable)./, ""); named[key($0)]; next
         }
@@ -40,6 +41,7 @@ steps:
           else if (name !~ /^(wsrep_)?max_|_timeout$|^tmp_disk_table_size$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
+        END { name = "binlog_expire_logs_seconds"; if (logs && kept && name in now && (now[name] == 0 || kept + 1 < now[name] + 0)) print name "!" }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
         grep -vxE -e '.*_(size|cache|instances|threads|time|days|seconds|pct|pct_lwm|files|files_limit)|.*_capacity.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
           -e 'datadir|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \

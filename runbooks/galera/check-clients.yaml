@@ -27,8 +27,13 @@ steps:
     at: ${node}
     run: |
       hosts=$(setting 'bind[_-]address') || exit
-      case $hosts in '' | 0.0.0.0 | 127.* | *[!0-9.]* | ${node.address}) exit 0 ;; esac
-      ip -o address | grep -qF " $hosts/" || fail "its bind-address $hosts is not an address of this machine, so clients could not connect to it"
+      for host in $(echo "$hosts" | tr ',*' '  '); do
+        for place in "$host" $(resolve "$host"); do
+          case $place in 0.0.0.0 | :: | ::1 | 127.* | ${node.address}) continue 2 ;; esac
+          ! ip -o address | grep -qF " $place/" || continue 2
+        done
+        fail "its bind-address $host is not an address of this machine, so clients could not connect to it"
+      done
 
   port:
     diagnose: It will listen on its port
@@ -72,6 +77,8 @@ steps:
       keys=$(setting '.*file.key.management.filename') && zone=$(date -d 2030-01-01 +%z && date -d 2030-07-01 +%z) || exit
       [ -z "$keys" ] || keys=--encryption-keys=$(sha256sum < "$keys") || exit
       certificate=$(tls_certificate) && provider=$(setting 'wsrep[_-]provider[_-]options') || exit
+      file=$(setting 'ssl[_-]ca') && text=$([ -z "$file" ] || { cd ${here.data_dir} 2>/dev/null; cat -- "$file"; }) && trusted=$(authorities_in "$text") || exit
+      printf '%s\n' "$trusted" | sed -n 's/^\([0-9a-f]*\) .*/ssl_ca_\1=1/p'
       provider=$(printf '%s\n' "$provider" | tr -d ' ' | tr ';' '\n' | sed -nE '/^(pc[.]weight|evs[.].*(window|mask))=/d; s/=yes$/=1/I; s/=no$/=0/I; s/^(pc|evs|cert|repl)[.]/--&/p')
       printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$${certificate:+--tls}" "$provider" "$options" | tr 'A-Z-' 'a-z_' |
         awk -F = 'sub(/^__(loose_)?/, "") { value = NF == 1 || $2 ~ /^(on|true)$/ ? 1 : $2 ~ /^(off|false)$/ ? 0 : substr($0, length($1) + 2)
@@ -96,7 +103,10 @@ steps:
         ($steps.settings.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.settings.nodes[] | select(.node != $inputs.node.name).values] as $others
         | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + ["encryption_keys" | select($others | any(.encryption_keys))] + (["plugin_file_key_management"] - ($own | keys))
           else [$own, $others[] | keys[]] | unique end
-        | map(select(. as $name | if . == "tls" then $own.tls == null else $others != [] and ($others | all(.[$name] != $own[$name])) end)) - ($inputs.node.may_differ | [splits("[, ]")])
+        | map(select(. as $name | if . == "tls" then $own.tls == null
+            elif startswith("ssl_ca_") then $own[$name] == null and ($others | all(has($name)))
+            else $others != [] and ($others | all(.[$name] != $own[$name])) end) | sub("^ssl_ca_.*"; "ssl_ca"))
+        | unique - ($inputs.node.may_differ | [splits("[, ]")])
 
   same:
     diagnose: It has the settings of the members

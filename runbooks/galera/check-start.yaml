@@ -10,6 +10,11 @@ steps:
     at: ${node}
     run: check_settings
 
+  script:
+    diagnose: It has the programs that fetch the missed writes
+    at: ${node}
+    run: check_copy_script
+
   running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
     diagnose: It would find and read the same tables as now
     when: $before.members | any(.name == $inputs.node.name and .peers != null)

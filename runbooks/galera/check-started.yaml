@@ -21,6 +21,14 @@ steps:
     within: 10s
     timeout: 10m
 
+  feeds:                                    # an open connection outlives a change of the password
+    verify: It replicates from other servers as before
+    when: $before.members | any(.name == $inputs.node.name and .replica_threads > 0)
+    expect: '[$before, $cluster | [.members[] | select(.name == $inputs.node.name)][0].replica_threads] | .[1] >= .[0]'
+    otherwise: '"\($inputs.node.name) no longer replicates from its source outside the cluster. See SHOW ALL SLAVES STATUS there"'
+    within: 30s
+    every: 1s
+
   zones:                                    # its unit may set TZ
     diagnose: Read the time zone of a new node and of the members
     when: ($inputs.node.name | IN($before.members[].name, $before.missing[]) | not) and ($inputs.node.may_differ | contains("default_time_zone") | not)

@@ -14,6 +14,7 @@ node:                         # defaults for every node; the inventory can overr
   arbitrator_port: ${group_port}    # where garbd listens
   may_differ: ""              # settings in which a node may differ from the members, with commas between them
 
+include: [common/machine.sh]
 before_run: |
   sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
   setting() {                 # what the next start will use
@@ -160,6 +161,23 @@ before_run: |
     provider ssl | grep -qixE 'no|off|false|0' ||
       check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" "file:$(provider ssl_password_file)" || exit
   }
+  check_copy_script() (       # it runs at each start that misses a write, also without a full copy
+    method=$(setting 'wsrep[_-]sst[_-]method') && options=$(my_print_defaults --mysqld sst) || exit
+    has() { printf '%s\n' "$options" | grep -iE "^--($1)=." | tail -n 1 | cut -d = -f 2 | grep -qixE "$2"; }
+    needs() { for program; do command -v "$program" >/dev/null || fail "it could not fetch the writes that it misses: $program is not installed$hint"; done; }
+    hint=
+    case $${method:=rsync} in
+      skip | mysqldump) ;;
+      rsync*)
+        needs wsrep_sst_rsync rsync
+        hint=". Install it, or set ssl-mode=DISABLED under [sst] on all members"
+        # Older scripts copy without TLS instead.
+        grep -q 'install stunnel or' "$(command -v wsrep_sst_rsync)" && ! has ssl.mode disabled || exit 0
+        ! has 'ssl.(mode|ca|capath|key)|t(ca|capath|key)' '.+' || needs stunnel ;;
+      mariabackup) command -v mariadb-backup >/dev/null || needs mariabackup; has transferfmt nc || needs socat ;;
+      *) needs "wsrep_sst_$method" ;;
+    esac
+  )
   check_joins() {
     user=$(systemctl show -P User ${here.service}) && readable=$(runuser -u "$${user:-root}" -- my_print_defaults --mysqld) || exit
     [ "$readable" = "$(my_print_defaults --mysqld)" ] ||
@@ -199,7 +217,7 @@ before_run: |
       where name <> '' and name not in (select binary lower(plugin_name) from information_schema.plugins where plugin_status = 'ACTIVE')"
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
-    rows=$(sql -NBe "show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
+    rows=$(sql -NBe "set session wsrep_sync_wait = 0; show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|have_ssl|require_secure_transport|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
@@ -252,13 +270,15 @@ observe:
           union all select concat('DISABLED_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status = 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
-          and (state rlike 'certification|free space|prior transaction' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
-        feeds=$(sql -NBe 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
+          and (state rlike 'certification|free space|prior transaction|semi-sync ACK' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
+        feeds=$(sql -Ee 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
         echo "FEEDS=$${feeds:+yes}"
+        echo "FEED_THREADS=$(printf '%s\n' "$feeds" | grep -c '_Running: Yes')"
         list=$(filters) || exit
         echo FILTERS=$list
         list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
+        problem=$(value DATADIR | disk_trouble) && echo "DISK=$problem" || exit
         echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
         weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
@@ -292,6 +312,7 @@ observe:
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members"
             elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE or on a full disk. See SHOW PROCESSLIST"
+            elif (.DISK // "") != "" then .DISK
             # belay itself comes through the socket, and root has a connection of its own.
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
             elif .REQUIRE_SECURE_TRANSPORT == "ON" and .HAVE_SSL != "YES" then "clients cannot connect: it requires TLS, and has no certificate"
@@ -313,6 +334,7 @@ observe:
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
           peers: (.PEERS | split(" ") | unique),
+          replica_threads: (.FEED_THREADS // "0" | tonumber),
           replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0" or (.SLAVE_CONNECTIONS // "0") != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
             | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" as $mode
@@ -324,7 +346,7 @@ observe:
           else [$list[] | {id: ., name: .}] + [$arbitrators[] | {id: ., name: ., arbitrator: true, weight: ($node.arbitrator_weight | tonumber)}] end)
       } end
   identify: $member.id == $node.address
-  compare: '{state, weight, read_only, events}'
+  compare: '{state, weight, read_only, events, replica_threads}'
 
 unsupported:
   ignored_quorum:

@@ -1402,3 +1402,80 @@ case_removal_beside_a_member_that_is_behind() {
   belay 4 remove-node n3 --yes
   says 'another member is not synced yet'
 }
+
+case_files_that_would_drop_logs_or_need_stunnel() {
+  start 0
+  local more=/etc/mysql/mariadb.conf.d/99-more.cnf
+  on n2 "cd /etc/mysql && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout key.pem -out cert.pem && chown mysql key.pem"
+  on n2 "printf '[sst]\nssl-mode=DISABLED\n[mysqld]\nssl_cert=/etc/mysql/cert.pem\nssl_key=/etc/mysql/key.pem\nlog_bin\nexpire_logs_days=10\n' > $more"
+  on n2 "systemctl restart mariadb && sed -i s/=10/=20/ $more"
+  belay 0 plan restart-node n2
+  on n2 "sed -i s/=20/=1/ $more"
+  belay 4 restart-node n2 --yes
+  says binlog_expire_logs_seconds
+  on n2 "sed -i 's/=1/=10/; /ssl-mode/d' $more"
+  belay 4 restart-node n2 --yes
+  says 'stunnel is not installed'
+  prints 3 member_count
+}
+
+case_spare_without_the_ca_of_the_clients() {
+  start 1
+  local node more=/etc/mysql/mariadb.conf.d/99-more.cnf
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=apps -keyout key.pem -out ca.pem
+  trust() { on "$1" "cat > /etc/mysql/ca.pem && printf '[sst]\nssl-mode=DISABLED\n[mysqld]\nssl_ca=/etc/mysql/ca.pem\n' > $more" <ca.pem; }
+  for node in n1 n2 n3; do trust $node; done
+  belay 4 plan replace-node n1 --with n4
+  says 'other settings than the members: ssl_ca.'
+  trust n4
+  belay 0 plan replace-node n1 --with n4
+}
+
+case_writes_that_wait_for_a_semi_synchronous_replica() {
+  start 0
+  on n1 "printf '[mysqld]\nlog_bin\n' >> $config && systemctl restart mariadb"
+  as_root n1 'set global rpl_semi_sync_master_timeout = 3600000, global rpl_semi_sync_master_enabled = 1'
+  eventually 20 eval '! write_data'
+  belay 4 status
+  says 'n1: its writes have waited'
+}
+
+case_no_quorum_with_wsrep_sync_wait() {
+  start 0
+  as_root n1 'set global wsrep_sync_wait = 15'
+  lose_quorum
+  eventually 60 eval "as_root n1 'set wsrep_sync_wait = 0; show status' | grep non-Primary"
+  belay 4 status
+  says 'not in the Primary component'
+}
+
+case_read_only_disk() {
+  start 0
+  on n2 'mount --bind /var/lib/mysql /var/lib/mysql && mount -o remount,ro,bind /var/lib/mysql'
+  belay 4 restart-node n3 --yes
+  says 'n2: the disk of /var/lib/mysql is read-only'
+}
+
+case_spare_that_clients_could_not_reach() {
+  start 1
+  local more=/etc/mysql/mariadb.conf.d/99-more.cnf
+  on n4 "printf '[mysqld]\nbind-address=127.0.0.1,$(address n1)\n' > $more"
+  belay 4 plan replace-node n1 --with n4
+  says 'is not an address of this machine'
+  on n4 "rm $more && iptables -I INPUT -p tcp --dport 3306 -j DROP"
+  belay 5 replace-node n1 --with n4 --yes
+  says 'could not connect to port 3306 of n4'
+  write_data n1
+}
+
+case_source_whose_password_has_changed() {
+  start 1
+  on n4 "printf '[mysqld]\nwsrep_on=OFF\nlog_bin\nserver_id=44\n' >> $config && mariadb-install-db --user=mysql && systemctl start mariadb"
+  as_root n4 "set sql_log_bin = 0; grant replication slave on *.* to feed identified by 'old'; reset master"
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  as_root n2 "change master to master_host = '$(address n4)', master_user = 'feed', master_password = 'old'; start slave; do sleep(2)"
+  belay 0 restart-node n2 --yes
+  as_root n4 "set sql_log_bin = 0; alter user feed identified by 'new'"
+  belay 6 restart-node n2 --yes
+  says 'no longer replicates from its source'
+}
