@@ -125,6 +125,7 @@ guard_runbooks:
   readable: { on: start, use: common/check-toml }
   keys: { on: start, use: common/check-keys, except: [chainfire/fix-certs, chainfire/install-certs] }
   no_empty_voter: { on: start, use: chainfire/check-votes, except: [chainfire/split-brain, chainfire/fix-certs, chainfire/install-certs] }
+  kept_data: { on: start, use: chainfire/check-kept, except: chainfire/split-brain }
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }

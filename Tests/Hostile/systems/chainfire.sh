@@ -103,12 +103,12 @@ case_own_runbook_without_the_right_effects() {
   start 0
   own() { printf 'runbook: chainfire/own\nsummary: A test.\nsteps:\n' && printf '  %s\n' "$@"; } >runbooks/chainfire/own.yaml
   own 'stop: { act: Stop, at: n2, effect: { stop: n1 }, service: { name: chainfire, state: stopped } }'
-  belay 4 run chainfire/own --yes
-  says 'the guards would judge n1'
+  belay 3 run chainfire/own --yes
+  says 'another member than its effect names'
   lose_quorum
   own 'start: { act: Start, at: [n2, n3], service: { name: chainfire, state: started } }' \
     "works: { verify: It works, expect: \$cluster.healthy, within: 1m }" "last: { verify: It fails, expect: 'false' }"
-  belay 6 run chainfire/own --yes
+  belay 6 run chainfire/own --yes --override kept_data --because 'they have their disks'
   says 'leaves it running'
   prints 3 member_count
 }
@@ -417,9 +417,13 @@ case_start_beside_an_empty_voter() {
     says 'n2 runs without data'
   done
   on n2 'systemctl stop chainfire'
+  on n2 'echo 1 > /var/lib/chainfire/CURRENT'
+  belay 4 start-members n1,n2 --yes
+  says 'belay cannot read the log of n1'
+  prints '' running
   fault n3 start-host
   eventually 30 client n3 status
-  belay 0 start-members n1 --yes
+  belay 0 start-members n1 --yes --override kept_data --because 'n1 and n3 have their disks'
   data_is_whole
 }
 

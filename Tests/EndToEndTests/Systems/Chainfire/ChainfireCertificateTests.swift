@@ -48,13 +48,13 @@ extension EndToEndTests.ChainfireTLSTests {
 
       let words = ["rotate-certs", "--set", "certs=\(certificates)", "--set", "authority=new", "--yes"]
       let failed = try await belay.run(
-        words + ["--rehearse-failure", "certificates.n2.restart.restart:after"], timeout: .seconds(200))
+        words + ["--rehearse-failure", "certificates.n2.restart.restart:after"])
       #expect(failed.exit == 5, "\(failed)")
       #expect(try await lab.chainfireState() == before)
-      let rotated = try await belay.run(words, timeout: .seconds(200))
+      let rotated = try await belay.run(words)
       #expect(rotated.exit == 0, "\(rotated)")
       let retired = try await belay.run(
-        "retire-authority", "--set", "certs=\(certificates)", "--yes", timeout: .seconds(200))
+        "retire-authority", "--set", "certs=\(certificates)", "--yes")
       #expect(retired.exit == 0, "\(retired)")
       for node in lab.members {
         let keys = try await lab.output(
@@ -116,7 +116,7 @@ extension EndToEndTests.ChainfireTLSTests {
       try await make(certificates, of: try authorities(lab, belay).new, trusting: nil, with: belay)
       for node in lab.members {
         let installed = try await belay.run(
-          "install-certs", node.name, "--set", "certs=\(certificates)", "--yes")
+          ["install-certs", node.name, "--set", "certs=\(certificates)", "--yes"] + ChainfireTable.keptData)
         #expect(installed.exit == 0, "\(installed)")
       }
       _ = try await lab.output("n1", "timeout 20 sh -c 'until standin ready; do sleep 0.2; done'")

@@ -1,5 +1,8 @@
 /// Faults for the runbooks that start stopped members, fix a node that cannot join, and install alerts.
 extension ChainfireTable {
+  /// Without a leader, the operator must vouch for the data of a stopped member.
+  static let keptData = ["--override", "kept_data", "--because", "each member has its disk"]
+
   static let upkeep: [Procedure] = [
     Procedure(
       runbook: "chainfire/start-members",
@@ -14,14 +17,14 @@ extension ChainfireTable {
           exit: 4, says: ["could not check whether n2 has its data"], unchanged: false),
         ProcedureFault(
           what: "the operator overrides that refusal", trouble: [.silent("n2")],
-          more: ["--override", "no_empty_voter", "--because", "it has its data"],
+          more: ["--override", "no_empty_voter"] + keptData,
           exit: 7, says: ["FAILED restart @n2", "does not show its leader"], unchanged: false),
         ProcedureFault(
           what: "all run, and none leads", exit: 0, says: ["every verification passed"], unchanged: false),
       ]),
     Procedure(
       runbook: "chainfire/start-members",
-      command: ["start-members", "n1,n2", "--set", "election=2", "--set", "patience=3s"],
+      command: ["start-members", "n1,n2", "--set", "election=2", "--set", "patience=3s"] + keptData,
       prepare: [.run("systemctl stop chainfire", on: "n1"), .run("systemctl stop chainfire", on: "n2")],
       rollback: .irreversible(because: "clients use the members from then on"),
       faults: [

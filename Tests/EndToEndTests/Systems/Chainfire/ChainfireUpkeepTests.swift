@@ -70,7 +70,7 @@ extension EndToEndTests.ChainfireTests {
       let down = try await belay.run("diagnose", "chainfire/diagnose")
       #expect(down.exit == 4 && down.says("too few members run for a majority"), "\(down)")
       #expect(down.says("belay start-members n1,n2"), "\(down)")
-      let started = try await belay.run("start-members", "n1,n2", "--yes")
+      let started = try await belay.run(["start-members", "n1,n2", "--yes"] + ChainfireTable.keptData)
       #expect(started.exit == 0, "\(started)")
       let follower = try await lab.chainfireLeader() == "n2" ? "n3" : "n2"
       let restarted = try await belay.run("restart-node", follower, "--yes")
