@@ -26,7 +26,7 @@ node:                         # defaults for every node; the inventory can overr
   cert_file: ${certs}/flaredb-node-${store_id}.crt
   key_file: ${certs}/flaredb-node-${store_id}.key
 
-include: [common/machine.sh]
+include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
   unit_and_file() { echo flaredb ${here.settings}; }
@@ -100,7 +100,7 @@ observe:
         request ${here.metrics_url} >/dev/null 2>&1
         [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
         echo silent = $(for peer in $(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4); do
-          { timeout 2 nc -z "$${peer%:*}" "$${peer##*:}" >/dev/null 2>&1; case $? in 1 | 124) echo "$peer" ;; esac; } &
+          { (connects "$(echo "$${peer%:*}" | tr -d '[]')" "$${peer##*:}" 2) || echo "$peer"; } &
         done; wait)
       parse: keys
     metrics:                  # a missing metric counts as unknown, never as 0

@@ -31,6 +31,7 @@ steps:
       case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "MariaDB is already running" ;; esac
       [ -n "$(peers)" ] || fail "wsrep_cluster_address does not name the members: write the configuration as on the members"
       check_joins
+      check_copy_script || exit
       check_data_dir
       places=$(other_data_dirs) || exit
       for place in $places; do

@@ -128,6 +128,12 @@ steps:
       echo "$${names:-0} $keys" | cut -c 1-8
     out: { reads: . }
 
+  copy_script:
+    diagnose: They have the programs that fetch the missed writes
+    when: $inputs.nodes | length > 1
+    at: ${nodes}
+    run: check_copy_script
+
   same_start:
     diagnose: They would read their tables alike
     expect: '[$steps.next_start.nodes[].reads] | unique | length == 1'

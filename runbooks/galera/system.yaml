@@ -14,7 +14,7 @@ node:                         # defaults for every node; the inventory can overr
   arbitrator_port: ${group_port}    # where garbd listens
   may_differ: ""              # settings in which a node may differ from the members, with commas between them
 
-include: [common/machine.sh]
+include: [common/machine.sh, common/network.sh]
 before_run: |
   sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
   setting() {                 # what the next start will use
@@ -44,11 +44,6 @@ before_run: |
       *) fail "$state" ;;
     esac
     has_data
-  }
-  connects() {                # HOST PORT. A probe that fails for another reason than the network is no answer
-    why=$(LC_ALL=C timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2" 2>&1) && return
-    case $?$why in 124* | *'connect: '* | *'not known'* | *'No address'*) return 1 ;; esac
-    fail "belay could not check whether Galera runs on $1: $why"
   }
   kept_view() { echo ${here.data_dir}/gvwstate.kept-$(cksum < ${here.data_dir}/grastate.dat | cut -d ' ' -f 1); }   # valid until the node is a member again
   last_view() {               # the Primary component that a crash or a partition has ended
@@ -271,7 +266,8 @@ observe:
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
           and (state rlike 'certification|free space|prior transaction|semi-sync ACK' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
-        feeds=$(sql -Ee 'set session wsrep_on = off; show all slaves status' 2>&1)    # also a stopped one. An error counts as one
+        feeds=$(sql -Ee 'set session wsrep_on = off; show all slaves status' 2>&1) ||    # also a stopped one. An error counts as such a one
+          [ "$(sql -NBe "set session wsrep_on = off; show global status like 'Slaves_running'" | cut -f 2)" = 0 ] || fail "$feeds"
         echo "FEEDS=$${feeds:+yes}"
         echo "FEED_THREADS=$(printf '%s\n' "$feeds" | grep -c '_Running: Yes')"
         list=$(filters) || exit

@@ -42,7 +42,7 @@ node:                       # defaults for every node; the inventory can overrid
   certificate_key: /etc/nginx/tls/stemedb.key
   envoy_file: /etc/envoy/stemedb-cds.json
 
-include: [common/machine.sh]
+include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
@@ -62,9 +62,9 @@ before_run: |
     done
   }
   cut_seeds() {             # gossip goes on while the port for replication is closed
-    for host in $(seeds | sed -E 's/.* (.*):[0-9]+$/\1/'); do
-      { nc -z -w 1 "$host" ${here.gateway_port} && ! nc -z -w 2 "$host" ${here.rpc_port} && nc -z -w 1 "$host" ${here.gateway_port} &&
-        echo "it cannot replicate to $host:"${here.rpc_port}; } 2>/dev/null &
+    for host in $(seeds | sed -E 's/.* (.*):[0-9]+$/\1/' | tr -d '[]'); do
+      { connects "$host" ${here.gateway_port} 1 && ! connects "$host" ${here.rpc_port} 2 && connects "$host" ${here.gateway_port} 1 &&
+        echo "it cannot replicate to $host:"${here.rpc_port}; } 2>&1 &
     done | sort
   }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID

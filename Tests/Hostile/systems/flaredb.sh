@@ -140,6 +140,7 @@ case_store_fails_while_the_authority_changes() {
 
 case_two_stores_do_not_reach_each_other() {
   start 0
+  on n3 'rm /usr/bin/nc'
   fault n2 drop-from n3
   belay 4 status
   says 'n3 does not reach n2'

@@ -1479,3 +1479,14 @@ case_source_whose_password_has_changed() {
   belay 6 restart-node n2 --yes
   says 'no longer replicates from its source'
 }
+
+case_node_without_the_program_for_a_copy() {
+  start 1
+  local node
+  for node in n1 n4; do on $node 'rm -f /usr/bin/rsync /usr/bin/socat'; done
+  belay 4 plan add-node n4
+  says 'is not installed'
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  belay 4 plan recover n1,n2,n3
+  says 'is not installed'
+}

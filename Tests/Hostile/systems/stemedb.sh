@@ -369,6 +369,8 @@ case_removal_of_the_only_seed() {
 
 case_closed_port_for_replication() {
   start 0
+  local node
+  for node in n1 n2; do on $node 'rm /usr/bin/nc'; done
   on n3 'iptables -I INPUT -p tcp --dport 18182 -j DROP'
   belay 4 status
   says "cannot replicate to $(address n3):18182"
