@@ -22,6 +22,9 @@ steps:
         host=$(setting ${file} "$key") || exit
         is_own || fail "it would announce itself as $host, but its address is" ${node.address}". Correct $${key#*+} in" ${file}
       done
+      hosts=$(setting ${file} bind) || exit
+      is_local() { ! printf '%s\n' "$1" | tr -s ' \t' '\n' | grep -qvE '^["-]*(127\.|::1|localhost)'; }
+      ! is_local "$hosts" || is_local ${node.address} || fail "it would listen only on $hosts. Add" ${node.address} "to bind in" ${file}
       for key in replica-announce-port slave-announce-port cluster-announce-port; do
         port=$(setting ${file} "$key") || exit
         case $port in '' | 0 | ${node.port}) ;; *) fail "it would announce port $port, but its port is" ${node.port}". Correct $key in" ${file} ;; esac

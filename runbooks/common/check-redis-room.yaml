@@ -29,6 +29,27 @@ steps:
     expect: tonumber | . == 0 or . >= $steps.source.memory or ($steps.source.limit > 0 and . >= $steps.source.limit)
     otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
 
+  heir:                                     # a replica ignores these settings, and a failover asks nobody
+    diagnose: Read how it would take and keep writes as the master
+    at: ${node}
+    run: |
+      needs=$(setting ${node.config_file} 'min-[a-z]+-to-write') && log=$(setting ${node.config_file} appendonly) &&
+        policy=$(setting ${node.config_file} maxmemory-policy) && limit=$(memory_limit) || exit
+      [ "$limit" != 0 ] || policy=
+      printf 'needs=%s\nlog=%s\npolicy=%s\n' "$${needs:-0}" "$${log:-no}" "$${policy:-noeviction}"
+    parse: keys
+    out:
+      worse: |
+        . as $own | [$before.members[] | select(.id == $steps.master.id)][0].shard as $shard | [$before.members[] | select(.shard == $shard).as_master | values]
+        | [select(. != []) | (select(all(.needs < ($own.needs | tonumber))) | "min-replicas-to-write"), (select(all(.aof) and $own.log != "yes") | "appendonly"),
+           (select($own.policy != "noeviction" and all(.policy != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
+
+  alike:
+    diagnose: None of these settings is worse than on each other copy
+    expect: ($steps.heir.worse // []) == []
+    otherwise: |
+      "After a failover, \($inputs.node.name) could refuse or lose writes. Give it the \($steps.heir.worse | join(" and ")) of its master, or name that in the variable may_differ of the inventory"
+
   disk:
     diagnose: Its disk has room for the snapshot of the master, and for its own append-only file
     at: ${node}

@@ -66,7 +66,9 @@ steps:
       send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
       moving() { for_slots ${steps.masters.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
       keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
-      bytes=$(moving 'cluster getkeysinslot %g 1000' | send --no-raw | sed -nE 's/^ *[0-9]+\) (".*")$/memory usage \1 samples 1000/p' | send | add_up)
+      # A longer list would block the server. In a larger slot, these keys stand for the rest.
+      bytes=$(moving %g | awk '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, 100000 }' | send --no-raw |
+        awk '/^.integer/ { printf "ping \"weight %f\"\n", ($2 > 100000 ? $2 / 100000 : 1) } sub(/^ *[0-9]+\) /, "") { print "memory usage", $0, "samples 1000" }' | send | add_up)
       printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
     timeout: ${patience}
     parse: json
@@ -75,7 +77,7 @@ steps:
     out:
       share: |
         [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] as $all
-        | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sample * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
+        | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sum * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
         | [., $inputs.slots / $steps.shards.owned] | max
 
   # One slot may have nearly all data. A server that drops keys needs room for that.
@@ -90,7 +92,8 @@ steps:
         # The nodes of a shard that gives all its slots away become replicas of the second one.
         | [$before.members[] | (select(.shard == $inputs.to.member.shard),
              (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
-           | .free_backlog as $backlog | (.memory + (if .policy == "noeviction" or $inputs.evict then $data * $steps.moving.share | floor | . + ([., $backlog] | min) else $data + $backlog end)) as $needed
+           | .free_backlog as $backlog | (if $inputs.slots == $steps.shards.owned then .new_backlog else 0 end) as $begins
+           | (.memory + (if .policy == "noeviction" or $inputs.evict then $data * $steps.moving.share | floor | . + ([([., $backlog] | min), $begins] | max) else $data + $backlog end)) as $needed
            | select($needed > .maxmemory and ($inputs.evict and (.policy | startswith("allkeys") or startswith("volatile") and $all_expire) | not))
            | "\(.name) may need \($needed) bytes, and has maxmemory \(.maxmemory) with \(.policy)"] | join("; ")
 
@@ -102,6 +105,25 @@ steps:
       + if $inputs.evict then ". With this policy, Redis may find no key to drop"
         elif $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
 
+  emptied:                                  # Redis makes its nodes replicas of the second shard, so they get the checks of add-node
+    use: common/check-redis-room
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    with: { node: "${from}", beside: "${to}" }
+
+  login:
+    diagnose: Without slots, the first shard could follow the second
+    when: $inputs.slots == $steps.shards.owned
+    at: members
+    # belay: allow text-may-run because the value is an address from the observation
+    run: (would_follow ${steps.masters.to}) 2>&1 && echo ok || true
+    expect: . == "ok" or $here.member.shard != $inputs.from.member.shard
+    otherwise: .
+
+  snapshot:
+    use: common/check-redis-snapshot
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    with: { beside: "${to}" }
+
   policy:
     diagnose: It would not evict keys that the first shard keeps
     expect: |
@@ -111,7 +133,7 @@ steps:
       "The master of \($inputs.to.name) evicts keys that the one of \($inputs.from.name) keeps. Give it the same maxmemory-policy, or add --set evict=true"
     out:
       todo: |
-        if ([$before.members[] | select(.shard == $inputs.to.member.shard)] | length) > 1 then ""
+        if $inputs.slots == $steps.shards.owned or ([$before.members[] | select(.shard == $inputs.to.member.shard)] | length) > 1 then ""
         else "\($inputs.to.name) has no replica. Add one: belay add-node SPARE --set beside=\($inputs.to.name)" end
 
   writable:                                 # a master without slots is healthy without them
@@ -199,6 +221,7 @@ steps:
       for said in "$(at "$master" migrate 127.0.0.1 1 belay-probe-of-rights 0 1 2>&1)" "$(at ${steps.masters.to} restore-asking belay-probe-of-rights 0 none 2>&1)"; do
         case $said in NOKEY | *' MOVED '* | *'DUMP payload'*) ;; *) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
       done
+      said=$(at ${steps.masters.to} select 0 2>&1) || fail "MIGRATE needs the command SELECT on the second shard: $said"
       limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
       sizes=$(client 0 ${from.user} "$secret" "$master" --memkeys-samples 1000000 2>&1) && printf '%s\n' "$sizes" | grep -aq '^Sampled ' ||
         fail "belay could not read the sizes of the keys: $(printf '%s\n' "$sizes" | tail -n 1)"
@@ -270,7 +293,9 @@ steps:
     expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard)][0]] | .[1].healthy and .[1].leads and .[0].run_id == .[1].run_id'
     otherwise: |
       [$before.members[] | select(.id == $inputs.to.member.shard).name][0] as $name
-      | "The slots have moved, but the master \($name) has failed since, and its replicas may lack moved keys. Copy its files before it starts: as a replica it drops them"
+      | [$before, $cluster | [.members[] | select(.name == $name)][0]] | "The slots have moved, but the master \($name) "
+      + if .[1].leads and .[0].run_id == .[1].run_id then "is not healthy: \(.[1].why)"
+        else "has failed since, and its replicas may lack moved keys. Copy its files before it starts: as a replica it drops them" end
     within: 5s
 
   copied:

@@ -26,6 +26,8 @@ before_run: |
   unsaved_role() {
     nodes=$(redis cluster nodes) || exit
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
+    now=$(redis config get cluster-require-full-coverage) || exit
+    case $now,$(setting ${here.config_file} cluster-require-full-coverage) in *no, | *no,yes) echo cluster-require-full-coverage ;; esac
     # An operator bars a replica from leading, and forgets the file.
     case $(echo "$nodes" | grep -c 'myself,[^ ]*nofailover'),$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') in
       1,yes) ;; 1,* | 0,yes) echo cluster-replica-no-failover ;;
@@ -85,7 +87,8 @@ before_run: |
       is_replica && return
       nodes=$(redis cluster nodes) || exit   # a reshard may have begun during the wait
       case $nodes in *'['*) fail "a slot is half moved" ;; esac
-      case $info in *"ip=$${1%:*},port=$${1##*:},state=online"*) ;; *) fail "$1 does not follow this master" ;; esac
+      host=$(at "$1" config get replica-announce-ip) && host=$(echo "$host" | sed 1d) || exit
+      case $info in *"ip=$${host:-$${1%:*}},port=$${1##*:},state=online"*) ;; *) fail "$1 does not follow this master" ;; esac
       at "$1" cluster failover || exit
       for _ in $(seq 100); do is_replica && return; sleep 0.1; done
     done
@@ -94,9 +97,9 @@ before_run: |
   for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
     for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done
   }
-  add_up() {                  # `sample` counts at most 1000 of each answer
-    awk '/^[0-9]+$/ { answers++; sum += $1; sample += $1 < 1000 ? $1 : 1000 }
-      END { printf "{\"answers\": %d, \"sum\": %.0f, \"sample\": %d}\n", answers, sum, sample }'
+  add_up() {                  # after "weight W", each answer counts W times
+    awk -v weight=1 '/^weight / { weight = $2 } /^[0-9]+$/ { answers += weight; sum += $1 * weight }
+      END { printf "{\"answers\": %.0f, \"sum\": %.0f}\n", answers, sum }'
   }
   strays() {                  # SLOT OWNER for each slot of another master in which this one has keys
     nodes=$(redis cluster nodes) && secret=$(password) || exit
@@ -209,7 +212,7 @@ observe:
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
+          has_keys: ($info.db0 != null), has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
@@ -256,6 +259,10 @@ guards:                       # `stop` includes `restart`
     require: $cluster.members | all(.moving != true)
     because: 'a slot is half moved: wait, or finish it with redis-cli --cluster fix'
     evidence: '[$cluster.members[] | select(.moving == true) | .name] | join(", ")'
+  hidden_keys:                # a master without slots is in no group
+    on: [stop, remove, wipe]
+    require: $target.member | .role != "master" or .slots != "" or .has_keys != true
+    because: ${target} has keys and no slots, so they may exist nowhere else. See belay diagnose
   masters_known:              # only a master itself knows whether it moves a slot
     on: [stop, remove, wipe, transfer-leadership]
     require: $cluster.members | all(.answered or .joining or .failed or .leads != true or .health == "unhealthy")

@@ -1032,3 +1032,62 @@ case_link_that_is_up_and_carries_nothing() {
   says 'receives the newest writes'
   prints 7 member_count
 }
+
+case_reshard_of_one_crowded_slot() {
+  lab 3 0
+  redis n1 "eval 'for i = 1, 22000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", i > 1000 and i <= 21000 and 1000 or 1)) end' 1 '{06S}'"
+  redis n2 config set maxmemory 15mb
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'Raise maxmemory'
+  redis n1 "eval 'for i = 1, 30 do redis.call(\"setrange\", KEYS[1] .. i, 1000000, 1) end' 1 '{b}'"
+  redis n2 config set maxmemory 35mb
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  prints 22000 redis n2 dbsize
+}
+
+case_spare_that_would_be_a_bad_master() {
+  lab 4 1
+  on n5 "printf '%s\n' 'min-replicas-to-write 1' 'appendonly no' 'maxmemory 1gb' 'maxmemory-policy allkeys-lru' >> /etc/redis/redis.conf"
+  belay 4 replace-node n4 --with n5 --yes
+  says 'min-replicas-to-write and appendonly and maxmemory-policy'
+  redis n4 config set cluster-require-full-coverage no
+  belay 4 restart-node n4 --yes
+  says cluster-require-full-coverage
+  redis n4 config set cluster-require-full-coverage yes
+  on n4 "echo 'bind 127.0.0.1 -::1' >> /etc/redis/redis.conf"
+  belay 4 restart-node n4 --yes
+  says 'would listen only on'
+}
+
+case_replica_that_announces_its_name() {
+  lab 4 0
+  redis n4 config set replica-announce-ip n4
+  redis n4 client kill type master
+  eventually 30 eval 'redis n1 info replication | grep ip=n4,.*online'
+  belay 0 move-leader n1 --yes
+  prints master role n4
+}
+
+case_reshard_that_makes_a_replica_or_lacks_select() {
+  lab 3 0
+  local node
+  for node in n1 n2 n3; do redis $node config set maxmemory 10mb repl-backlog-size 16mb; done
+  belay 0 plan reshard n1 n2 --set slots=5460
+  belay 4 reshard n1 n2 --set slots=5461 --yes
+  says 'Raise maxmemory'
+  for node in n1 n2 n3; do redis $node acl setuser default -select; done
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'needs the command SELECT'
+}
+
+case_master_with_keys_and_no_slots() {
+  lab 3 1
+  belay 0 add-node n4 --set role=master --yes
+  redis n1 set '{06S}' 1
+  redis n4 cluster setslot 0 importing "$(redis n1 cluster myid)"
+  redis n1 migrate "$(address n4)" 6379 '{06S}' 0 5000 auth lab
+  redis n4 cluster setslot 0 stable
+  belay 4 remove-node n4 --yes
+  says 'has keys and no slots'
+  prints 1 redis n4 dbsize
+}
