@@ -18,7 +18,10 @@ extension Runner {
     guard machine.deferred.isCatchingUp else { return nil }
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
-    let close = "close this act with --settle \(step.id)=done --because \"why\""
+    // An act that stays open would run as soon as the other database is stopped.
+    let rulings = machine.waiting.filter { plan.step($0.step)?.tasks[$0.index].place == .node(node) }
+      .map { "--settle \($0)=done" }
+    let close = "close all its acts with \(rulings.joined(separator: " ")) --because \"why\""
     do {
       return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, of: step, now: observation) }
         .map {
@@ -35,17 +38,15 @@ extension Runner {
 extension Plan {
   /// The name of a member that this cluster has never had. A machine may get a new job before its deferred acts run.
   fileprivate func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> String? {
-    guard view.isHealthy else { return nil }
+    guard view.isHealthy || view.doubt != nil else { return nil }
     let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
     // The node that is back may spoil the agreement, so ask those that have stayed.
     let stayed = formerNodes.filter { node in !step.tasks.contains { $0.place == .node(node) } }
     let witnesses = stayed.compactMap { now?.report(of: $0)?.view }
     // A new cluster may use the same names.
     let ids = ((before?.reports.compactMap(\.view) ?? []) + witnesses).map(\.cluster)
-    if !ids.isEmpty, !ids.contains(view.cluster),
-      let own = view.members?.first(where: { $0.id == view.selfID })
-    {
-      return own.name
+    if !ids.isEmpty, !ids.contains(view.cluster) {
+      return view.members?.first { $0.id == view.selfID }?.name ?? view.reporter.rawValue
     }
     let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
     let names = members.map(\.name) + witnesses.flatMap { $0.members ?? [] }.map(\.name)

@@ -17,8 +17,10 @@ steps:
         text=$([ ! -e ${old} ] || cat -- ${old}) || exit
         case $text in *'END CERTIFICATE'*) ;; *) exit 0 ;; esac
       fi
-      openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName -purpose -in ${old}
+      openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName -purpose -in ${old} &&
+        openssl crl2pkcs7 -nocrl -certfile ${old} | openssl pkcs7 -print_certs -noout | tr -d ' ' | tr = '~'
     out:
+      chain: '[scan("subject~(.*)\\s+issuer~(.*)") | select(.[0] != .[1])[0]][1:]'    # without the root
       names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0], (scan("CN=[^,\\n]+") | select($inputs.login))] - ($inputs.drop | split(","))'
       purposes: '[scan("\\nSSL (client|server) : Yes")[0] + "Auth"] - ($inputs.drop | split(","))'
 
@@ -40,3 +42,11 @@ steps:
     otherwise: |
       ($steps.used.purposes - [scan("\\nSSL (client|server) : Yes")[0] + "Auth"] | join(",")) as $purposes
       | "The new certificate of \($inputs.node.name) lacks the key usage \($purposes). If nothing needs that, add it to --set drop_names=NAMES"
+
+  chain:                                    # the members may have it in their CA file, and a client only the root
+    diagnose: It comes with the same intermediate authorities
+    when: ($steps.used.chain // []) != []
+    at: controller
+    run: openssl crl2pkcs7 -nocrl -certfile ${new} | openssl pkcs7 -print_certs -noout | tr -d ' ' | tr = '~'
+    expect: '[scan("issuer~(.*)")[0]] - [scan("subject~(.*)")[0]] | . - $steps.used.chain == .'
+    otherwise: '"Clients that trust only the root would refuse the new certificate of \($inputs.node.name). Append its intermediate authority to \($inputs.new)"'

@@ -29,8 +29,12 @@ steps:
       initial_cluster: >-
         [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")
       listen: |                             # clients may use another address of the machine, such as a virtual one
-        $inputs.node | if [$before.members[] | select(.healthy)] | all(.listens_everywhere) then "\(.scheme)://0.0.0.0:\(.client_port)"
-        else "\(.client_url),\(.scheme)://127.0.0.1:\(.client_port)" end
+        $inputs.node as $new | [$before.members[] | select(.healthy) | [.listeners[]? | sub("//OWN:"; "//\($new.address):")]] as $lists
+        | ([$before.members[] | select(.healthy)] | all(.listens_everywhere)) as $everywhere
+        | [$lists[0][]? | select(. as $url | $lists | all(index($url))) | select(test("^unix|//(127\\.|0\\.0\\.0\\.0:|\\[::1?\\])") or contains("//\($new.address):"))] as $shared
+        | $new | if $everywhere then ["\(.scheme)://0.0.0.0:\(.client_port)", ($shared[] | select(endswith(":\($new.client_port)") | not))]
+          else [.client_url] + ($shared - [.client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end end
+        | join(",")
 
   configure:
     act: Write the new member's configuration

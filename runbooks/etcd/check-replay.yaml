@@ -6,7 +6,7 @@ inputs:
 steps:
   log:
     diagnose: Read how much log a new member would replay
-    at: any(healthy)
+    at: leader
     run: |                                  # each file has 64 MB, also the first one while it is empty. The database may need twice as much
       set -- ${here.data_dir}/member/snap/*.snap
       [ ! -e "$1" ] || exit 0

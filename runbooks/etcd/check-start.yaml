@@ -18,6 +18,14 @@ steps:
       [ -n "$data" ] || data=${node.data_dir}
       ls "$${log:-$data/member/wal}"/*.wal >/dev/null 2>&1 ||
         fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
+      # It reads the files from its last snapshot on. Their names are NUMBER-INDEX.wal and TERM-INDEX.snap.
+      files=$(ls "$${log:-$data/member/wal}") && snapshots=$(ls "$data/member/snap") || exit
+      snapshot=$(echo "$snapshots" | sed -nE 's/^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/\1/p' | tail -n 1) next=
+      for file in $(echo "$files" | sed -nE 's/^([0-9a-f]{16}-[0-9a-f]{16})\.wal$/\1/p'); do
+        number=$((0x$${file%-*}))
+        if [ $((0x$${file#*-})) -le $((0x0$snapshot)) ] || [ "$number" = "$next" ]; then next=$((number + 1)); else next=; fi
+      done
+      [ -n "$next" ] || fail "it would not start: a file of its log is missing in $${log:-$data/member/wal}. Replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )
@@ -61,17 +69,18 @@ steps:
     at: ["${node}", healthy]
     max_failures: 100%
     run: log_files
-    parse: { lines: '^(?<name>\S+) (?<age>-?[0-9]+) (?<megabytes>[0-9]+)$' }
-    out: { files: 'map({name, age: (.age | tonumber), megabytes: (.megabytes | tonumber)})' }
+    parse: { lines: '^[0-9a-f]+-(?<first>[0-9a-f]{16})\.wal (?<megabytes>[0-9]+)$' }
+    out: { files: 'map({first, megabytes: (.megabytes | tonumber)})' }
 
-  missed:
+  missed:                                   # by the first index in each name. A member that is cut off still writes to its log
     diagnose: Compare the logs
     when: $steps.check.quota >= 0 and [$steps.sizes.nodes[]?] != []
     out:
       megabytes: |
-        [$steps.logs.nodes[]? | select(.node == $inputs.node.name).files | max_by(.name)][0] as $own
+        [$steps.logs.nodes[]? | select(.node == $inputs.node.name).files | max_by(.first)][0] as $own
         | [$steps.logs.nodes[]? | select($own != null and .node != $inputs.node.name)
-           | [.files[] | select(.age <= $own.age) | .megabytes - if .name == $own.name then $own.megabytes else 0 end] | add // 0] | min
+           | ([.files[].first | select(. <= $own.first)] | max) as $shared
+           | [0, ([.files[] | select(.first >= $shared).megabytes] | add // 0) - if $shared == null then 0 else $own.megabytes end] | max] | min
 
   replay:
     diagnose: Its quota is enough for that log

@@ -86,7 +86,7 @@ steps:
       [$cluster.nodes[] | select(.learner).name] as $learners | ([$steps.others.nodes[]? | select(.data == "yes").node] - $learners) as $kept
       | (([$cluster.nodes[] | select(.listed).name] | select(. != [])) // [$inputs.lost[] | select(.state == "member").name]) as $members
       | ($kept | length + 1) * 2 <= ($kept + $members + [$inputs.keep.name] - $learners | unique | length)
-    otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost"'
+    otherwise: '"a majority of the members still has its data: start etcd on them and check their network, and nothing is lost. If one cannot start because its data is damaged, move that data away first"'
 
   logs:                                     # on each node: client_url may be a loopback address
     diagnose: Read the log position of each member
@@ -114,11 +114,26 @@ steps:
 
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}" } }
 
+  identity:
+    diagnose: Read the ID of the cluster
+    at: ${keep}
+    run: cluster_of_data
+    out: { cluster: . }
+
+  same_cluster:                             # an act, so that it can wait for a machine that is off
+    act: Check that the others have no data of another cluster by then
+    needs: [no_pods, named, identity]
+    when: $before.nodes | any(.state == "unreachable" and (.name | IN($inputs.lost[].name)))
+    at: ${lost}
+    unreachable: later
+    run: check_data_of ${steps.identity.cluster}
+    idempotent: true
+    rollback: { run: "true" }
+
   # If two of them came back, they would have a quorum of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no quorum that a guard could judge
   stop_others:
     act: Stop and disable etcd on the others
-    needs: [no_pods, named, room]
     at: ${lost}
     unreachable: later
     service: { name: etcd, state: stopped, enabled: false }

@@ -49,6 +49,7 @@ steps:
     unreachable: later                      # a machine that is off must not start etcd when it is switched on
     run: |                                  # by then the machine may serve another cluster
       check_cluster ${steps.heir.cluster}
+      check_data_of ${steps.heir.cluster}
       no_pod
       systemctl disable --now etcd
     rollback: none

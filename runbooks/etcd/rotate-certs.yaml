@@ -59,13 +59,15 @@ steps:
         when: $inputs.new_authority | not
         at: ${peer}
         run: |
-          new=$(cat) && old=$(cat ${path}.crt) && lines=$(grep -n 'BEGIN CERTIFICATE' ${peer.ca}) || exit
-          signs() {                         # LINE of the root, CHAIN
-            tail -n +"$1" ${peer.ca} | openssl x509 | { echo "$2" | { echo "$2" |
-              openssl verify -no_check_time -trusted /dev/fd/3 -untrusted /dev/fd/4 -untrusted ${peer.ca} >/dev/null 2>&1; } 4<&0; } 3<&0
+          new=$(cat) && old=$(cat ${path}.crt) && known=$(cat ${peer.ca}) && lines=$(grep -n 'BEGIN CERTIFICATE' ${peer.ca}) || exit
+          signs() {                         # LINE of the root, CHAIN, [MORE of it]
+            tail -n +"$1" ${peer.ca} | openssl x509 | { printf '%s\n' "$2" "$3" | { echo "$2" |
+              openssl verify -no_check_time -trusted /dev/fd/3 -untrusted /dev/fd/4 >/dev/null 2>&1; } 4<&0; } 3<&0
           }
           for line in $(echo "$lines" | cut -d : -f 1); do
-            if signs "$line" "$old" && signs "$line" "$new"; then exit 0; fi
+            signs "$line" "$old" "$known" && signs "$line" "$new" "$known" || continue
+            signs "$line" "$new" || ! signs "$line" "$old" || fail "clients that trust only the root would refuse the new certificate. Append its intermediate authority to the file"
+            exit 0
           done
           fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
         stdin: "${steps.new.chain}\n"

@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail, no_pod, check_cluster, hash_at, end_alarm_of]
+data_programs: [fail, no_pod, check_cluster, check_data_of, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -79,11 +79,11 @@ before_run: |
     for used in $(seq 64); do ! cmp -s -i $((used * 1000000)):0 -n 1000000 -- "$1" /dev/zero || break; done
     echo "$used"
   }
-  log_files() {               # prints the name, the age in seconds and the megabytes of each one
+  log_files() {               # prints the name and the megabytes of each one
     all=$(settings) && data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1) || exit
     [ -n "$data" ] || data=${here.data_dir}
-    files=$(find -H "$${log:-$data/member/wal}" -ignore_readdir_race -name '*.wal' -printf '%f %Ts %p\n') || exit
-    printf '%s\n' "$files" | while read -r name time file; do echo "$name $(($(date +%s) - time)) $(megabytes_in "$file")"; done
+    files=$(find -H "$${log:-$data/member/wal}" -ignore_readdir_race -name '*.wal' -printf '%f %p\n') || exit
+    printf '%s\n' "$files" | while read -r name file; do echo "$name $(megabytes_in "$file")"; done
   }
   expired_certificates() {    # open connections outlive them
     all=$(settings) && all=$(one_per_line "$all") || return
@@ -120,7 +120,7 @@ before_run: |
   check_start() {
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
-    line=$(settings "$@" | grep -E '^\s*ETCD_(NAME|DATA_DIR|WAL_DIR)=.*#')
+    line=$(settings "$@" | grep -E '^\s*ETCD_((NAME|DATA_DIR|WAL_DIR)=.*|[A-Z0-9_]+=.*\s)#' | grep -vE 'CLUSTER_TOKEN|PASS|SECRET')
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
   no_start=/etc/systemd/system/etcd.service.d/belay-removed.conf
@@ -164,6 +164,20 @@ before_run: |
     done
     [ -n "$used" ] || fail "belay finds no etcd process there; it needs to be root"
     fail "etcd keeps its data in $${used%/member/snap/db}, not in" ${here.data_dir}": correct data_dir in the inventory"
+  }
+  cluster_of_data() (         # prints nothing without a log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
+    set -- ${here.data_dir}/member/wal/*.wal
+    [ -e "$1" ] || exit 0
+    bytes=$(od -An -v -tx1 -N80 -- "$1") || exit
+    number='(( [89a-f].)* [0-7].)' id=0 bits=0
+    for byte in $(echo $bytes | sed -nE "s/.* 08 01 10$number 1a .. 08$number 10$number.*/\\5/p"); do
+      id=$((id | (0x$byte & 127) << bits)) bits=$((bits + 7))
+    done
+    [ "$id" = 0 ] || printf '%u\n' "$id"
+  )
+  check_data_of() {           # ID
+    own=$(cluster_of_data) || exit
+    [ "$${own:-$1}" = "$1" ] || fail ${here.data_dir} "has the data of another cluster. If nobody needs it, move it away. Otherwise settle all acts on this node"
   }
   check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start
     for _ in 1 2 3 4; do
@@ -225,6 +239,8 @@ observe:
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields) || exit
         printf '%s\n' "$s"
         ! grep -qsE ": 0+:$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || echo '"Listens" : everywhere'
+        # If belay cannot read the settings, etcd/check-settings refuses a new member.
+        one_per_line "$(settings 2>/dev/null)" | sed -nE 's/^[^#]*listen.client.urls[=:" ]+([^ "]+).*/"Listeners" : \1/Ip' | tail -n 1
         case $s in *'"IsLearner" : true'*) metrics >/dev/null 2>&1 || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
@@ -240,7 +256,11 @@ observe:
         s=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
         case $s in *', false, true, '*) exit 0 ;; esac
         said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint health 2>&1) ||
-          case $said in *'Active Alarm'*) ;; *) fail "$said" ;; esac     # it looks for alarms only after a good answer
+          case $said in
+            *'Active Alarm'*) ;;      # it looks for alarms only after a good answer
+            *'user name is empty'*) fail "etcd asks for a user. Set cert and key in the inventory to a certificate of a user with the role root" ;;
+            *) fail "$said" ;;
+          esac
         # An idle cluster answers reads even while its disks hang. `alarm list` goes through the log.
         case $s in *', true, false, '*) commit 3s ;; esac
   view: |                   # a learner answers for itself but may not list the members
@@ -268,6 +288,7 @@ observe:
         members: $members,
         own: {version: $facts.Version, alarms: $alarms, full: [$alarms | scan("memberID:([0-9]+) +alarm:NOSPACE")[0] | hex], trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
               listens_everywhere: ($facts.Listens == "everywhere"),
+              listeners: [$facts.Listeners // "" | scan("[a-z]+://[^,']+") | sub("(?<scheme>https?)://localhost:"; "\(.scheme)://127.0.0.1:") | split("//\($node.address):") | join("//OWN:")],
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }
@@ -290,7 +311,7 @@ guard_runbooks:
   certificates: { on: start, use: etcd/check-certs }
   http_api: { on: add-learner, use: etcd/check-http }
   same_hash: { on: remove, use: etcd/check-hash }
-  commits: { on: [stop, remove], use: etcd/check-commit }
+  commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }
 

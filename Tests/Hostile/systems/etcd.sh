@@ -1631,3 +1631,86 @@ case_certificate_that_would_end_the_http_api() {
   says 'on n4 lacks the key usage clientAuth'
   belay 0 restart-node n2 --yes
 }
+
+case_lost_machine_with_a_new_job_and_a_password() {
+  start 0
+  fault n2 stop-host
+  fault n3 stop-host
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  fault n3 start-host
+  on n3 "sed -i '/^ETCD_CLIENT_CERT_AUTH/d' /etc/default/etcd"
+  new_job n3 https "https://$(address n3):2380" n3
+  etcd n3 user add root:secret
+  etcd n3 auth enable
+  belay 7 resume last
+  etcd n3 --user root:secret put own 1
+  says 'n3 serves another cluster now'
+  local advice
+  read -ra advice < <(grep -oE '(--settle [^ ]+=done )+' <<<"$said")
+  on n3 'systemctl stop etcd'
+  belay 7 resume last
+  says 'has the data of another cluster'
+  fault n2 start-host
+  on n2 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  belay 0 resume last "${advice[@]}" --because 'it has a new job'
+  on n2 '[ ! -e /var/lib/etcd/default/member ]'
+  on n3 'systemctl is-enabled etcd && systemctl start etcd'
+  prints 1 etcd n3 --user root:secret get own --print-value-only
+}
+
+case_members_with_a_local_listener_without_tls() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on $node "sed -i '/LISTEN_CLIENT/ s|\$|,http://localhost:2379,https://$(address $node):4001|' /etc/default/etcd; systemctl restart etcd"; done
+  eventually 30 prints 3 member_count
+  belay 0 add-node n4 --yes
+  on n4 "ETCDCTL_API=3 etcdctl put local 1 && nc -z $(address n4) 4001"
+}
+
+case_log_after_a_partition_and_with_a_missing_file() {
+  start 0
+  local node
+  hold_back n3
+  eventually 30 etcd n1 put first 1
+  for _ in $(seq 50); do printf %01300000d 1 | etcd n1 put big; done
+  etcd n1 compact --physical "$(etcd n1 del big -w json | jq .header.revision)"
+  for node in n1 n2; do etcd $node defrag; done
+  sleep 3
+  on n3 'systemctl kill -s KILL etcd; systemctl stop etcd; echo ETCD_QUOTA_BACKEND_BYTES=20000000 >> /etc/default/etcd'
+  let_go n3
+  belay 4 restart-node n3 --yes
+  says 'It may replay 6'
+  on n3 "sed -i 's/=20000000/=2000000000 # 2 GB/' /etc/default/etcd"
+  belay 4 restart-node n3 --yes
+  says 'a comment after a value'
+  on n3 "sed -i 's/ # 2 GB//' /etc/default/etcd"
+  belay 0 restart-node n3 --yes
+  belay 0 plan restart-node n2
+  on n2 'rm /var/lib/etcd/default/member/wal/0000000000000000-*.wal'
+  belay 4 restart-node n2 --yes
+  says 'a file of its log is missing'
+  prints 3 member_count
+}
+
+case_new_certificate_without_its_intermediate() {
+  start 0
+  local node
+  issue() { openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=${1#*/}" -keyout "$1.key" -out "$1.crt" ${2:+-CA $2.crt -CAkey $2.key}; }
+  issue root && issue middle root && issue next root
+  mkdir certs
+  for node in n1 n2 n3; do
+    issue certs/$node middle
+    cat middle.crt next.crt root.crt | on $node 'cat >> /etc/etcd/pki/ca.crt'
+    cat certs/$node.crt middle.crt | on $node 'cat > /etc/etcd/pki/own.crt; cd /etc/etcd/pki; cp -p server.key own.key; echo ETCD_CERT_FILE=/etc/etcd/pki/own.crt >> /etc/default/etcd'
+  done
+  words=(plan etcd/rotate-certs --set "certs=$PWD/certs" --set path=/etc/etcd/pki/own)
+  belay 4 "${words[@]}"
+  says "Append its intermediate authority to $PWD"
+  for node in n1 n2 n3; do issue certs/$node next; done
+  belay 4 "${words[@]}"
+  says 'Append its intermediate authority to the file'
+  for node in n1 n2 n3; do cat next.crt >>certs/$node.crt; done
+  belay 0 "${words[@]}"
+}
