@@ -17,9 +17,9 @@ steps:
       host=$(uname -n) || exit
       case $name,${node.rabbit_name}. in *@?*,* | *@"$${host%%.*}".*) ;; *) echo "its hostname is $host, so it would start empty, and not as" ${node.rabbit_name}". Set NODENAME" >&2; exit 1 ;; esac
       has_files() { [ -n "$(ls -A -I lost+found -- "$1" 2>/dev/null)" ]; }
-      queues=$(place QUORUM_DIR '') streams=$(place STREAM_DIR '')
+      queues=$(settings | sed -n 's/^raft[.]data_dir *= *//p' | tail -n 1 | grep . || place QUORUM_DIR '') streams=$(place STREAM_DIR '')
       { [ -z "$queues" ] || has_files "$queues"; } && { [ -z "$streams" ] || has_files "$streams" || ! has_files ${node.data_dir}/mnesia/${node.rabbit_name}/stream; } ||
-        { echo "it would not find its queues or streams in" $queues $streams". Correct QUORUM_DIR and STREAM_DIR" >&2; exit 1; }
+        { echo "it would not find its queues or streams in" $queues $streams". Correct QUORUM_DIR and STREAM_DIR, or raft.data_dir" >&2; exit 1; }
       data=$(place MNESIA_DIR "$(place MNESIA_BASE '')")
       if [ -z "$data" ]; then is_member; elif [ -n "$(find -H "$data" -maxdepth 2 -name schema.DAT -o -name coordination 2>/dev/null)" ]; then echo yes; fi
     expect: . == "yes"

@@ -8,6 +8,7 @@ inputs:
   lost: { type: nodes, help: "all other members: rabbit2,rabbit3" }
   discard: { type: int, default: 0, min: 0, help: how many queues are deleted because they have no copy on the remaining member }
   lose_dead_letters: { type: bool, default: false, help: "go on, although messages that expire or are rejected during the recovery may be lost" }
+  lose_in_transit: { type: bool, default: false, help: whether federation links and shovels may lose messages }
   patience: { type: duration, default: 30m, help: how long the backup and the restart may each take }
 
 steps:
@@ -113,6 +114,8 @@ steps:
       + "Consume them first, or accept that with --set lose_dead_letters=true"
 
   consumers: { use: rabbitmq/check-consumers, with: { node: "${keep}", effect: recover } }
+
+  links: { use: rabbitmq/check-links, when: $inputs.lose_in_transit | not, with: { node: "${keep}", effect: recover } }
 
   room:                                     # twice, because RabbitMQ takes no messages on a full disk
     use: common/check-room

@@ -219,6 +219,7 @@ before_run: |
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
   # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first.
+  # That also holds for a quorum queue that a client declares meanwhile.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
       Old = binary_to_atom(_1, utf8),
@@ -226,10 +227,13 @@ before_run: |
       Given = [{Name(Q), Kind, Q} || {Q, Kind, Nodes, Down} <- Held(), Nodes == [Old] orelse (Kind == mirrored andalso Nodes -- [Old | Down] == [])],
       length(Given) =< binary_to_integer(_2) orelse throw([_1, " has the only copy of a queue that the plan does not name. Plan again"]),
       Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
+      Planned = maps:from_list([{Name(Q), true} || {Q, _, _, _} <- Held()]),
       Shrink = fun() ->
         [Must(Q, case rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), Old) of {ok, Reply, _} -> Reply; Error -> Error end)
           || {Q, stream, [_, _ | _], _} <- Kept()],
-        [Call(rabbit_quorum_queue, delete_member, Q, [Old]) || {Q, quorum, [_, _ | _], _} <- Kept()] end,
+        [begin [Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]) || not is_map_key(Name(Q), Planned), length(Nodes) rem 2 == 1, Down -- [Old] == [],
+            [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]],
+          Call(rabbit_quorum_queue, delete_member, Q, [Old]) end || {Q, quorum, Nodes = [_, _ | _], Down} <- Kept()] end,
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
       Ran = lists:keymember(Old, 1, Raft()), NewCopies = Refills(Old), Fit(NewCopies),
@@ -386,6 +390,8 @@ guard_runbooks:
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }
+  links: { on: [stop, remove], use: rabbitmq/check-links }
+  voters: { on: [stop, remove], use: rabbitmq/check-voters }
   mirror_batch: { on: [stop, remove, join], use: rabbitmq/check-mirrors }
 
 guards:
@@ -411,6 +417,11 @@ guards:
     because: a policy with `ha-mode` nodes leaves out the node of a master. RabbitMQ would move that queue, and could drop messages. Add this node to `ha-params` until the change is done
     evidence: '[$cluster.members[] | "\(.strays[]?) is on \(.id)"] | join(", ")'
     overridable: false
+  last_plugin:
+    on: remove
+    require: ($target.member.plugins // []) - [$cluster.members[] | select(.name != $target.name).plugins[]?] == [] or ($before.members | all(.name != $target.name))
+    because: only ${target} runs these plugins, so their work would end. Enable them on the other members first
+    evidence: '($target.member.plugins // []) - [$cluster.members[] | select(.name != $target.name).plugins[]?] | join(", ")'
   coordinator:
     on: remove
     require: $target.member == null or ($after.members | length > 1) or ($cluster.members | all(.kinds // [] | all(. != "coordinator")))

@@ -1003,3 +1003,43 @@ case_key_with_a_password_in_an_included_file() {
   belay 4 restart-node n2 --yes
   says hartbeat
 }
+
+case_federation_and_shovels() {
+  start 0
+  local node upstream='"uri":"amqp:///far"'
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_federation rabbitmq_shovel'; done
+  on n1 "$ctl set_parameter federation-upstream up '{$upstream}' && $ctl set_policy --apply-to exchanges fed ^amq.fanout '{\"federation-upstream-set\":\"all\"}' &&
+    $ctl set_parameter shovel move '{\"src-uri\":\"amqp://\",\"src-exchange\":\"amq.topic\",\"dest-uri\":\"amqp://\",\"dest-queue\":\"orders\",\"ack-mode\":\"no-ack\"}'"
+  belay 4 restart-node n2 --yes
+  says 'up resource-cleanup-mode never. Name the cluster'
+  says 'instead of src-exchange. Give move ack-mode on-confirm'
+  on n1 "$ctl set_parameter federation-upstream up '{$upstream,\"resource-cleanup-mode\":\"never\"}' && $ctl set_cluster_name near && $ctl clear_parameter shovel move"
+  belay 0 plan restart-node n2
+}
+
+case_unlisted_voter_and_a_plugin_on_one_node() {
+  start 0
+  on n3 'rabbitmq-plugins -q enable rabbitmq_shovel'
+  belay 4 remove-node n3 --yes
+  says 'only n3 runs these plugins'
+  on n3 'echo raft.data_dir = /var/lib/rabbitmq/raft >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 restart-node n3 --yes
+  says 'would not find its queues'
+  belay 0 plan restart-node n2
+  on n1 "$ctl eval 'Id = list_to_atom(\"%2F_orders\"), {ok, _, _} = ra:add_member({Id, node()}, {Id, rabbit@n9}).'"
+  belay 4 restart-node n2 --yes
+  says 'queue orders also counts rabbit@n9 as a voter'
+}
+
+case_queues_that_are_declared_during_a_removal() {
+  lab 4 0
+  on n3 "timeout 200 python3 -c \"
+import pika, time
+c = pika.BlockingConnection(pika.ConnectionParameters('127.0.0.1')).channel()
+for number in range(40):
+    c.queue_declare('new%d' % number, durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 3})
+    time.sleep(1)\"" >/dev/null 2>&1 &
+  belay 0 remove-node n3 --yes
+  wait $! || true
+  prints '[3]' on n1 "$ctl eval 'lists:usort([length(maps:get(nodes, amqqueue:get_type_state(Q))) || Q <- rabbit_amqqueue:list()]).'"
+}

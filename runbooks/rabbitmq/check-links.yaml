@@ -1,0 +1,31 @@
+runbook: rabbitmq/check-links
+summary: Check that no federation link or shovel loses messages when it moves to another node. It may be on any member by then.
+inputs:
+  node: { type: node, help: the member that stops or leaves }
+  effect: { type: string, help: "what happens to it; `recover` if it runs without a quorum" }
+
+steps:
+  # A link deletes its queue on the upstream when it stops. That queue is named after this cluster, by default after one node.
+  # A shovel that reads an exchange has an exclusive queue.
+  links:
+    diagnose: Each federation link and shovel keeps the messages that it has not delivered
+    when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      ask 'Each = fun(Kind) -> [{Host, Own, fun(Key, Default) -> proplists:get_value(list_to_binary(Key), rabbit_data_coercion:to_proplist(Value), Default) end}
+          || P <- rabbit_runtime_parameters:list_component(list_to_binary(Kind)), #{vhost := Host, name := Own, value := Value} <- [maps:from_list(P)]] end,
+        Uses = fun(Host, Own) -> lists:any(fun(X) -> rabbit_policy:get(<<"federation-upstream">>, X) == Own
+          orelse rabbit_policy:get(<<"federation-upstream-set">>, X) /= undefined end, rabbit_exchange:list(Host)) end,
+        Upstreams = [{Own, Get} || {Host, Own, Get} <- Each("federation-upstream"), Uses(Host, Own)],
+        #{remedies => lists:map(fun erlang:iolist_to_binary/1,
+          [["Give the upstream ", Own, " resource-cleanup-mode never"] || {Own, Get} <- Upstreams, Get("resource-cleanup-mode", none) /= <<"never">>]
+          ++ ["Name the cluster with rabbitmqctl set_cluster_name" || Upstreams /= [], rabbit_runtime_parameters:value_global(cluster_name) == not_found]
+          ++ [["Give the shovel ", Own, " a src-queue instead of src-exchange"] || {_, Own, Get} <- Each("shovel"), Get("src-exchange", none) /= none]
+          ++ ["Give each shovel in advanced.config a named queue and ack_mode on_confirm"
+            || nomatch /= re:run(io_lib:format("~w", [application:get_env(rabbitmq_shovel, shovels, [])]), "queue,<<>>|no_ack|on_publish")]
+          ++ [["Give ", Own, " ack-mode on-confirm"] || {_, Own, Get} <- Each("shovel") ++ Each("federation-upstream"), Get("ack-mode", <<"on-confirm">>) /= <<"on-confirm">>])}'
+    parse: json
+    expect: .remedies == []
+    otherwise: |
+      "A federation link or a shovel would lose messages when it moves. \(.remedies[:5] | join(". ")). Do that while no messages wait or arrive: it restarts the link too"
+      + if $inputs.effect == "recover" then ". To accept the loss, add --set lose_in_transit=true" else "" end
