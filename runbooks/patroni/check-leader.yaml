@@ -54,6 +54,11 @@ steps:
       command=$(sql -c "select current_setting('archive_command')") && has_scripts archive_command "$command" || exit
       check_promotion callbacks.on_role_change
 
+  own_files:
+    diagnose: Patroni can write the settings of each member
+    at: healthy
+    run: check_own_files
+
   restore:
     diagnose: The other replicas can run their restore_command
     at: healthy - ${node} - ${to}

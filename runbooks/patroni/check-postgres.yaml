@@ -24,6 +24,7 @@ steps:
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
       for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
       check_restore
+      check_own_files || exit
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit

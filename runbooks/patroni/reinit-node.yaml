@@ -26,32 +26,24 @@ steps:
       log=$(realpath -m -- "$data/pg_wal") || exit
       ! mountpoint -q "$log" && as_postgres test -w "$${log%/*}/" ||
         fail "Patroni would empty $log, but could not delete it, and would stop there. Move the log into a directory whose parent belongs to postgres"
+      next=$(log_dir) || exit
+      [ -n "$next" ] || fail "the copy would put its log beside the data, and not in $log. Set waldir under postgresql.basebackup, and reload Patroni"
 
-  key:
-    diagnose: Read the TLS key in the data directory of each
-    at: [leader, "healthy - ${node}"]
+  keys:                                     # by their contents, because a server that is down does not tell its settings
+    diagnose: Read the TLS keys in the data directory of each
+    at: ["${node}", leader, "healthy - ${node}"]
     run: |
-      file=$(sql -c "select current_setting('ssl_key_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
-      [ -z "$file" ] || file=$(realpath --relative-base=. -- "$file") || exit
-      case $file in '' | /*) ;; *) as_postgres sha256sum -- "$file" ;; esac
-    out: { sum: 'if $here.member | .leads or .tags.clonefrom == true then . else "" end' }
-
-  keys:
-    diagnose: List them
-    out: { sums: '[$steps.key.nodes[].sum | select(. != "")] | unique | join("\n")' }
+      [ -d ${here.data_dir} ] || exit 0
+      cd ${here.data_dir} && as_postgres find . -maxdepth 3 -ignore_readdir_race -type d '(' -name base -o -name global -o -name log -o -name 'pg_*' -o ! -readable ')' -prune \
+        -o -type f -size -100k -exec grep -qs '^-----BEGIN .*PRIVATE KEY' {} ';' -exec sha256sum {} +
+    out: { sums: split("\n"), gives: $here.member | .leads or .tags.clonefrom == true }
 
   own_key:
     diagnose: The copy would not replace a key of ${node}
-    when: $steps.keys.sums != ""
-    at: ${node}
-    run: |
-      while read -r sum file; do
-        [ ! -e ${node.data_dir}/"$file" ] || [ "$(as_postgres sha256sum -- ${node.data_dir}/"$file" | cut -c -64)" = "$sum" ] || echo "$file"
-      done
-    stdin: "${steps.keys.sums}\n"
-    expect: . == ""
+    expect: '[$steps.keys.nodes[] | select(.node == $inputs.node.name).sums[]] as $own | $steps.keys.nodes | all(.gives and $own - .sums != [] | not)'
     otherwise: |
-      "The copy would replace its own TLS key \(split("\n")[0]) with that of another member. Move its key and certificate out of the data directory, and put them back afterwards"
+      [$steps.keys.nodes[] | select(.node == $inputs.node.name).sums[]] as $own | [$steps.keys.nodes[] | select(.gives) | ($own - .sums)[]][0]
+      | "The copy would delete its own TLS key \(sub("^\\S+ +[.]/"; "")). Move its key and certificate out of the data directory, and put them back afterwards"
 
   intact:                                   # Patroni prefers a replica with the tag clonefrom
     diagnose: They have the files of all tables

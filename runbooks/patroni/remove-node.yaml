@@ -37,7 +37,8 @@ steps:
     needs: []
     at: any(members - ${node})
     run: |
-      for url in $(etcd_members); do
+      urls=$(etcd_members) || exit
+      for url in $urls; do
         host=$${url#*://} host=$${host%:*}
         [ "$host" = ${node.address} ] || getent ahosts "$host" | grep -qwF -- ${node.address} && echo "$url"
       done

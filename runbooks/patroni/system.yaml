@@ -176,9 +176,24 @@ before_run: |
     all=$(configuration) && restore=$(configured 'postgresql[.](recovery_conf|parameters)[.]restore_command' "$all" | tail -n 1) || exit
     [ -n "$restore" ] || restore=$(sql -c "select current_setting('restore_command', true)") || exit
     [ -n "$restore" ] || return 0
-    as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(printf '%s\n' "$restore" | sed 's/%[fr]/7FFFFFFF.history/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g')" >/dev/null 2>&1
+    # A member that does not stream may be on an old timeline, and then the next one is no foreign one.
+    timeline=$(sql -c "select case when pg_is_in_recovery() then (select received_tli from pg_stat_wal_receiver where status = 'streaming')
+      else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end + 1") || exit
+    history=$(printf %08X.history "$${timeline:-2147483647}") began=$(date +%s)
+    found=$(as_the_server "trap 'grep -sc ^[0-9].*/ pg_wal/belay-trial >&3; rm -f pg_wal/belay-trial' EXIT; exec 3>&1 >/dev/null; {
+      $(printf '%s\n' "$restore" | sed "s/%[fr]/$history/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g")
+      } 3>&-" 2>/dev/null)
     [ $? -lt 124 ] || fail "its restore_command hangs or cannot run, so PostgreSQL would fail after a start or a switchover. Try it as the user postgres"
+    [ $(($(date +%s) - began)) -le 5 ] || fail "its restore_command takes more than 5 s, and a promotion waits for it five times. Check its way to the archive"
+    [ "$${found:-0}" = 0 ] || fail "its archive has $history from another server, and PostgreSQL would try to follow that timeline. Move the files of that timeline out of the archive"
   }
+  check_own_files() (         # Patroni rewrites them for each start, each new leader and each synchronous replica
+    all=$(configuration) && settings=$(sql -c 'show config_file') && data=$(sql -c 'show data_directory') && mode=$(stat -Lc %a -- "$data") && cd / || exit
+    [ $((0$mode & 027)) = 0 ] || fail "PostgreSQL would not start again: $data has the mode $mode. Run chmod 700 on it"
+    for file in "$settings" "$(configured postgresql.pgpass "$all")"; do
+      [ ! -e "$file" ] || as_postgres test -w "$file" || fail "Patroni cannot write $file, so it could not change the role of this member. Give it to the user postgres"
+    done
+  )
   has_scripts() (             # SETTING COMMAND
     set -f -- "$1" $(printf %s "$2" | tr ";&|()<>'\"" ' ')
     case $${2:-} in *[%\$]*) ;; /*) [ -e "$2" ] || fail "its $1 script $2 is missing, and a leader needs it" ;; esac
@@ -233,8 +248,8 @@ before_run: |
     where relpersistence = 'p' and (file.size is null or file.size = 0 and relpages > 0) and pg_relation_filepath(oid) is not null"
   unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load
     found=$(each_database "select 'library|' || probin || '|' || $library_path from (select distinct probin from pg_proc where probin <> '' and (oid >= 16384 or probin ~ 'plpgsql|snowball')
-        union select (regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1] from (select unnest(setconfig) from pg_db_role_setting
-          union select name || '=' || setting from pg_file_settings where applied) lines (line) where line like 'session_preload_libraries=%'
+        union select regexp_replace((regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1], '^(?!.*/)', case when line ~ '^local' then '\$libdir/plugins/' else '' end) from (select unnest(setconfig) from pg_db_role_setting
+          union select name || '=' || setting from pg_file_settings where applied) lines (line) where line ~ '^(session|local)_preload_libraries='
         union select plugin from pg_replication_slots where plugin is not null) used
       union all $lost_files
       union all select 'lacks the text search file ' || used[2] from pg_ts_dict, pg_config place,
@@ -336,7 +351,7 @@ observe:
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
           union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where state <> 'backup'
-            and (pg_is_in_recovery() or pid in (select pid from pg_stat_activity where datid is null))
+          union all select 'physical_slots=' || coalesce(string_agg(slot_name, ' ' order by slot_name), '') from pg_replication_slots where slot_type = 'physical' and not temporary
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
           union all select 'wraps=' || min(datname::text) from pg_database where age(datfrozenxid) > 2100000000 and not pg_is_in_recovery() having count(*) > 0
@@ -418,6 +433,8 @@ observe:
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
+          # Patroni creates the slots of the members all the same, and never drops them.
+          kept_slots: (if $config.ignore_slots // [] | any(.name == null and .database == null and .plugin == null and .type != "logical") then $postgres.physical_slots else null end),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
           waits: ($postgres.held == "true" or $postgres.postpones == "true"), postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
@@ -444,7 +461,7 @@ observe:
           tags: (.tags | if .clonefrom == null then . else . + {clonefrom: (.clonefrom | IN(false, 0, "") | not)} end)}]
       } end
   identify: $member.name == $node.member_name
-  compare: '{paused, slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy, synchronous_standby_names: (if .receiver == null then null else .manual_standbys end)}'
+  compare: '{paused, slots, kept_slots, synchronous_mode, patroni, postgresql, last_rewind_or_copy, synchronous_standby_names: (if .receiver == null then null else .manual_standbys end)}'
 
 unsupported:
   standby_cluster:
@@ -505,8 +522,13 @@ guards:                       # `stop` includes `restart`
   outsiders:
     on: [remove, wipe]
     require: ($target.member.outsiders // []) == []
-    because: a server or a backup program outside the cluster gets its changes from ${target}. Connect it to another member first
+    because: a server or a program outside the cluster gets its changes from ${target}. Connect it to another member first
     evidence: $target.member.outsiders // [] | join(", ")
+  kept_slots:
+    on: [remove, transfer-leadership]
+    severity: warning
+    require: $cluster.members | all(.kept_slots == null)
+    because: with its ignore_slots, Patroni drops no slot of a member, and an unused slot fills the disk. Afterwards, drop them with pg_drop_replication_slot
   short_of_replicas:
     on: restart
     severity: warning

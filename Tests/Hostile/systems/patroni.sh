@@ -1889,3 +1889,61 @@ case_recover_with_a_replica_that_waits_for_a_query() {
   eventually 30 takes_writes
   prints "$ready" leader
 }
+
+case_files_and_archive_that_a_new_role_needs() {
+  start 0
+  local old next data file
+  old=$(leader) next=$(follower)
+  data=$(sql "$next" 'show data_directory') file=$(sql "$next" 'show config_file')
+  refuses() { belay 4 move-leader --to "$next" --yes && says "$1"; }
+  on "$next" "chown root: $file && chmod 644 $file"
+  refuses 'Patroni cannot write'
+  on "$next" "chown postgres: $file && chmod 755 $data"
+  belay 4 restart-node "$next" --yes
+  says 'has the mode'
+  on "$next" "chmod 700 $data; mkdir /srv/archive; echo '  recovery_conf: { restore_command: \"cp /srv/archive/%f %p\" }' >> $config"
+  belay 0 plan move-leader --to "$next"
+  on "$next" "printf '1\t0/1000000\ttest\n' > /srv/archive/$(printf %08X $(($(sql "$next" 'select received_tli from pg_stat_wal_receiver') + 1))).history"
+  refuses 'from another server'
+  on "$next" "sed -i 's,cp /srv/archive/%f %p,sleep 8; false,' $config"
+  refuses 'takes more than 5 s'
+  on "$next" "sed -i /restore_command/d $config"
+  on "$old" 'cd /usr/lib/postgresql/*/lib && mkdir plugins && cp auto_explain.so plugins'
+  sql "$old" "create role app; alter role app set local_preload_libraries = auto_explain"
+  refuses plugins/auto_explain
+  prints "$old" leader
+}
+
+case_replica_with_its_own_key_and_log_directory() {
+  start 0
+  local node data
+  node=$(follower)
+  data=$(sql "$node" 'show data_directory')
+  belay 0 plan reinit-node "$node"
+  on "$node" "runuser -u postgres -- openssl genrsa -out $data/own.key"
+  belay 4 plan reinit-node "$node"
+  says 'its own TLS key own.key'
+  on "$node" "rm $data/own.key; systemctl stop patroni; mv $data/pg_wal /var/lib/postgresql/log && ln -s /var/lib/postgresql/log $data/pg_wal; systemctl start patroni"
+  eventually 60 "$program" status
+  belay 4 plan reinit-node "$node"
+  says 'Set waldir'
+}
+
+case_what_a_removal_leaves_behind() {
+  start 1
+  local node old
+  old=$(leader)
+  configure '{"ignore_slots": [{"type": "physical"}]}'
+  sleep 5
+  belay 6 add-node n4 --yes --rehearse-failure start:after
+  says kept_slots
+  belay 0 plan remove-node "$(follower)"
+  says pg_drop_replication_slot
+  on "$old" "sleep 100 | runuser -u postgres -- psql 'dbname=postgres replication=database application_name=cdc' >/dev/null 2>&1 &" >/dev/null 2>&1
+  eventually 20 prints 1 sql "$old" "select count(*) from pg_stat_replication where application_name = 'cdc'"
+  belay 4 plan remove-node "$old"
+  says 'member first (cdc)'
+  for node in $(members | grep -vx "$(follower)"); do on "$node" "echo '[' >> $config"; done
+  belay 4 plan remove-node "$(follower)"
+  says 'cannot load its configuration'
+}
