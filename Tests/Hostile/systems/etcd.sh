@@ -1068,7 +1068,7 @@ case_log_that_is_larger_than_the_quota() {
   eventually 30 prints 3 member_count
   on n1 'head -c 1000000 /dev/urandom | base64 > /tmp/big'
   for _ in $(seq 50); do etcd n1 'put big < /tmp/big'; done
-  belay 5 add-node n4 --yes
+  belay 4 add-node n4 --yes
   says 'would replay the whole log'
   node=$(follower)
   on "$node" 'systemctl stop etcd'
@@ -1698,7 +1698,9 @@ case_new_certificate_without_its_intermediate() {
   start 0
   local node
   issue() { openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=${1#*/}" -keyout "$1.key" -out "$1.crt" ${2:+-CA $2.crt -CAkey $2.key}; }
-  issue root && issue middle root && issue next root
+  issue root
+  issue middle root
+  issue next root
   mkdir certs
   for node in n1 n2 n3; do
     issue certs/$node middle

@@ -971,6 +971,7 @@ case_switchover_that_would_leave_something_behind() {
   sql "$next" "alter system set synchronous_standby_names = gone"
   belay 4 move-leader --to "$next" --yes
   says 'RESET synchronous_standby_names'
+  sql "$next" 'alter system reset synchronous_standby_names'
   on "$next" "echo '  callbacks: { on_role_change: /usr/local/bin/vip }' >> $config"
   belay 4 move-leader --to "$next" --yes
   says 'on_role_change script /usr/local/bin/vip'
@@ -1525,8 +1526,9 @@ case_copy_of_a_replica_with_its_log_on_another_disk() {
   on "$node" "chown postgres /pgwal && mkdir -m 700 $data/lost+found"
   belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
   says 'needs an empty directory'
-  on "$node" "rmdir $data/lost+found"
+  on "$node" "rmdir $data/lost+found; echo '  basebackup: { waldir: /pgwal/wal }' >> $config; systemctl reload patroni"
   belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
+  prints /pgwal/wal on "$node" "readlink $data/pg_wal"
   prints 3 member_count
 }
 

@@ -344,9 +344,9 @@ case_node_that_started_with_an_empty_disk() {
 
 case_next_master_differs_in_any_setting() {
   lab 4 0
-  redis n4 config set cluster-require-full-coverage no
+  redis n4 config set cluster-allow-reads-when-down yes
   belay 4 move-leader n1 --yes
-  says 'other settings: cluster-require-full-coverage.'
+  says 'other settings: cluster-allow-reads-when-down.'
   belay 0 restart-node n4 --yes
   belay 0 move-leader n1 --yes
   prints master role n4

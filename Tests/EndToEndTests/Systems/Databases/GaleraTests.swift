@@ -34,11 +34,11 @@ extension EndToEndTests.Databases {
       let belay = try lab.belay()
       let before = try await lab.output("n5", "ls /var/lib/mysql | sort")
       // It fails when the copy begins, after all checks.
-      _ = try await lab.output("n5", "ln -s /bin/false /usr/local/bin/rsync")
+      _ = try await lab.output("n5", "mv /usr/bin/rsync /root/ && cp /bin/false /usr/bin/rsync")
       try await belay.run("add-node n5 --yes", exits: 5)
       #expect(try await lab.output("n5", "systemctl is-active mariadb || true") != "active\n")
       #expect(try await lab.output("n5", "ls /var/lib/mysql | sort") == before)
-      _ = try await lab.output("n5", "rm /usr/local/bin/rsync; systemctl reset-failed mariadb || true")
+      _ = try await lab.output("n5", "mv /root/rsync /usr/bin/; systemctl reset-failed mariadb || true")
     }
 
     @Test("a node that cannot start leaves nothing behind", .timeLimit(.minutes(10)))
