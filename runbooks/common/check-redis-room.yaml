@@ -29,7 +29,7 @@ steps:
     expect: tonumber | . == 0 or . >= $steps.source.memory or ($steps.source.limit > 0 and . >= $steps.source.limit)
     otherwise: '"The master has more data than the maxmemory of \($inputs.node.name) (\(.) bytes). Raise it in \($inputs.node.config_file)"'
 
-  heir:                                     # a replica ignores these settings, and a failover asks nobody
+  heir:                                     # a replica ignores these settings, and Redis promotes it without any guard of belay
     diagnose: Read how it would take and keep writes as the master
     at: ${node}
     run: |
