@@ -32,8 +32,6 @@ steps:
       files=$([ ! -e ${node.data_dir} ] || ls -A ${node.data_dir}) && sockets=$(ss -Hltn "sport = :${node.port}") || exit
       [ -z "$files" ] || fail "there is data in" ${node.data_dir}: move it away first
       [ -z "$sockets" ] || fail "port ${node.port} is taken"
-      log=$(log_dir) || exit
-      [ ! -d "$log" ] || [ -z "$(ls -A -- "$log")" ] || fail "there is data in its waldir $log: move it away first"
 
   finds: { use: patroni/check-start, with: { node: "${node}", effect: add-voter } }
 

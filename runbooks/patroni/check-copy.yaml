@@ -81,9 +81,15 @@ steps:
       fail "it cannot run any of its create_replica_methods ($methods). Install the program, or add basebackup to that list"
 
   log:
-    diagnose: Read where it would keep its log
+    diagnose: It could make the directory for its log
     at: ${node}
-    run: log_dir
+    run: |
+      next=$(log_dir) && cd / && echo "$next" || exit
+      [ -n "$next" ] && [ ! "$next" -ef ${node.data_dir}/pg_wal ] || exit 0    # Patroni deletes the old log
+      [ ! -e "$next" ] || files=$(ls -A -- "$next") || exit
+      [ -z "$${files:-}" ] || fail "the copy would fail, because its waldir $next is not empty. Move those files away"
+      for _ in $(seq 20); do [ -e "$next" ] || next=$(dirname -- "$next"); done
+      as_postgres test -w "$next" || fail "the copy would fail, because it cannot make its waldir in $next. Give that directory to the user postgres"
     out: { directory: . }
 
   room:

@@ -55,8 +55,9 @@ steps:
       check_promotion callbacks.on_role_change
 
   own_files:
-    diagnose: Patroni can write the settings of each member
-    at: healthy
+    diagnose: Patroni can write the settings of the other replicas
+    at: healthy - ${node} - ${to}
+    empty: ok
     run: check_own_files
 
   restore:

@@ -126,6 +126,11 @@ steps:
     # belay: allow text-may-run because the function gets no value
     run: '[ ${here.name} != ${steps.first.name} ] || check_promotion'
 
+  own_files:
+    diagnose: Patroni can write the settings of each node
+    at: ${left}
+    run: check_own_files
+
   files:
     diagnose: Read which tables each node lacks
     at: ${left}

@@ -34,8 +34,11 @@ steps:
     at: ["${node}", leader, "healthy - ${node}"]
     run: |
       [ -d ${here.data_dir} ] || exit 0
-      cd ${here.data_dir} && as_postgres find . -maxdepth 3 -ignore_readdir_race -type d '(' -name base -o -name global -o -name log -o -name 'pg_*' -o ! -readable ')' -prune \
+      cd ${here.data_dir} && as_postgres find . -ignore_readdir_race -type d '(' -path ./base -o -path ./global -o -path ./log -o -path './pg_*' ')' -prune \
+        -o ! -type l ! -user postgres ! -readable -prune -printf 'closed %p\n' \
         -o -type f -size -100k -exec grep -qs '^-----BEGIN .*PRIVATE KEY' {} ';' -exec sha256sum {} +
+    expect: $here.name != $inputs.node.name or (split("\n") | all(startswith("closed ") | not))
+    otherwise: '"The user postgres cannot read \(capture("closed [.]/(?<file>.*)").file), which may hold a key. The copy would delete it. Move it out of the data directory"'
     out: { sums: split("\n"), gives: $here.member | .leads or .tags.clonefrom == true }
 
   own_key:

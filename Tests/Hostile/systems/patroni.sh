@@ -1949,3 +1949,43 @@ case_what_a_removal_leaves_behind() {
   belay 4 plan remove-node "$(follower)"
   says 'cannot load its configuration'
 }
+
+case_copy_into_a_log_directory_that_it_cannot_use() {
+  start 0
+  local node data
+  node=$(follower)
+  data=$(sql "$node" 'show data_directory')
+  refuses() { belay 4 reinit-node "$node" --yes --confirm "discard the data on $node" --set patience=30s && says "$1"; }
+  on "$node" "mkdir -p /pgwal/wal/old; echo '  basebackup: { waldir: /pgwal/wal }' >> $config; systemctl reload patroni"
+  refuses '/pgwal/wal is not empty'
+  on "$node" 'rm -r /pgwal/wal'
+  refuses 'cannot make its waldir in /pgwal'
+  on "$node" "chown postgres /pgwal; runuser -u postgres -- mkdir -p $data/tls/a/b && openssl genrsa -out $data/tls/a/b/api.key"
+  refuses 'cannot read tls/a/b/api.key'
+  on "$node" "chown postgres $data/tls/a/b/api.key"
+  refuses 'its own TLS key'
+  on "$node" "rm -r $data/tls"
+  belay 0 reinit-node "$node" --yes --confirm "discard the data on $node"
+  prints /pgwal/wal on "$node" "readlink $data/pg_wal"
+}
+
+case_recover_with_a_password_file_of_root() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "touch /tmp/own.pgpass; echo '  pgpass: /tmp/own.pgpass' >> $config"
+  lose_the_leader "$(leader)"
+  belay 4 plan "${words[@]:0:3}"
+  says 'Patroni cannot write /tmp/own.pgpass'
+  on "$node" 'chown postgres /tmp/own.pgpass'
+  belay 0 "${words[@]}" --yes
+  takes_writes
+}
+
+case_synchronous_mode_without_a_synchronous_replica() {
+  lab 2 0
+  tag "$(follower)" nosync true
+  configure '{"synchronous_mode": true}'
+  belay 0,4 diagnose lab
+  says 'no replica is synchronous'
+}
