@@ -17,8 +17,11 @@ steps:
         Uses = fun(Host, Own) -> lists:any(fun(X) -> rabbit_policy:get(<<"federation-upstream">>, X) == Own
           orelse rabbit_policy:get(<<"federation-upstream-set">>, X) /= undefined end, rabbit_exchange:list(Host)) end,
         Upstreams = [{Own, Get} || {Host, Own, Get} <- Each("federation-upstream"), Uses(Host, Own)],
+        Safe = #{<<"ack-mode">> => <<"on-confirm">>, <<"resource-cleanup-mode">> => <<"never">>},
         #{remedies => lists:map(fun erlang:iolist_to_binary/1,
           [["Give the upstream ", Own, " resource-cleanup-mode never"] || {Own, Get} <- Upstreams, Get("resource-cleanup-mode", none) /= <<"never">>]
+          ++ [["Delete ", Key, " from the upstream set ", Own] || P <- rabbit_runtime_parameters:list_component(<<"federation-upstream-set">>),
+            #{name := Own, value := Set} <- [maps:from_list(P)], One <- Set, {Key, Value} <- rabbit_data_coercion:to_proplist(One), maps:get(Key, Safe, Value) /= Value]
           ++ ["Name the cluster with rabbitmqctl set_cluster_name" || Upstreams /= [], rabbit_runtime_parameters:value_global(cluster_name) == not_found]
           ++ [["Give the shovel ", Own, " a src-queue instead of src-exchange"] || {_, Own, Get} <- Each("shovel"), Get("src-exchange", none) /= none]
           ++ ["Give each shovel in advanced.config a named queue and ack_mode on_confirm"

@@ -12,10 +12,15 @@ steps:
       settings >/dev/null || exit
       log=$(printf '%s\n' "$erlang" | sed -n 's/^[^%]*wal_data_dir *, *"\([^"]*\)".*/\1/p')
       [ -z "$log" ] || [ -n "$(find -H "$log" -name '*.wal' 2>/dev/null)" ] || { echo "it would not find the log of its quorum queues in $log. Correct wal_data_dir" >&2; exit 1; }
-      name=$(echo "$variables" | sed -nE 's/^(export +)?(RABBITMQ_)?NODENAME=[^[:alnum:]]?([[:alnum:]_.@-]+).*/\3/p' | head -n 1)
-      case ${node.rabbit_name} in "$name"*) ;; *) echo "it would start as $name, not as" ${node.rabbit_name}". Correct NODENAME" >&2; exit 1 ;; esac
-      host=$(uname -n) || exit
-      case $name,${node.rabbit_name}. in *@?*,* | *@"$${host%%.*}".*) ;; *) echo "its hostname is $host, so it would start empty, and not as" ${node.rabbit_name}". Set NODENAME" >&2; exit 1 ;; esac
+      word() { echo "$variables" | sed -nE "s/^(export +)?(RABBITMQ_)?$1=[^[:alnum:]]?([[:alnum:]_.@-]+).*/\3/p" | head -n 1; }
+      name=$(word NODENAME | grep . || echo rabbit) && host=$(uname -n) || exit
+      case $(word USE_LONGNAME),${node.rabbit_name} in
+        true,*@*.* | yes,*@*.* | 1,*@*.*) domain=${node.rabbit_name} && domain=.$${domain#*@*.} ;;
+        true,* | yes,* | 1,* | *@*.*) fail "it would not start as" ${node.rabbit_name}". Set USE_LONGNAME=true only for a name with a domain" ;;
+        *) domain= ;;
+      esac
+      case $name in *@?*) ;; *) name=$${name%@}@$${host%%.*}$domain ;; esac
+      [ "$name" = ${node.rabbit_name} ] || fail "it would start empty, as $name and not as" ${node.rabbit_name}". Correct its hostname or NODENAME"
       has_files() { [ -n "$(ls -A -I lost+found -- "$1" 2>/dev/null)" ]; }
       queues=$(settings | sed -n 's/^raft[.]data_dir *= *//p' | tail -n 1 | grep . || place QUORUM_DIR '') streams=$(place STREAM_DIR '')
       { [ -z "$queues" ] || has_files "$queues"; } && { [ -z "$streams" ] || has_files "$streams" || ! has_files ${node.data_dir}/mnesia/${node.rabbit_name}/stream; } ||

@@ -500,7 +500,7 @@ case_what_a_restart_would_change_or_drop() {
   start 0
   on n3 'hostname n3-prod'
   belay 4 restart-node n3 --yes
-  says 'its hostname is n3-prod'
+  says 'as rabbit@n3-prod and not'
   on n3 "hostname n3; echo 'CONFIG_FILE=\${PLACE}/prod.conf' >> /etc/rabbitmq/rabbitmq-env.conf"
   belay 4 restart-node n3 --yes
   says 'cannot tell which files'
@@ -1015,6 +1015,10 @@ case_federation_and_shovels() {
   says 'instead of src-exchange. Give move ack-mode on-confirm'
   on n1 "$ctl set_parameter federation-upstream up '{$upstream,\"resource-cleanup-mode\":\"never\"}' && $ctl set_cluster_name near && $ctl clear_parameter shovel move"
   belay 0 plan restart-node n2
+  on n1 "$ctl set_parameter federation-upstream-set fast '[{\"upstream\":\"up\",\"ack-mode\":\"no-ack\"}]'"
+  on n2 "$ctl eval 'application:set_env(rabbitmq_shovel, shovels, [{static, [{ack_mode, no_ack}]}]).'"
+  belay 4 restart-node n2 --yes
+  says 'Delete ack-mode from the upstream set fast. Give each shovel in advanced.config'
 }
 
 case_unlisted_voter_and_a_plugin_on_one_node() {
@@ -1042,4 +1046,16 @@ for number in range(40):
   belay 0 remove-node n3 --yes
   wait $! || true
   prints '[3]' on n1 "$ctl eval 'lists:usort([length(maps:get(nodes, amqqueue:get_type_state(Q))) || Q <- rabbit_amqqueue:list()]).'"
+}
+
+case_unit_that_would_start_it_under_another_name() {
+  lab 3 0
+  drop_in n2 name Environment=RABBITMQ_NODENAME=rabbit@n
+  belay 4 plan restart-node n2
+  says 'as rabbit@n and not as rabbit@n2'
+  drop_in n2 name Environment=RABBITMQ_USE_LONGNAME=true
+  belay 4 plan restart-node n2
+  says USE_LONGNAME
+  drop_in n2 name Environment=RABBITMQ_NODENAME=rabbit
+  belay 0 plan restart-node n2
 }
