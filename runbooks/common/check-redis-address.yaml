@@ -25,6 +25,18 @@ steps:
       hosts=$(setting ${file} bind) || exit
       is_local() { ! printf '%s\n' "$1" | tr -s ' \t' '\n' | grep -qvE '^["-]*(127\.|::1|localhost)'; }
       ! is_local "$hosts" || is_local ${node.address} || fail "it would listen only on $hosts. Add" ${node.address} "to bind in" ${file}
+      is_here() { type ip >/dev/null || fail "belay needs ip there, to check bind"; ip route get "$1" 2>/dev/null | grep -q ^local; }
+      has_own=
+      for word in $(printf '%s\n' "$${hosts:-*}" | tr -d "\"'" | sed 's/::[*]/::/g; s/[*]/0.0.0.0/g'); do
+        host=$${word#-}                     # with this sign, Redis starts without the address
+        case $host in 0.0.0.0 | ::) has_own=1; continue ;; esac
+        ! is_own || has_own=1
+        [ "$word" != "$host" ] || is_here "$(getent ahosts "$host" | awk '{ print $1; exit }' | grep . || echo "$host")" || grep -q 1 /proc/sys/net/ipv4/ip_nonlocal_bind ||
+          fail "it would not start, because $host is not an address of this machine. Correct bind in" ${file}
+      done
+      [ -n "$has_own" ] || ! is_here ${node.address} || fail "it would listen only on $hosts. Add" ${node.address} "to bind in" ${file}
+      port=$(setting ${node.config_file} port) || exit
+      [ "$${port:-6379}" = ${node.port} ] || fail "it would listen at port $${port:-6379}, but its port in the inventory is" ${node.port}". Correct port in" ${node.config_file}
       for key in replica-announce-port slave-announce-port cluster-announce-port; do
         port=$(setting ${file} "$key") || exit
         case $port in '' | 0 | ${node.port}) ;; *) fail "it would announce port $port, but its port is" ${node.port}". Correct $key in" ${file} ;; esac

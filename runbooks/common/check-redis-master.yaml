@@ -29,6 +29,13 @@ steps:
     within: 20s
     every: 1s
 
+  disk:
+    diagnose: It has room for a snapshot, or takes writes without one
+    at: ${to}
+    run: if needs_snapshots; then has_room; else echo yes; fi
+    expect: . == "yes"
+    otherwise: '"The disk of \($here.name) may be too small for a snapshot, and then it would refuse writes. Make room there, or choose another one with --to"'
+
   count:                                    # settings say nothing about the past. Under load, the master's count moves between two readings
     diagnose: It has as many keys as the master
     needs: [keys]

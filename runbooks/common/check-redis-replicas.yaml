@@ -1,5 +1,5 @@
 runbook: common/check-redis-replicas
-summary: Check that another Redis replica really receives the writes. belay runs it before each removal, also in a rollback.
+summary: Check that another Redis replica receives the writes, and would keep them. belay runs it before each removal, also in a rollback.
 inputs:
   node: { type: node, help: the member that leaves }
 
@@ -16,3 +16,12 @@ steps:
     otherwise: '"No other replica that may lead receives the newest writes. Check their links with INFO replication on the master"'
     within: 15s
     every: 1s
+
+  alike:                                    # a replica ignores these settings until it is the master
+    diagnose: ${node} is not the last replica that would treat the data like its master
+    needs: []
+    expect: |
+      [$before.members[] | select(.healthy and .as_master != null)] | group_by(.shard) | all(map(select(.role == "master"))[0].as_master as $old
+        | map(select(.role == "slave" and .barred == null)) | length < 2 or $old == null
+        or map(select(.as_master | (.aof or ($old.aof | not)) and (.policy // "noeviction") == ($old.policy // "noeviction") and (.events == $old.events or $old.events == "")).name) != [$inputs.node.name])
+    otherwise: '"After a failover, each other replica would have another appendonly, maxmemory-policy or notify-keyspace-events than the master. Make them equal first"'

@@ -36,13 +36,16 @@ steps:
       needs=$(setting ${node.config_file} 'min-[a-z]+-to-write') && log=$(setting ${node.config_file} appendonly) &&
         policy=$(setting ${node.config_file} maxmemory-policy) && limit=$(memory_limit) || exit
       [ "$limit" != 0 ] || policy=
+      points=$(values ${node.config_file} save) || exit
+      case $points in *'""' | *"''") echo saves=no ;; esac
       printf 'needs=%s\nlog=%s\npolicy=%s\n' "$${needs:-0}" "$${log:-no}" "$${policy:-noeviction}"
     parse: keys
     out:
       worse: |
-        . as $own | [$before.members[] | select(.id == $steps.master.id)][0].shard as $shard | [$before.members[] | select(.shard == $shard).as_master | values]
-        | [select(. != []) | (select(all(.needs < ($own.needs | tonumber))) | "min-replicas-to-write"), (select(all(.aof) and $own.log != "yes") | "appendonly"),
-           (select($own.policy != "noeviction" and all(.policy != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
+        . as $own | [$before.members[] | select(.id == $steps.master.id)][0].shard as $shard | [$before.members[] | select(.shard == $shard and .as_master != null) | .as_master + {persistent}]
+        | [select(. != []) | (select(all(.needs != ($own.needs | tonumber))) | "min-replicas-to-write"), (select(all(.aof) and $own.log != "yes") | "appendonly"),
+           (select(all(.persistent) and any(.aof | not) and $own.log != "yes" and $own.saves == "no") | "save"),
+           (select(all((.policy // "noeviction") != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
 
   alike:
     diagnose: None of these settings is worse than on each other copy

@@ -30,7 +30,7 @@ ask() (                     # USER PASSWORD HOST:PORT WORDS…
 )
 at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
 is_running() {              # a server that loads or has lost its master may refuse PING
-  said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said" ;; esac
+  said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }
 field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
 unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
@@ -77,7 +77,8 @@ unsaved() (                 # INFO: the users and settings that a restart would 
   now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
   [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
   now=$(redis config get notify-keyspace-events) || exit
-  [ -z "$(echo "$now" | sed 1d)" ] || [ -n "$(setting ${here.config_file} notify-keyspace-events)" ] || echo notify-keyspace-events
+  now=$(echo "$now" | sed '1d; s/A/g$lshzxet/')
+  [ -z "$now" ] || [ -z "$(echo "$now" | tr -d "$(setting ${here.config_file} notify-keyspace-events | sed 's/A/g$lshzxetd/')")" ] || echo notify-keyspace-events
   case $(field aof_enabled "$1"),$(field master_link_status "$1") in 0, | 0,up)    # it would keep nothing on its disk
     now=$(redis config get save) && next=$(values ${here.config_file} save) || exit
     case $now,$next in *[0-9],*'""' | *[0-9],*"''") echo save ;; esac
@@ -100,11 +101,19 @@ has_room() {                # prints whether its disk would take a file with all
 can_save() {                # a master that cannot save refuses writes
   info=$(redis info persistence) || exit
   [ "$(field aof_last_write_status "$info")" = ok ] || fail "it cannot write its append-only file, and would refuse writes as the master. Repair its disk"
-  [ "$(field rdb_last_bgsave_status "$info")" != ok ] || return 0
+  [ "$(field rdb_last_bgsave_status "$info")" = ok ] || ! needs_snapshots ||
+    fail "it cannot save its data, and would refuse writes as the master. Repair its disk and run BGSAVE, or run CONFIG SET stop-writes-on-bgsave-error no"
+}
+needs_snapshots() {         # to take writes
   stops=$(redis config get stop-writes-on-bgsave-error) && saves=$(redis config get save) || exit
-  case $stops,$saves in *yes,*[0-9])
-    fail "it cannot save its data, and would refuse writes as the master. Repair its disk and run BGSAVE, or run CONFIG SET stop-writes-on-bgsave-error no" ;;
-  esac
+  case $stops,$saves in *yes,*[0-9]) ;; *) false ;; esac
+}
+check_still_newest() {      # RUN_IDS of the servers that `recover` has compared. A resumed run may promote one days later
+  info=$(redis info) || exit
+  master=$(field master_host "$info"):$(field master_port "$info")
+  [ "$(field master_link_status "$info")" != up ] || [ "$(at "$master" role 2>/dev/null | head -n 1)" != master ] ||
+    fail "it follows the working master $master by now. End this run with belay rollback"
+  case ,$1, in *,"$(field run_id "$info")",*) ;; *) fail "it has restarted, and may no longer have the newest data. Begin a new recovery" ;; esac
 }
 is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
   secret=$(password) || exit

@@ -60,6 +60,7 @@ steps:
         END { print "moving:" moving; print "marks:" marks; print "shard:" shard; print "slots:" slots[shard] + 0 }'
     parse: keys
     out:
+      process: .run_id
       shard: .shard
       moving: .moving
       marks: .marks
@@ -110,6 +111,7 @@ steps:
       "belay cannot tell which replica has the newest data: \([$steps.copies.nodes[] | select(.restarted) | .node] | join(", ")) has restarted. "
       + "Stop Redis on the replicas whose data you give up, and name them as lost"
     out:
+      processes: '[$steps.copies.nodes[].process] | join(",")'
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       moves: |                              # SLOT,FROM,TO with the new masters
@@ -176,7 +178,7 @@ steps:
     run: |
       echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || { echo "not needed: it stays a replica"; exit; }
       is_replica || { echo "not needed: it is a master"; exit; }
-      redis cluster failover takeover || exit
+      check_still_newest ${steps.newest.processes} && redis cluster failover takeover || exit
       # Before it serves. The next step marks the slots whose other master is not ready yet.
       echo ${steps.newest.moves} | mark_moves 2>/dev/null || true
     idempotent: true

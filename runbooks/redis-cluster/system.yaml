@@ -223,6 +223,7 @@ observe:
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           all_expire: ([$info.db0 // "" | scan("(?:keys|expires)=([0-9]+)")[0]] | .[0] == .[1]),
+          persistent: ($info.aof_enabled == "1" or ($info.save // "") != ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],

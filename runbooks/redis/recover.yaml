@@ -157,9 +157,12 @@ steps:
   promote:
     act: Make the newest replica the master, and tell its sentinel
     at: ${left}
-    # belay: allow text-may-run because the value is the name of a node
+    # belay: allow text-may-run because the values are the name and run ID of a node
     run: |
       [ ${here.name} = ${steps.newest.name} ] || { echo "not needed:" ${steps.newest.name} "has the newest data"; exit; }
+      check_still_newest ${steps.data.process} && named=$(current_master) || exit
+      [ "$named" = ${steps.data.address} ] || ! sentinel ckquorum ${here.master} >/dev/null 2>&1 ||
+        fail "the sentinels can choose a master again, and name $named. End this run with belay rollback"
       old=$(table config-epoch master ${here.master}) && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
       epoch=$(date +%s)
       [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))

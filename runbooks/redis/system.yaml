@@ -324,6 +324,9 @@ before_run: |
     for script in $(printf '%s\n' "$scripts" | tr -d '"' | grep ^/); do
       runuser -u "$${owner:-root}" -- test -x "$script" || fail "its sentinel would not start again, because it cannot run $script. Correct that first"
     done
+    # It stops at the first wrong line, and the last one is wrong.
+    said=$(cd / && { cat -- ${here.sentinel_file}; printf '\nlogfile ""\nsentinel belay end\n'; } | runuser -u "$${owner:-root}" -- timeout 10 ${here.product}-server - --sentinel 2>&1)
+    case $said in *'sentinel belay end'*) ;; *) fail "its sentinel would not start again. Correct" ${here.sentinel_file} $(printf '%s\n' "$said" | grep -oE 'at line [0-9]+') ;; esac
     own() { ask "$sentinel_user" "$sentinel_secret" "$watcher" "$@"; }
     users=$(own acl list) && info=$(own info server) && lost=$(unsaved_users ${here.sentinel_file} "$users" "$info") || exit
     [ -z "$lost" ] || fail "its files differ from the running sentinel:" $lost". Run SENTINEL FLUSHCONFIG there, or ACL SAVE for an aclfile"
@@ -404,6 +407,7 @@ observe:
     | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience] | {
         name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, down_after: $patience, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
+        forgets: ($name == $node.master or ([$flags, rows("replica"; $name)[][1]] | all(runs))),    # see the function `forget`
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
       }] as $watches
@@ -514,6 +518,14 @@ guards:                       # `stop` includes `restart`
       | all(all(.sentinels | index($target.address) == null) or ([.[].sentinels - [$target.address] | length] | max) + $new >= ([.[].quorum] | max))
     because: without the sentinel on ${target}, a master would have fewer sentinels than its quorum. Add a node first, or lower the quorum
     evidence: '[$cluster.members[].watches[]? | "\(.name): \(.sentinels | length) sentinels, quorum \(.quorum)"] | unique | join("; ")'
+  other_majority:
+    on: remove
+    require: |
+      ([$after.members[] | select(.joining)] | length) as $new
+      | all($cluster.members[].watches[]?; .forgets != false or (.sentinels | index($target.address) == null)
+        or (.sentinels | length) - 1 + $new > (.lost_sentinels | length) + 1)
+    because: another master has a server that is down, so its sentinels would not forget ${target}, and would lose their majority. Start that server, or run SENTINEL RESET for that master on one sentinel after the other
+    evidence: '[$cluster.members[].watches[]? | select(.forgets == false).name] | unique | join(", ")'
   sentinel_unit:
     on: [remove, join]
     require: $cluster.members | all(.sentinel != "running" or .sentinel_unit == "active")

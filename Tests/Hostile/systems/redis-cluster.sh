@@ -152,6 +152,7 @@ case_master_refuses_writes() {
   says min-replicas-to-write
   belay 4 restart-node n1 --yes
   says min-replicas-to-write
+  on n5 'echo min-replicas-to-write 1 >> /etc/redis/redis.conf'
   belay 0 plan replace-node n4 --with n5
   on n4 'systemctl stop redis-server'
   eventually 30 eval '! takes_writes'
@@ -1090,4 +1091,17 @@ case_master_with_keys_and_no_slots() {
   belay 4 remove-node n4 --yes
   says 'has keys and no slots'
   prints 1 redis n4 dbsize
+}
+
+case_resumed_recovery_after_a_crash_of_the_newest_replica() {
+  start 0
+  write_data
+  local node
+  on n4 "printf '%s\\n' '#!/bin/sh' 'case \$* in *takeover*) exit 1 ;; esac' 'exec /usr/bin/redis-cli \"\$@\"' > /usr/local/bin/redis-cli && chmod +x /usr/local/bin/redis-cli"
+  for node in n1 n3; do on "$node" "systemctl stop $service" & done
+  wait
+  belay 7 recover n2,n4,n5,n6 n1,n3 --yes --confirm 'go on without n1,n3 and lose what only they have'
+  on n4 "systemctl stop $service && rm -rf /usr/local/bin/redis-cli /var/lib/redis/dump.rdb /var/lib/redis/appendonlydir && systemctl start $service"
+  belay 7 resume last
+  prints slave role n4
 }

@@ -1540,3 +1540,104 @@ case_old_snapshot_beside_a_newer_append_only_file() {
   says 'what the append-only file here has'
   on n1 'grep -rq orders /var/lib/redis/appendonlydir'
 }
+
+case_last_replica_with_the_events_of_the_master() {
+  start 0
+  local node
+  for node in n1 n2; do redis $node config set notify-keyspace-events Ex; redis $node config rewrite; done
+  belay 4 remove-node n2 --yes
+  says 'each other replica would have another'
+  belay 0 plan remove-node n3
+  belay 0 plan restart-node n2
+  redis n2 config set notify-keyspace-events KEA
+  belay 4 restart-node n2 --yes
+  says '(notify-keyspace-events)'
+  redis n2 config rewrite
+  belay 0 plan restart-node n2
+}
+
+case_new_node_that_would_not_evict() {
+  start 1
+  local node
+  for node in n1 n2 n3; do redis $node config set maxmemory 20mb maxmemory-policy allkeys-lru min-replicas-to-write 1 appendonly no "save '60 1'"; done
+  printf '%s\n' 'maxmemory 20mb' 'appendonly no' 'save ""' | on n4 'cat >> /etc/redis/redis.conf'
+  belay 4 add-node n4 --yes
+  says 'min-replicas-to-write and save and maxmemory-policy'
+}
+
+case_bind_of_another_node() {
+  start 0
+  on n2 "echo bind 127.0.0.1 $(address n3) >> /etc/redis/redis.conf"
+  belay 4 restart-node n2 --yes
+  says 'is not an address of this machine'
+  on n2 "echo bind 127.0.0.1 -$(address n3) >> /etc/redis/redis.conf"
+  belay 4 restart-node n2 --yes
+  says 'would listen only on'
+  on n2 "echo bind localhost -::1 $(address n2) -$(address n3) >> /etc/redis/redis.conf"
+  belay 0 restart-node n2 --yes
+  on n2 'echo port 6380 >> /etc/redis/redis.conf'
+  belay 4 restart-node n2 --yes
+  says 'would listen at port 6380'
+}
+
+# Sets `first` to the new master. Its sentinel could not save that.
+pause_a_recovery() {
+  lab 4 0
+  write_data
+  local node
+  for node in n4 n1; do on $node 'systemctl stop redis-sentinel redis-server'; done
+  for node in n2 n3; do on $node 'chmod a-w /etc/redis'; done
+  recover_words n2,n3 n1,n4
+  belay 7 "${words[@]}" --yes
+  first=$(leader) other=$(printf 'n2\nn3\n' | grep -vx "$first")
+  for node in n2 n3; do on $node 'chmod u+w /etc/redis'; done
+}
+
+case_resumed_recovery_after_a_crash_of_the_new_master() {
+  pause_a_recovery
+  on "$first" 'systemctl stop redis-server && rm -r /var/lib/redis/* && systemctl start redis-server'
+  belay 7 resume last
+  says 'it has restarted'
+  prints 1000 redis "$other" scard orders
+}
+
+case_resumed_recovery_after_another_failover() {
+  pause_a_recovery
+  redis "$other" replicaof "$(address "$first")" 6379
+  eventually 60 prints 2 member_count
+  eventually 60 sentinel "$first" failover orders
+  eventually 90 eval "redis $first info replication | grep link_status:up"
+  belay 7 resume last
+  says 'follows the working master'
+  prints "$other" leader
+}
+
+case_removal_beside_a_dead_server_of_a_second_master() {
+  start 0
+  lose_a_server_of_a_second_master
+  local node
+  for node in n1 n3; do sentinel $node set sessions quorum 1; eventually 30 prints 2 watched $node sessions num-other-sentinels; done
+  belay 0 plan remove-node n3
+  sentinel n2 remove sessions
+  for node in n1 n3; do sentinel $node reset sessions; done
+  on n2 "redis-server --port 6380 --protected-mode no --dir /tmp --daemonize yes --replicaof $(address n1) 6380"
+  eventually 40 prints 1 watched n1 sessions num-slaves
+  on n2 'redis-cli -p 6380 shutdown nosave'
+  sleep 4
+  belay 4 remove-node n3 --yes
+  says 'would lose their majority'
+  sentinel n1 ckquorum sessions
+}
+
+case_typo_for_a_sentinel_and_a_full_disk_of_the_next_master() {
+  start 0
+  on n3 'echo sentinel down-after-miliseconds orders 5000 >> /etc/redis/sentinel.conf'
+  belay 4 remove-node n3 --yes
+  says 'Correct /etc/redis/sentinel.conf at line'
+  redis n2 "config set save '60 1000'"
+  redis n1 "config set save '60 1000'"
+  on n2 'mount -t tmpfs -o size=64k tmpfs /var/lib/redis'
+  belay 4 move-leader --to n2 --yes
+  says 'The disk of n2 may be too small'
+  prints n1 leader
+}
