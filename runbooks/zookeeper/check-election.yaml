@@ -10,26 +10,17 @@ steps:
   remove: { use: zookeeper/check-paths, when: $inputs.effect == "remove", with: { without: "${node}" } }
 
   saves:                                    # only now does it run with the restrictions of its unit
-    diagnose: A new member can save the list of members
+    diagnose: A new member could lead, and save the list of members
     when: $inputs.effect == "join"
     at: ${node}
-    run: can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}". Check its owner, and ProtectSystem in the unit"
+    run: can_lead && can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}". Check its owner, and ProtectSystem in the unit"
 
   disks:                                    # the log may be on another disk, so a member serves until the next election
     diagnose: The other members could lead, and have room for a snapshot
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: healthy - ${node}
     empty: ok
-    run: |
-      directories
-      can_write "$snapshots" || fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
-      facts=$(ask mntr) || exit
-      size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
-      [ -n "$size" ] || fail "it does not tell the size of its data"
-      has_room "$snapshots" $((size * 2)) || fail "an election can write snapshots of $size bytes, and $snapshots has no room for two. Make room there"
-      sockets=$(ss -Hltn "sport = :${here.peer_port}") || exit
-      echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$sockets" ] ||
-        fail "another program listens at port" ${here.peer_port}", so it could not lead"
+    run: can_lead
 
   logs:
     for: { member: "healthy - ${node}" }

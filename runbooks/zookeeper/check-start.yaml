@@ -45,26 +45,34 @@ steps:
        | map(if startswith("\($inputs.node.server_id)=") then "own" else . end)] as [$saved, $now]
       | ($saved | length) >= 2 and ($now == [] or (($saved - $now) + ($now - $saved) | map(split("=")[0]) | unique | length) <= 1)
     otherwise: '"The configuration of \($inputs.node.name) lists the servers [\(.)], so it may not find the others, or serve alone. Correct its `server` lines"'
+    out:
+      is_new: '[[splits(" ")], [$before.members[].line | capture("server[.](?<text>[^:]*)").text] | map(select(startswith("\($inputs.node.server_id)=") | not)) | sort] | .[0] != .[1]'
 
   voters:
     diagnose: It lists their votes too
     at: ${node}
-    run: dynamic=$(setting dynamicConfigFile) && cat -- ${node.config_file} "$${dynamic:-/dev/null}" | awk '/^server[.]/ && !/:observer/ { n++ } END { print n + 0 }'
-    expect: tonumber * 2 > ($before | if .agreed then .voters | length else 2 end)
-    otherwise: '"Its configuration lists only \(.) of the voters, so it could serve without a majority. Correct its `server` lines"'
-    out: { count: tonumber }
+    run: dynamic=$(setting dynamicConfigFile) && cat -- ${node.config_file} "$${dynamic:-/dev/null}" | sed '/:observer/d; /^server[.]/!d'
+    parse: { lines: '^server[.](?<id>[0-9]+)' }
+    expect: length * 2 > ($before | if .agreed then .voters | length else 2 end)
+    otherwise: '"Its configuration lists only \(length) of the voters, so it could serve without a majority. Correct its `server` lines"'
+    out: { count: length, ids: map(.id) }
+
+  role:                                     # with reconfigEnabled, the leader corrects it
+    diagnose: If the others count its vote, it would start as a voter
+    expect: $before.members | all(.static != true) or all(.name != $inputs.node.name or .learner or (.id | IN($steps.voters.ids[])))
+    otherwise: '"\($inputs.node.name) would start without a vote, but the others count on it. Correct its own `server` line"'
 
   majority:                                 # it joins a leader only if a majority of its own list does, without itself
-    diagnose: If its list is longer, enough of the other servers in it serve
-    when: $inputs.effect != "start" and $before.agreed and ($before.members | any(.name == $inputs.node.name and .healthy and .static)) and $steps.voters.count > ($before.voters | length)
+    diagnose: If its list has changed, enough of the other servers in it serve
+    when: $inputs.effect != "start" and $before.agreed and ($before.members | any(.name == $inputs.node.name and .healthy and .static)) and ($steps.saved.is_new or $steps.voters.count != ($before.voters | length))
     at: ${node}
     run: |
       servers=$(saved_members) || exit
       for server in $servers; do
         [ "$${server%=*}" = ${node.server_id} ] || printf srvr | nc -w 3 "$${server#*=}" ${node.port} || true
       done
-    expect: ([scan("Mode. (leader|follower)")] | length) * 2 > $steps.voters.count
-    otherwise: '"Its configuration lists \($steps.voters.count) voters, and too few of them serve, so it would not join again. Start the new server first, or remove its line"'
+    expect: ([scan("Mode. (leader|follower)")] | length) * 2 > $steps.voters.count and (test("Mode. leader") or $before.leader == $inputs.node.name)
+    otherwise: '"Its configuration lists \($steps.voters.count) voters, and too few of them serve or none leads, so it would not join again. Start the new server first, or correct its `server` lines"'
 
   address:                                  # with reconfigEnabled, a leader gives its own list to all others
     diagnose: The others could use its list

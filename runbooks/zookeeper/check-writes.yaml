@@ -1,5 +1,5 @@
 runbook: zookeeper/check-writes
-summary: Check that a server could write its snapshots and logs after its next start.
+summary: Check that a server could write and send its snapshots and logs after its next start.
 inputs:
   node: { type: node, help: the server that starts }
 
@@ -17,6 +17,15 @@ steps:
       done
       set -- "$data"/version-2/log.*
       [ "$${logs:-$data}" -ef "$data" ] || [ ! -e "$1" ] || fail "it has a dataLogDir, and would not start with logs in $data/version-2. Stop it and move them, or remove that setting"
+
+  limits:                                   # only a leader reads them, so a rolling restart would fail at its last member
+    diagnose: As the leader, it could send its data to a follower
+    at: ${node}
+    run: |
+      lines=$(java_properties && properties) || exit
+      for name in leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs; do
+        case $(tls_setting $name) in 0 | -*) fail "it could not lead, because $name is below 1. Raise it" ;; esac
+      done
 
   snappy:                                   # a follower starts without the native library. Each new leader writes a snapshot, and dies
     diagnose: It does not begin to compress its snapshots with Snappy

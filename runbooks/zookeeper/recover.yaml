@@ -81,7 +81,8 @@ steps:
       directories
       [ "$(cat ${here.data_dir}/myid 2>/dev/null)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
       [ -e "$snapshots/currentEpoch" ] || [ -e "$logs" ] || { echo "none 0"; exit; }
-      epoch=$(cat "$snapshots/currentEpoch") && files=$(ls "$snapshots" "$logs") || exit
+      epoch=$(grep -xE '[0-9]+' "$snapshots/currentEpoch") || fail "belay cannot read $snapshots/currentEpoch. To give up the data of this member, move its directories version-2 away"
+      files=$(ls "$snapshots" "$logs") || exit
       find_snapshot && damage=$([ ${here.name} = ${keep.name} ] || log_damage) || exit    # a later step judges the member that stays
       case $damage in *damaged*) fail "$damage, so it may have newer data than belay can read. Copy the logs. To give these changes up, cut that file there" ;; esac
       echo "epoch $epoch"
@@ -95,9 +96,9 @@ steps:
       done
     parse: { lines: '^(?<key>\w+) (?<value>\w+)$' }
     timeout: 5m
-    out:                                    # an election compares these; the length of a transaction ID varies
+    out:                                    # the epoch comes last, because it outlives a lost log. The length of a transaction ID varies
       position: |
-        if all(.value == "0") then [-1] else [(.[0].value | tonumber)] + ([.[1:][].value | [length, .]] | max // [0, ""]) end
+        if all(.value == "0") then [-1] else ([.[1:][].value | [length, .]] | max // [0, ""]) + [.[0].value | tonumber] end
 
   majority:
     diagnose: The voters that still have data are not a majority

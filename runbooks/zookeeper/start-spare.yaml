@@ -126,6 +126,15 @@ steps:
     otherwise: '"\($inputs.node.name) does not follow the leader yet"'
     within: ${patience}
 
+  buffer:                                   # belay cannot know which variables a start script uses
+    verify: It runs with the jute.maxbuffer of the members
+    when: $inputs.node.may_differ | contains("jute.maxbuffer") | not
+    at: ${node}
+    run: words=$(running_options) && buffer_in "$words"
+    expect: tonumber >= ([$before.members[].buffer | values] | min // 0)
+    otherwise: '"It runs with jute.maxbuffer=\(.), so a large znode would stop it. Put this property into a variable that its start script uses"'
+    within: 3s
+
   accepted:                                 # at its start it connects to each voter, and keeps that connection until the members change
     verify: With TLS or SASL, each healthy voter has accepted it
     at: ${node}

@@ -119,10 +119,21 @@ before_run: |
     for file in $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//') $by_script; do
       [ ! -e "$file" ] || text=$(printf '%s\n' "$text" && cat -- "$file") || exit
     done
-    printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }' | grep -E "$used" | tac |
+    text=$(printf '%s\n' "$text" | sed '/^ *#/d' | sed ':more; /\\$/ { N; s/\\\n/ /; b more; }') ignored=CLIENT_JVMFLAGS
+    case $command in *zkServer.sh*)
+      ignored=$(printf '%s\n' "$text" | sed -nE '/-D/ s/^\s*(export +)?([A-Z_]+)=.*/\2/p' | grep -vxE '(SERVER_)?JVMFLAGS|\w*JAVA_(TOOL_)?OPTIONS') ;;
+    esac
+    for name in $ignored; do                # unless another variable uses it
+      rest=$(printf '%s\n' "$text" | grep -vE "^\s*(export +)?$name=")
+      printf '%s\n' "$rest" | grep -qE "[$][{]?$name\b" || text=$rest
+    done
+    printf '%s\n' "$text" | grep -E "$used" | tac |
       awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac |
       grep -oE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true
   )
+  running_options() {
+    find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n'
+  }
   buffer_in() {               # JAVA_PROPERTIES
     size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
     echo $(($${size:-1048575}))
@@ -167,6 +178,17 @@ before_run: |
     esac
   }
   can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
+  can_lead() {
+    directories
+    can_write "$snapshots" || fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
+    facts=$(ask mntr) || exit
+    size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
+    [ -n "$size" ] || fail "it does not tell the size of its data"
+    has_room "$snapshots" $((size * 2)) || fail "an election can write snapshots of $size bytes, and $snapshots has no room for two. Make room there"
+    sockets=$(ss -Hltn "sport = :${here.peer_port}") || exit
+    echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$sockets" ] ||
+      fail "another program listens at port" ${here.peer_port}", so it could not lead"
+  }
   dump() (                    # TOOL FILE [BUFFER]. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
     as_server sh -c '. "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
       "$(dirname -- ${here.client})/zkEnv.sh" "$1" "$2" "$${3:-1000000000}" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
@@ -178,8 +200,10 @@ before_run: |
     find_snapshot
     [ -n "$newest" ] || return 0
     type perl >/dev/null 2>&1 || fail "belay needs perl there, to check a snapshot"
+    said=$(dump SnapshotFormatter "$snapshots/$newest" | grep -aE -m 1 '^(Session Details|Exception|Error|java[.]lang[.])')
+    case $said in '' | *OutOfMemory* | Error*) fail "belay could not check $snapshots/$newest, perhaps for lack of memory. Keep that file. Java says: $${said:-nothing}" ;; esac
     # ZooKeeper's tools ignore the Adler-32 at the end of a snapshot. Its lower half is the sum of the bytes before it.
-    dump SnapshotFormatter "$snapshots/$newest" | grep -qa '^Session Details' && case $newest in *.*.*) ;; *)
+    [ "$said" != "$${said#Session}" ] && case $newest in *.*.*) ;; *)
       perl -e 'for ($sum = 1, $left = (-s STDIN) - 13; $left > 0 && read(STDIN, $part, $left < 65536 ? $left : 65536); $left -= length $part) {
         $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
     esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
@@ -281,7 +305,7 @@ observe:
         [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
         logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
         [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
-        for _ in $(seq 30); do [ -z "$(find "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
+        for _ in $(seq 30); do [ -z "$(find -H "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
         fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
     tls:                      # it opens this port even if it cannot read its key
       run: |
@@ -293,8 +317,7 @@ observe:
       run: |
         lines=$(properties) || exit
         printf '%s\n' "$lines" | grep -E '^(dataDir|dataLogDir|reconfigEnabled|oraclePath|leaderServes)='
-        find_server || exit
-        words=$({ grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n')
+        words=$(running_options) || exit
         case $words in *-Dzookeeper.leaderServes=no*) echo leaderServes=no ;; esac
         echo "buffer=$(buffer_in "$words")"
         echo "saved=$(saved_members 2>/dev/null)"    # without its list, it counts as unsaved

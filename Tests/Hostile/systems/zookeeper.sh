@@ -1129,3 +1129,73 @@ case_spare_that_does_not_trust_the_clients() {
   on n4 'cat >> /etc/clients.pem' <apps.pem
   belay 0 plan add-node n4
 }
+
+case_static_list_with_which_it_would_not_vote() {
+  start 0
+  reboot_with "sed -i -e /^reconfigEnabled/d -e /^dynamicConfigFile/d $config && cat $config.dynamic >> $config && cp $config /tmp/good"
+  local node other
+  node=$(follower) other=$(in_mode follower | sed -n 1p)
+  refuses() { on "$node" "sed '$1' /tmp/good > $config" && belay 4 restart-node "$node" --yes --set patience=20s && says "$2"; }
+  refuses "/^server.${other#n}=/d" 'would not join again'
+  refuses "s/=$(address "$other"):/=$(address "$other" | cut -d . -f -3).99:/" 'would not join again'
+  refuses "/^server.${node#n}=/s/participant/observer/" 'without a vote'
+  prints follower mode "$node"
+}
+
+case_buffer_in_a_variable_that_the_script_ignores() {
+  start 1
+  local node script='/usr/share/zookeeper/bin/zkServer.sh start-foreground'
+  for node in n1 n2 n3 n4; do drop_in $node script ExecStart= "ExecStart=$script"; done
+  reboot_with 'echo SERVER_JVMFLAGS=-Djute.maxbuffer=8388608 >> /etc/zookeeper/conf/environment'
+  on n1 'sed -i s/SERVER_JVMFLAGS/CLIENT_JVMFLAGS/ /etc/zookeeper/conf/environment'
+  belay 4 plan restart-node n1
+  says jute.maxbuffer
+  on n1 "echo 'JVMFLAGS=\$CLIENT_JVMFLAGS' >> /etc/zookeeper/conf/environment"
+  belay 0 plan restart-node n1
+  on n4 'sed -i s/SERVER_JVMFLAGS/JAVA_OPTS/ /etc/zookeeper/conf/environment'
+  belay 4 plan add-node n4
+  says jute.maxbuffer
+  on n4 "echo exec $script > /etc/zookeeper/own"
+  drop_in n4 script ExecStart= 'ExecStart=/bin/sh /etc/zookeeper/own'
+  belay 5 add-node n4 --yes
+  says 'It runs with jute.maxbuffer=1048575'
+  prints 3 member_count
+}
+
+case_recover_beside_a_member_that_has_lost_its_log() {
+  lab 4 0
+  write_data
+  local node data=/var/lib/zookeeper/version-2
+  for node in n1 n2 n3 n4; do on $node "systemctl stop $service"; done
+  fault n2 stop-host
+  fault n4 stop-host
+  on n3 ": > $data/currentEpoch"
+  recover_words n1 n2,n3,n4
+  belay 4 "${words[@]}" --yes
+  says currentEpoch
+  on n3 "printf 9 > $data/currentEpoch; rm $data/log.*; find $data -name 'snapshot.*' ! -name snapshot.0 -delete"
+  belay 4 plan recover n3 n1,n2,n4 --set without_log=true
+  says 'Recover from n1'
+  belay 0,7 "${words[@]}" --yes
+  data_is_whole
+}
+
+case_new_voter_with_another_program_at_its_peer_port() {
+  start 1
+  on n4 'systemd-run nc -lk 2888'
+  belay 5 add-node n4 --yes
+  says 'another program listens at port 2888'
+  prints 3 member_count
+}
+
+case_linked_data_and_a_limit_that_only_a_leader_reads() {
+  start 0
+  reboot_with 'cd /var/lib/zookeeper && mv version-2 moved && ln -s moved version-2'
+  belay 0 status
+  on n1 "echo leader.maxConcurrentSnapSyncs=0 >> $config"
+  belay 4 rolling-restart --yes
+  says 'it could not lead'
+  on n2 'echo export _JAVA_OPTIONS=-Xmx1m >> /usr/share/zookeeper/bin/zkEnv.sh'
+  belay 4 plan restart-node n2
+  says 'Keep that file'
+}
