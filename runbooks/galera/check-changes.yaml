@@ -30,6 +30,7 @@ steps:
         }
         $1 == "now" {                       # the origin may be COMPILE-TIME for a value from a file. Only a real start computes some defaults
           name = key($2); if ($3 != "SQL") now[name] = plain($4)
+          if (name == "binlog_expire_logs_seconds") keeps = $4
           if ($3 == "CONFIG" || $3 != "AUTO" && name !~ /_(dir|path|directory|file|index|auto_min)$|^(version|skip_grant|innodb_log_file|relay_log)/) named[name]
           next
         }
@@ -41,7 +42,7 @@ steps:
           else if (name !~ /^(wsrep_)?max_|_timeout$|^tmp_disk_table_size$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
-        END { name = "binlog_expire_logs_seconds"; if (logs && kept && name in now && (now[name] == 0 || kept + 1 < now[name] + 0)) print name "!" }
+        END { if (logs && kept && keeps != "" && (keeps == 0 || kept + 1 < keeps + 0)) print "binlog_expire_logs_seconds!" }
         END { if (logs != (now["log_bin"] == "on") || place ~ /^\// && plain(place) != now["log_bin_basename"]) print "log_bin" }' |
         grep -vxE -e '.*_(size|cache|instances|threads|time|days|seconds|pct|pct_lwm|files|files_limit)|.*_capacity.*|(optimizer|performance_schema|slow|log_slow|query_cache|auto_increment).*' \
           -e 'datadir|log_(error|warnings|bin_index)|(pid|general_log)_file|slave_parallel_mode' \
@@ -64,7 +65,7 @@ steps:
       names: |                              # the guard `clients` judges the repair of an address
         ($before.members[] | select(.name == $inputs.node.name)) as $own | split("\n")
         - (if $own.trouble != null then ["port", "bind_address", "skip_networking"] else [] end)
-        - (if ($own.events // []) != [] then [] elif $own.replicates then ["event_scheduler"] else ["event_scheduler", "server_id"] end)
+        - (if $before.members | any((.events // []) != []) then [] elif $own.replicates then ["event_scheduler"] else ["event_scheduler", "server_id"] end)
 
   same:
     diagnose: It would start with the settings that it has now

@@ -76,11 +76,11 @@ steps:
       options=$(my_print_defaults --mysqld) || exit
       keys=$(setting '.*file.key.management.filename') && zone=$(date -d 2030-01-01 +%z && date -d 2030-07-01 +%z) || exit
       [ -z "$keys" ] || keys=--encryption-keys=$(sha256sum < "$keys") || exit
-      certificate=$(tls_certificate) && provider=$(setting 'wsrep[_-]provider[_-]options') || exit
+      certificate=$(tls_certificate) && revoked=$(setting 'ssl[_-]crl[a-z]*') && provider=$(setting 'wsrep[_-]provider[_-]options') || exit
       file=$(setting 'ssl[_-]ca') && text=$([ -z "$file" ] || { cd ${here.data_dir} 2>/dev/null; cat -- "$file"; }) && trusted=$(authorities_in "$text") || exit
       printf '%s\n' "$trusted" | sed -n 's/^\([0-9a-f]*\) .*/ssl_ca_\1=1/p'
       provider=$(printf '%s\n' "$provider" | tr -d ' ' | tr ';' '\n' | sed -nE '/^(pc[.]weight|evs[.].*(window|mask))=/d; s/=yes$/=1/I; s/=no$/=0/I; s/^(pc|evs|cert|repl)[.]/--&/p')
-      printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$${certificate:+--tls}" "$provider" "$options" | tr 'A-Z-' 'a-z_' |
+      printf '%s\n' --lower-case-table-names=0 "--default-time-zone=$(echo $zone)" "$keys" "$${certificate:+--tls}" "$${revoked:+--revocation-list}" "$provider" "$options" | tr 'A-Z-' 'a-z_' |
         awk -F = 'sub(/^__(loose_)?/, "") { value = NF == 1 || $2 ~ /^(on|true)$/ ? 1 : $2 ~ /^(off|false)$/ ? 0 : substr($0, length($1) + 2)
           if ($1 ~ /^plugin_load/) { sub(/[.]so$/, "", value); gsub(/[^a-z0-9]/, "_", value); all["plugin_" value] = 1 } else if (value != "system") all[$1] = value }
           END { for (name in all) print name "=" all[name] }' |

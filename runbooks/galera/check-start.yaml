@@ -15,6 +15,19 @@ steps:
     at: ${node}
     run: check_copy_script
 
+  certificates:                             # a member shows the one that it has loaded, and only a new connection checks it
+    diagnose: No other member shows an expired certificate
+    at: ${node}
+    run: |
+      options=$(my_print_defaults --mysqld) && hosts=$(peers) || exit
+      case $options in *socket.ssl* | *--ssl?cert=*) ;; *) exit 0 ;; esac
+      for host in $hosts; do
+        ! resolve "$host" | grep -qxF -- ${node.address} || continue
+        case $(timeout 3 openssl s_client -host "$host" -port ${node.group_port} </dev/null 2>&1) in *'certificate has expired'*)
+          fail "it could not join, because $host shows an expired certificate. Renew the files, and run on each member: SET GLOBAL wsrep_provider_options = 'socket.ssl_reload=1'" ;;
+        esac
+      done
+
   running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
     diagnose: It would find and read the same tables as now
     when: $before.members | any(.name == $inputs.node.name and .peers != null)
@@ -30,6 +43,8 @@ steps:
         has wsrep_provider_options | grep -qF -e "$option =" || grep -qaz -e "$${option#*.}\$" "$(has wsrep_provider)" ||
           fail "MariaDB would not start: Galera does not know $option. Correct wsrep_provider_options"
       done
+      wrong=$(setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | tr -d ' ' | grep -E '[^\\]=.*[^\\]=|^gcache[.].*size=' | grep -viE '^[^=]*=[0-9]+[kmgt]?$' | cut -d = -f 1)
+      [ -z "$wrong" ] || fail "MariaDB would not start: Galera cannot read the value of" $wrong". Write sizes like 2G, and a semicolon between the options"
       keys=$(has file_key_management_filename) next=$(setting '.*file.key.management.filename')
       case ${node.may_differ},$keys in *encryption_keys*,* | *,) exit 0 ;; esac
       began=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${node.service}) || exit

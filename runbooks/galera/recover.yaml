@@ -362,7 +362,10 @@ steps:
     # belay: allow text-may-run because the function gets no value
     run: |
       [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it runs already"; exit; }
-      check_joins && systemctl enable --now ${here.service}
+      check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      systemctl enable --now ${here.service} && exit
+      case $donors in '' | *,) exit 1 ;; esac
+      fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor"
     timeout: ${patience}
     rollback: none
     because: clients use it from then on

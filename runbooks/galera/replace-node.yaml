@@ -7,11 +7,18 @@ inputs:
   patience: { type: duration, default: 1h, max: 2d, help: how long copying the data may take }
 
 steps:
-  role:                                     # a dead member counts as read-only if the others have a writer and a reader
+  saved:
+    diagnose: If ${old} is down, read whether it would start read-only
+    when: $before.members | all(.name != $inputs.old.name or .read_only == null)
+    at: ${old}
+    unreachable: skip
+    run: read_only || echo unknown
+    out: { answer: . }
+  role:                                     # a dead member also counts as read-only if another one is
     diagnose: ${new} is read-only like ${old}
     when: |
       [$before.members[] | select(.read_only != null)] as $known | ($inputs.new.may_differ | contains("read_only") | not)
-      and ($known | any(.closed == null) and any(.closed != null) and all(.name != $inputs.old.name or .closed != null))
+      and (any($steps.saved.nodes[]?; .answer != "no") or ($known | any(.closed != null) and all(.name != $inputs.old.name or .closed != null)))
     at: ${new}
     run: read_only
     expect: . == "yes"

@@ -1490,3 +1490,64 @@ case_node_without_the_program_for_a_copy() {
   belay 4 plan recover n1,n2,n3
   says 'is not installed'
 }
+
+case_longer_retention_and_a_comma_between_options() {
+  start 0
+  on n3 "printf '[mysqld]\nlog_bin=bin\nexpire_logs_days=3\n' >> $config && systemctl restart mariadb"
+  belay 0 plan restart-node n3
+  as_root n3 'set global binlog_expire_logs_seconds = 2592000'
+  belay 4 restart-node n3 --yes
+  says 'give binlog_expire_logs_seconds another value'
+  on n2 "echo 'wsrep_provider_options=\"gcache.size=16M,gcs.fc_limit=64\"' >> $config"
+  belay 4 restart-node n2 --yes
+  says 'cannot read the value of gcache.size'
+  as_root n2 'create event lab.tick on schedule every 1 hour do do 1'
+  on n1 "printf '[mysqld]\nevent_scheduler=ON\n' >> $config"
+  belay 4 restart-node n1 --yes
+  says 'give event_scheduler another value'
+}
+
+case_replacement_of_a_reader_that_is_down_or_among_readers() {
+  start 1
+  local node
+  for node in n1 n2 n3; do as_root $node 'set global read_only = on'; done
+  belay 4 plan replace-node n3 --with n4
+  says 'one more writer'
+  for node in n1 n2; do as_root $node 'set global read_only = off'; done
+  on n3 'systemctl stop mariadb'
+  belay 0 plan replace-node n3 --with n4
+  on n3 "printf '[mysqld]\nread_only=ON\n' >> $config"
+  belay 4 plan replace-node n3 --with n4
+  says 'one more writer'
+}
+
+case_renewed_certificate_that_the_others_have_not_loaded() {
+  start 1
+  local node end
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem
+  openssl req -newkey rsa:2048 -nodes -subj /CN=db -keyout key.pem -out request
+  printf '%s\n' '[ca]' default_ca=ca database=index new_certs_dir=. rand_serial=yes unique_subject=no default_md=sha256 policy=names '[names]' commonName=supplied > ca.cnf
+  : > index
+  issue() {
+    openssl ca -batch -config ca.cnf -cert ca.pem -keyfile ca.key -in request -notext -out cert.pem -enddate "$(date -ud "$1" +%y%m%d%H%M%SZ)"
+    for node in n1 n2 n3; do tar -c --mode 644 ca.pem key.pem cert.pem | on $node 'tar -xC /etc/mysql'; done
+  }
+  for node in n1 n2 n3; do on $node "printf '[mysqld]\nssl_crl=/etc/mysql/crl.pem\n' >> $config"; done
+  belay 4 plan add-node n4
+  says revocation_list
+  for node in n3 n2 n1; do
+    on $node "systemctl stop mariadb && sed -i /^ssl_crl/d $config &&
+      echo 'wsrep_provider_options=gcache.size=16M;socket.ssl_cert=/etc/mysql/cert.pem;socket.ssl_key=/etc/mysql/key.pem;socket.ssl_ca=/etc/mysql/ca.pem' >> $config"
+  done
+  issue '+90 seconds'
+  end=$((SECONDS + 92))
+  on n1 galera_new_cluster
+  for node in n2 n3; do on $node 'systemctl start mariadb'; done
+  sleep $((end - SECONDS))
+  issue tomorrow
+  belay 4 restart-node n3 --yes
+  says 'shows an expired certificate'
+  for node in n1 n2 n3; do as_root $node "set global wsrep_provider_options = 'socket.ssl_reload=1'"; done
+  belay 0 restart-node n3 --yes
+  prints 3 member_count
+}
