@@ -23,3 +23,11 @@ steps:
     run: sed -nE '/^ *\[/q; s/^ *store_id *= *([0-9]+).*/\1/p' ${node.settings}
     expect: . as $id | $before.members | any(.name == $inputs.node.name and .id == $id)
     otherwise: '"PD knows it as store \($before.members[] | select(.name == $inputs.node.name).id). Write that store_id into \($inputs.node.settings)"'
+
+  pd:
+    diagnose: It reaches the PD that its settings name
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    run: |
+      next=$(sed -nE "/^ *\[/q; s,^ *pd_addr *= *[\"'](https?://)?([^\"'/]+:[0-9]+).*,\\2,p" ${node.settings}) || exit
+      [ -z "$next" ] || connects "$${next%:*}" "$${next##*:}" || fail "it would not register again, because it cannot connect to $next. Correct pd_addr"

@@ -52,7 +52,10 @@ steps:
         done
         [ "$second" -lt 240 ] || { echo "PD is still emptying the store" >&2; exit 1; }
         systemctl stop flaredb || exit      # a running store would register again after PD deletes it
-        [ -z ${here.forget} ] || request --fail -X DELETE ${here.forget}   # frees the ID for the next attempt
+        [ -n ${here.forget} ] || exit 0
+        # This frees the ID for the next attempt. But PD can only forget all stores that have left, and each could register again.
+        list=$(request --fail ${here.every_store}) || exit
+        [ "$(echo "$list" | grep -oE '"state_name": *"Tombstone"' | wc -l)" != 1 ] || request --fail -X DELETE ${here.forget}
 
   start:
     act: Start FlareDB on it again

@@ -12,9 +12,11 @@ steps:
       case $state in activating | failed) state=active ;; esac      # it was started, but may have exited on wrong settings
       echo active = "$state"
       sed -n 's/^\(store_id\|pd_addr\|addr\) *= *"\{0,1\}\([^"# ]*\).*/\1 = \2/p' ${here.settings} 2>/dev/null
+      pd=$(sed -nE 's/^pd_addr *= *"([[:alpha:]][^"]*)".*/\1/p' ${here.settings} 2>/dev/null)
+      [ -z "$pd" ] || echo pd_places = $(getent ahosts "$${pd%:*}" | while read -r host _; do echo "$host:$${pd##*:}"; done)
       if grep -q '^\[tls\]' ${here.settings} 2>/dev/null; then echo tls = true; else echo tls = false; fi
     parse: keys
-    out: { active: .active, id: .store_id, pd_addr: .pd_addr, addr: .addr, tls: .tls }
+    out: { active: .active, id: .store_id, pd_addr: .pd_addr, pd_places: '.pd_places // "" | split(" ")', addr: .addr, tls: .tls }
     timeout: 10s
 
   network:
@@ -61,7 +63,7 @@ findings:
     severity: critical
     when: |
       [$nodes[] | {key: .name, value: "\(.pd_address):\(.pd_port)"}] | from_entries as $right
-      | [$steps.store.nodes[] | select(.active == "active" and .pd_addr != $right[.node])]
+      | [$steps.store.nodes[] | select(.active == "active" and .pd_addr != $right[.node] and ($right[.node] as $place | .pd_places | all(. != $place)))]
     means: ${it.node} has the wrong PD address in its settings
     evidence: '"pd_addr = \($it.pd_addr)"'
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=settings

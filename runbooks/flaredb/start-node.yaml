@@ -15,6 +15,8 @@ steps:
   serves:
     verify: Every store is healthy, and all replicas are complete
     expect: $cluster.healthy and ($cluster.members | all(.pending == 0))
+    otherwise: |
+      [$cluster.members[] | select(.healthy and .pending == 0 | not) | "\(.name): \(.why // "it has incomplete replicas")"] | join("; ") + ". See belay diagnose flaredb/registration"
     within: ${patience}
     every: 500ms
     steady: 2

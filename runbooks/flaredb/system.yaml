@@ -97,10 +97,20 @@ observe:
         echo now = $(date +%s)
         sockets=$(ss -Hltn "sport = :${here.store_port}") || exit
         if [ -n "$sockets" ]; then echo serves = true; else echo serves = false; fi
-        request ${here.metrics_url} >/dev/null 2>&1
+        metrics=$(request ${here.metrics_url} 2>/dev/null)
         [ $? != 28 ] || echo hangs = true       # the kernel accepts connections for a process that hangs
-        echo silent = $(for peer in $(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4); do
-          { (connects "$(echo "$${peer%:*}" | tr -d '[]')" "$${peer##*:}" 2) || echo "$peer"; } &
+        case $${sockets:+open},$metrics in ,* | *flaredb_store_state*) ;; *)
+          began=$(TZ=UTC systemctl show -P InactiveExitTimestamp flaredb) || exit
+          [ "$(date -d "$${began:-@0}" +%s)" -lt "$(date -d '-25 seconds' +%s)" ] ||
+            said=$(timeout 4 flaredb-client --endpoint ${here.store_url} get test-key 2>&1) || printf '%s\n' "$said" | grep -qi 'key not found' ||
+            fail "it has just started, shows no metrics and answers no read. For 25 s, PD may describe its old process" ;;
+        esac
+        peers=$(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4)
+        for host in $(echo "$peers" | grep ":"${here.store_port}'$' | cut -d : -f 1 | grep '^[[:alpha:]]' | grep -vxF -- ${here.address}); do
+          ! getent ahosts "$host" | grep -qwF -- ${here.address} || fail "PD lists it as $host. Write this name as its address into the inventory"
+        done
+        echo silent = $(for peer in $peers; do
+          { (connects "$${peer%:*}" "$${peer##*:}" 2) || echo "$peer"; } &
         done; wait)
       parse: keys
     metrics:                  # a missing metric counts as unknown, never as 0
@@ -162,6 +172,11 @@ guards:
     because: PD lists no addresses, and a store has another store_id than the inventory says. Correct it there
     evidence: '[$cluster.members[] | select(.other_id != null) | "\(.name) is store \(.other_id)"] | join(", ")'
     overridable: false
+  known_stores:               # the other guards let a node pass that is no store
+    on: [stop, remove, wipe]
+    require: $target.member != null or ($cluster.members | all(.name != .address or .state != "Up"))
+    because: PD lists a store at an address that no node has, and that may be ${target}. Write this address into the inventory
+    evidence: '[$cluster.members[] | select(.name == .address).address] | join(", ")'
   same_replicas:
     on: [stop, remove, wipe]
     require: $cluster.members | all(.replicas == null or "\(.replicas)" == "\($target.replicas)")

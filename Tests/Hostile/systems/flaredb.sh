@@ -396,3 +396,40 @@ case_tuning_above_the_limit_of_the_unit() {
   belay 4 plan flaredb/tune --set profile=slow-disk
   says 'of the 1024 MiB'
 }
+
+case_rollback_beside_the_tombstone_of_another_store() {
+  STANDIN_PROFILE=actual lab 4 1
+  belay 0 remove-node n4 --yes
+  inventory_says n4 spare
+  belay 5 add-node n5 --yes --rehearse-failure enable:after
+  on n1 "curl -q -fsS '$(address n1):2379/pd/api/v1/stores?state=2'" | jq -e 'any(.stores[]; .store.id == 4)'
+}
+
+case_store_that_pd_lists_by_its_host_name() {
+  STANDIN_PROFILE=actual lab 4 0
+  on n4 'cp /etc/centra-cloud/flaredb.toml /tmp'
+  belay 0 remove-node n4 --yes
+  on n4 'install -d -o flaredb /var/lib/flaredb && sed /^store_id/s/4/9/ /tmp/flaredb.toml > /etc/centra-cloud/flaredb.toml'
+  local node
+  for node in n1 n2 n3 n4; do on $node "printf '%s\n' '$(address n4) store4' '$(address n1) pd' >> /etc/hosts"; done
+  on n4 "sed -i -e '/^addr/s/$(address n4)/store4/' -e '/^pd_addr/s/$(address n1)/pd/' /etc/centra-cloud/flaredb.toml && systemctl restart flaredb"
+  eventually 30 eval 'stores | grep store4'
+  belay 4,10 diagnose flaredb/registration
+  never_says 'wrong PD address'
+  says 'PD lists it as store4'
+  belay 4 run flaredb/mend-registration --set node=n4 --set cause=settings --yes
+  says 'that may be n4'
+}
+
+case_store_without_metrics_that_does_not_register_again() {
+  STANDIN_SPEED=1 start 0
+  on n1 'standin fault metrics n2 refused'
+  on n2 'sed -i /^pd_addr/s/2379/2378/ /etc/centra-cloud/flaredb.toml'
+  eventually 60 "$program" status
+  belay 4 restart-node n2 --yes
+  says 'Correct pd_addr'
+  on n2 'systemctl restart flaredb'
+  eventually 10 on n2 "nc -z $(address n2) 2479"
+  belay 4 plan restart-node n3
+  says 'has just started'
+}
