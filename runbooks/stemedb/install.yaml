@@ -29,10 +29,13 @@ steps:
     at: healthy
     empty: ok
     run: |
-      [ ! -e ${here.config_file} ] || sed -nE 's/^\s*\[+\s*([A-Za-z_][A-Za-z0-9_.-]*)\s*\].*/\1/p' ${here.config_file}
-    expect: split("\n") - ["", "cluster", "replication"] - ($inputs.node.may_differ | split(",")) == []
+      [ -e ${here.config_file} ] || exit 0
+      text=$(cat -- ${here.config_file}) && printf '%s\n' "$text" | awk '{ sub(/#.*/, ""); gsub(/[ \t\r]/, "") } /^\[+[A-Za-z_][A-Za-z0-9_.-]*\]/ { gsub(/[][]/, ""); table = $0 "."; print }
+        /^[A-Za-z0-9_.-]+=/ && table ~ /^(cluster.|replication.)?$/ { sub(/=.*/, ""); print table $0 }' |
+        sed -E '/^(cluster([.](enabled|node_id|(bind|rpc|swim)_addr|seeds))?|replication([.]factor)?)$/d'
+    expect: split("\n") - ($inputs.node.may_differ | split(",")) == []
     otherwise: |
-      "belay would write settings without its [\(split("\n") - ["", "cluster", "replication"] | join("], ["))]. To accept that, name them in may_differ in the inventory"
+      "belay would write settings without its [\(split("\n") | join("], ["))]. To accept that, name them in may_differ in the inventory"
 
   wanted:                                   # compares checksums: the document names no command that prints the version
     diagnose: Read the checksum of the members' program, and their unit
@@ -40,7 +43,8 @@ steps:
     at: any(members)
     run: |
       sha256sum -- ${here.binary} || exit
-      systemctl cat -- ${here.service}
+      files=$(systemctl show --value -p FragmentPath -p DropInPaths -- ${here.service}) && private=$(find -L $files /dev/null ! -perm -o=r) || exit
+      [ -n "$private" ] || systemctl cat -- ${here.service}
     out: { sum: '.[0:64]', unit: 'split("\n")[1:] | join("\n") + "\n"' }
 
   present:
@@ -53,9 +57,15 @@ steps:
     parse: keys
     out: { sum: .sum, unit: .unit }
 
+  public:                                   # the plan and the journal would show it
+    diagnose: The node has a unit, or that of the members is not private
+    needs: [wanted, present]
+    expect: $steps.present.unit != "" or $steps.wanted.unit != "\n"
+    otherwise: '"Only root may read a file of the unit of the members, so it may hold a secret. Copy the unit to \($inputs.node.name) yourself"'
+
   aside:
     act: Set the installed program aside, if there is one
-    needs: [known, before, seeds, wanted, present]
+    needs: [known, before, seeds, public]
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     move-aside: { path: "${node.binary}", missing: ok }
@@ -104,9 +114,8 @@ steps:
     idempotent: true
     rollback:                               # data left by a failed join would block the next one
       run: |
-        for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
-          [ ! -e "$directory" ] || mv -- "$directory" "$directory.set-aside-"${run.id}
-        done
+        set_aside .set-aside-${run.id} || exit
+        rmdir -- ${node.data_dir}/db ${node.data_dir}/wal 2>/dev/null || true
 
   configure:
     act: Write its cluster settings
@@ -118,6 +127,12 @@ steps:
     at: ${node}
     run: |
       unit=$(systemctl cat -- ${node.service}) || exit
-      for file in $(printf '%s\n' "$unit" | sed -nE 's,^(EnvironmentFile|WorkingDirectory|ExecStart(Pre|Post)?)=[+!]?(/[^ %]+)( .*)?$,\3,p'); do [ -e "$file" ] || echo "$file"; done
+      for file in $(printf '%s\n' "$unit" | sed -nE 's,^(EnvironmentFile|WorkingDirectory|ExecStart(Pre|Post)?)=[+!]?(/[^ %]+)( .*)?$,\3,p
+        s,^Standard(Output|Error)=[a-z]+:(/[^%]*)/.*,\2,p; s,^(ReadWrite|ReadOnly|Inaccessible)Paths=([^%]*)$,\2,p'); do
+        case $file in /*) [ -e "$file" ] || echo "$file" ;; esac
+      done
+      case $unit in *DynamicUser=[yt]*) exit 0 ;; esac
+      for name in $(printf '%s\n' "$unit" | sed -n 's/^User=//p' | tail -n 1); do getent passwd "$name" >/dev/null || echo "the user $name"; done
+      for name in $(printf '%s\n' "$unit" | sed -nE 's/^(Group|SupplementaryGroups)=//p'); do getent group "$name" >/dev/null || echo "the group $name"; done
     expect: . == ""
     otherwise: '"Its unit needs \(split("\n") | join(", ")). Copy that from a member first"'

@@ -24,10 +24,7 @@ steps:
       run: |
         systemctl disable --quiet --now ${node.service} || exit
         systemctl reset-failed ${node.service} 2>/dev/null
-        for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
-          [ -n "$(ls -A -- "$directory")" ] || continue
-          mv -- "$directory" "$directory.set-aside-"${run.id} && install -d -o ${node.user} -- "$directory" || exit
-        done
+        set_aside .set-aside-${run.id}
 
   join:
     act: Start and enable StemeDB on the node, which then joins by gossip

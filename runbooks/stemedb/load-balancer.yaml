@@ -78,11 +78,19 @@ steps:
       split("upstream stemedb_cluster {\n") | length == 2 and (.[1] | split("}")[0] | split("\n") | all(test("^[^#]*;\\s*server\\s") | not))
     otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), one in each line, and does not replace your file. Edit it yourself, or move it away"'
     out:
+      unknown: |
+        split("upstream stemedb_cluster {\n")[1] // "" | [split("}")[0] | split("\n")[] | sub("#.*"; "") | select(test("\\s(down|backup|weight=(?!1\\b))"))
+          | scan("^\\s*server\\s+([^\\s;:]*[A-Za-z][^\\s;:]*)")[0]] - [$before.members[].address]
       text: |
         def backend: [scan("^\\s*server\\s+([^\\s;]+)")[0]][0];
         "upstream stemedb_cluster {\n" as $begin | split($begin) as [$head, $rest] | ($rest | split("}")) as $parts | ($parts[0] | split("\n")) as $old
         | [$steps.backends.nginx | split("\n")[] | backend as $place | [$old[] | select(backend == $place)][0] // .] + [$old[] | select(test("\\S") and backend == null)]
         | $head + $begin + join("\n") + "\n}" + ($parts[1:] | join("}")) + "\n"
+
+  marks:
+    diagnose: No member would lose its weight, or a mark such as `down`
+    expect: ($steps.nginx_file.unknown // []) == []
+    otherwise: '"belay cannot tell which member \($steps.nginx_file.unknown[0]) is, and would drop its options. Write its address from the inventory into that line, or delete the line"'
 
   envoy_file:
     diagnose: Put the members into its file, or into a new one
@@ -123,7 +131,7 @@ steps:
 
   running:
     act: Start nginx if it is stopped
-    needs: [reach, nginx_file, envoy_file, fit, watched]
+    needs: [reach, marks, envoy_file, fit, watched]
     when: $inputs.kind == "nginx"
     at: ${balancer}
     service: { name: nginx, state: started }

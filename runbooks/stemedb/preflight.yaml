@@ -65,10 +65,10 @@ steps:
     run: |
       ! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }
       for port in ${node.api_port} ${node.gateway_port} ${node.rpc_port}; do
-        ! nc -z -w 2 ${node.address} "$port" || { echo "another program listens on its port $port" >&2; exit 1; }
+        ! connects ${node.address} "$port" 2 || { echo "another program listens on its port $port" >&2; exit 1; }
       done
       for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
-        [ -z "$(ls -A -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory. Move it away, and give the node a node_id that was never used" >&2; exit 1; }
+        [ -z "$(ls -A -I lost+found -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory. Move it away, and give the node a node_id that was never used" >&2; exit 1; }
       done
 
   serves:                                   # the member being replaced may be down, but the others need a quorum

@@ -25,7 +25,7 @@ steps:
     diagnose: No server runs outside of its unit
     at: ${node}
     run: |
-      systemctl is-active --quiet ${node.service} || ! nc -z -w 3 ${node.address} ${node.api_port} ||
+      systemctl is-active --quiet ${node.service} || ! connects ${node.address} ${node.api_port} ||
         { echo ${node.service} "is stopped, and another server listens at its port. Correct service in the inventory" >&2; exit 1; }
 
   place:                                    # otherwise the server would start with its old data

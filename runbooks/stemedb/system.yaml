@@ -30,7 +30,7 @@ node:                       # defaults for every node; the inventory can overrid
   backup_dir: /var/backups/stemedb
   user: stemedb             # the user that the server runs as
   factor: 2                 # copies of each assertion
-  may_differ: ""            # tables in config_file that a new node may lack, with commas between them
+  may_differ: ""            # tables and keys in config_file that a new node may lack, with commas between them
   most_members: 3           # four and more are on StemeDB's roadmap
   counts: equal             # equal: every member ends with every assertion. shares: each has its part, as factor says
   move_done: done           # rebalance_status of a shard that has moved
@@ -45,6 +45,13 @@ node:                       # defaults for every node; the inventory can overrid
 include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
+  set_aside() {             # SUFFIX. Only the contents move, because a directory may be a link or a mount point
+    data_dirs | while read -r directory; do
+      [ -d "$directory" ] && [ -n "$(ls -A -I lost+found -- "$directory")" ] || continue
+      # belay: allow write-in-check because only undos call this function
+      aside=$(realpath -- "$directory")$1 && mkdir -p -m 0700 -- "$aside" && find -H "$directory" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$aside" -- {} + || exit
+    done
+  }
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
   joins_a_cluster() {

@@ -390,3 +390,32 @@ case_new_member_under_load() {
   belay 0 add-node n3 --yes
   prints 3 member_count
 }
+
+case_what_a_new_node_would_lack_or_lose() {
+  start 1
+  local node own=/etc/systemd/system/$service.service.d/own.conf
+  on n1 "sed -i -e '1i auth = { required = true }' -e '/^node_id/a gossip_key = \"x\"' /etc/stemedb/cluster.toml"
+  belay 4 plan replace-node n3 --with n4
+  says '[auth], [cluster.gossip_key]'
+  on n1 'sed -i -e /^auth/d -e /^gossip_key/d /etc/stemedb/cluster.toml'
+  for node in n1 n2 n3; do drop_in $node own StandardOutput=append:/var/log/own/out.log Group=vault Environment=KEY=hidden; on $node "chmod 600 $own"; done
+  belay 4 replace-node n3 --with n4 --yes
+  says 'may hold a secret'
+  never_says KEY=hidden
+  for node in n1 n2 n3; do on $node "chmod 644 $own"; done
+  belay 5,6 replace-node n3 --with n4 --yes
+  says 'needs /var/log/own, the group vault'
+  for node in n1 n2 n3; do on $node "rm $own; systemctl daemon-reload"; done
+  on n4 'mkdir -p /data /mnt/ssd/db /mnt/ssd/wal/lost+found && ln -s /mnt/ssd/db /mnt/ssd/wal /data'
+  belay 5 add-node n4 --yes --override four_nodes --because test --set probe=false --rehearse-failure enter.sync:after
+  prints /mnt/ssd/db on n4 'readlink /data/db; ls -A /data/db/'
+}
+
+case_backend_with_a_host_name_that_is_down() {
+  start 0
+  local file=/etc/nginx/conf.d/stemedb.conf
+  belay 0 load-balancer n4 --yes
+  on n4 "sed -i 's/$(address n3):18180/localhost:18180 down/' $file"
+  belay 4 load-balancer n4 --yes
+  says 'which member localhost is'
+}
