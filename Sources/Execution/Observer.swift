@@ -163,7 +163,11 @@ package struct Observer: Sendable {
   }
 
   private func read(_ answers: [Answer], of node: NodeName) -> NodeReport {
-    let failures = answers.sorted { $0.question < $1.question }.compactMap(\.problem)
+    let optional = Set(questions.filter(\.rule.isOptional).map(\.rule.name))
+    let sorted = answers.sorted { $0.question < $1.question }
+    let needed = sorted.filter { !optional.contains($0.question) }.compactMap(\.problem)
+    // An optional question may always fail, so its error must not hide the cause.
+    let failures = needed + sorted.filter { optional.contains($0.question) }.compactMap(\.problem)
     let more =
       failures.count > 1 ? "; \(failures.count - 1) more of its \(questions.count) questions failed" : ""
     let failure = failures.first.map { $0 + more }
@@ -191,8 +195,7 @@ package struct Observer: Sendable {
         let problems = answers.filter(\.isUnreadable).compactMap(\.problem).sorted() + reading.problems
         if !problems.isEmpty { view.problems = problems }
         if view.isHealthy {
-          let needed = Set(questions.filter { !$0.rule.isOptional }.map(\.rule.name))
-          view.doubt = answers.filter { needed.contains($0.question) }.compactMap(\.problem).min()
+          view.doubt = needed.first
         } else {
           view.doubt =
             failure ?? (value["healthy"] == false ? nil : "its answers do not say whether it serves")

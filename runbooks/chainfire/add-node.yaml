@@ -50,7 +50,7 @@ steps:
     needs: [install]
     at: ${node}
     run: |
-      { type chainfire-server chainfire-client && id chainfire && systemctl cat ${node.unit}; } >/dev/null 2>&1 ||
+      { type chainfire-server chainfire-client && id -- ${node.user} && systemctl cat ${node.unit}; } >/dev/null 2>&1 ||
         { echo "a program, the user or the unit of chainfire is missing: --set archive=FILE" >&2; exit 1; }
       ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is already running" >&2; exit 1; }
       [ "$(stat -L -c %U -- ${node.data_dir})" = chainfire ] ||

@@ -5,11 +5,13 @@ inputs:
 
 steps:
   same:
-    diagnose: The configuration names the data_dir of the inventory
+    diagnose: The configuration names the data_dir and the user of the inventory
     at: ${nodes}
     run: |
       unit=$(systemctl show -P ExecStart ${here.unit}) && used=$(printf '%s\n' "$unit" | sed -nE 's,.*--config[= ]+([^ ;]+).*,\1,p') || exit
       [ -z "$used" ] || [ "$used" = ${here.config} ] || [ "$used" -ef ${here.config} ] || { echo "its unit names $used with --config, but the inventory names" ${here.config} >&2; exit 1; }
+      user=$(systemctl show -P User ${here.unit}) || exit
+      case $user in '' | root | ${here.user}) ;; *) fail "it runs as $user, but user in the inventory is" ${here.user} ;; esac
       text=$(cat -- ${here.config}) || exit
       next=$(printf '%s\n' "$text" | grep -oE '^[^#]*data_dir *= *./[[:alnum:]_./-]+' | grep -oE '/[[:alnum:]_./-]+$')
       [ "$next" = ${here.data_dir} ] || [ "$next" -ef ${here.data_dir} ] ||

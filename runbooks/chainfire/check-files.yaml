@@ -11,4 +11,5 @@ steps:
     steps:
       unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
       settings: { use: common/check-toml, with: { node: "${node}" } }
+      disk: { use: common/check-one-disk, with: { node: "${node}" } }
       keys: { use: common/check-keys, with: { node: "${node}" } }

@@ -20,7 +20,7 @@ steps:
       cd ${node.certs} || exit
       set -- ca.crt chainfire-node-${node.node_id}.crt chainfire-node-${node.node_id}.key
       [ -e .belay-${run.id} ] || stat -L -c '%a %U:%G %n' -- "$@" > .belay-${run.id}
-      chown chainfire:chainfire -- "$@" && chmod 0644 -- "$1" "$2" && chmod 0600 -- "$3"
+      chown -- ${here.user}: "$@" && chmod 0644 -- "$1" "$2" && chmod 0600 -- "$3"
     idempotent: true
     rollback:
       run: |

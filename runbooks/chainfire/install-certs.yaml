@@ -113,7 +113,7 @@ steps:
       from: ${certs}/chainfire-node-${node.node_id}
       certificate: ${node.certs}/chainfire-node-${node.node_id}.crt
       key: ${node.certs}/chainfire-node-${node.node_id}.key
-      user: chainfire
+      user: ${node.user}
 
   speak:                                    # the files alone do not enable TLS
     act: Enable TLS in the configuration

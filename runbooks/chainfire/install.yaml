@@ -14,7 +14,7 @@ steps:
 
   programs: { use: common/install, with: { node: "${node}", programs: "chainfire-server,chainfire-client", archive: "${archive}" } }
 
-  user: { use: common/add-user, with: { node: "${node}", user: chainfire } }
+  user: { use: common/add-user, with: { node: "${node}", user: "${node.user}" } }
 
   unit:
     act: Write its unit
@@ -27,6 +27,6 @@ steps:
     at: ${node}
     run: |
       systemctl daemon-reload
-      mkdir -p -- "$(dirname -- ${node.config})" ${node.backups} && install -d -o chainfire -g chainfire -- ${node.data_dir}
+      mkdir -p -- "$(dirname -- ${node.config})" ${node.backups} && install -d -o ${here.user} -g "$(id -g -- ${here.user})" -- ${node.data_dir}
     idempotent: true
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.data_dir} ${node.backups} 2>/dev/null; systemctl daemon-reload" }

@@ -51,7 +51,7 @@ steps:
     timeout: 1h
     run: |
       rocksdb_ldb --db=${node.data_dir} checkconsistency ||
-        { rocksdb_ldb --db=${node.data_dir} repair && chown -R chainfire:chainfire -- ${node.data_dir}; } ||
+        { rocksdb_ldb --db=${node.data_dir} repair && chown -R -- ${here.user}: ${node.data_dir}; } ||
         { echo "it cannot be repaired: belay restore" ${node} >&2; exit 1; }
     rollback: { covered-by: aside }
 

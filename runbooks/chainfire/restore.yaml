@@ -71,7 +71,7 @@ steps:
     run: |
       echo ${steps.backup.sum} "" ${steps.backup.path} | sha256sum --check --quiet &&
         mkdir -p -m 0755 -- ${node.data_dir} && tar -xzf ${steps.backup.path} -C ${node.data_dir} --strip-components=1 &&
-        chown -R chainfire:chainfire -- ${node.data_dir}
+        chown -R -- ${here.user}: ${node.data_dir}
     rollback: { covered-by: aside }
 
   consistent:                               # an archive with other paths leaves the directory without data

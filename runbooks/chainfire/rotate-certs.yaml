@@ -88,5 +88,5 @@ steps:
           from: ${certs}/chainfire-node-${member.node_id}
           certificate: ${member.certs}/chainfire-node-${member.node_id}.crt
           key: ${member.certs}/chainfire-node-${member.node_id}.key
-          user: chainfire
+          user: ${member.user}
       restart: { use: chainfire/restart-node, with: { node: "${member}", patience: "${patience}" } }

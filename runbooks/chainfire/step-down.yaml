@@ -53,5 +53,6 @@ steps:
     expect: >-
       $cluster.agreed and $cluster.leader != null and $cluster.leader != $inputs.node.name
       and ($cluster.members | any(.name == $inputs.node.name and .healthy))
+    otherwise: '"The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"'
     within: 1m
     every: 500ms

@@ -21,6 +21,7 @@ node:                       # defaults for every node; the inventory can overrid
   cluster_id: 1
   promote: member-promote
   client_tls: ""                  # extra arguments for chainfire-client, if servers require a client certificate
+  user: chainfire                 # the user that the server runs as
   gossip: ""                      # a flag of nc: "u" if gossip uses UDP
 
 include: [common/machine.sh]

@@ -84,6 +84,8 @@ steps:
       [ "$(echo "$free" | tr -dc 0-9)" -gt "$(printf '%s\n' "$list" | awk '{ sum += $3 } END { printf "%.0f", sum }')" ] || fail "There is no room for the backup in $place"
     timeout: 1h
 
+  disk: { use: common/check-one-disk, with: { node: "${survivor}" } }
+
   sure:
     approve: Is the cluster really split or lost, and do you want to keep ${survivor}?
 

@@ -18,7 +18,7 @@ steps:
     needs: []
     at: leader
     run: |
-      du -sk -- ${leader.data_dir} || exit
+      du -Hsk -- ${leader.data_dir} || exit
       inferadb-ledger --version 2>/dev/null || true
     parse: { lines: '^((?<used>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
     out: { used: '[.[].used // empty] | first | tonumber', version: '[.[].version // empty] | first' }
@@ -58,6 +58,8 @@ steps:
       ! systemctl is-active --quiet ledger || { echo "ledger is already running" >&2; exit 1; }
       [ ! -e ${node.data_dir}/node_id ] || {
         echo "there is data of node_id $(cat ${node.data_dir}/node_id) in" ${node.data_dir}: set it aside first >&2; exit 1; }
+      [ ! -d ${node.data_dir} ] || ls -A -- ${node.data_dir}/
+    out: { files: split("\n") | join("/") }
 
   room:
     diagnose: There is room for twice the data, and the version is the leader's
@@ -111,5 +113,7 @@ steps:
         systemctl disable --quiet --now ledger
         systemctl reset-failed ledger
         [ -e ${node.data_dir} ] || exit 0
-        mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&     # only the content: it may be a mount point
-          find ${node.data_dir} -mindepth 1 -maxdepth 1 -exec mv -t ${node.data_dir}.set-aside-${run.id} -- {} +
+        mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} && files=$(ls -A -- ${node.data_dir}/) || exit
+        echo "$files" | while read -r name; do    # only what the server has made
+          case //${steps.vacant.files}/ in */"$name"/*) ;; *) mv -t ${node.data_dir}.set-aside-${run.id} -- ${node.data_dir}/"$name" || exit ;; esac
+        done

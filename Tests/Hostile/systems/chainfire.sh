@@ -131,7 +131,7 @@ case_inventory_names_only_the_smaller_part() {
   belay 4 status
   belay 4 unbootstrap n4 --yes
   says 'n4 is not a spare'
-  client n5 put probe 1
+  client n4 put probe 1 || client n5 put probe 1
   local node
   for node in n3 n4 n5; do on "$node" 'systemctl stop chainfire'; done
   belay 4 unbootstrap n4 --yes
@@ -466,4 +466,22 @@ case_new_member_beside_tuned_ones() {
   for node in n1 n2 n3; do on $node 'sed -i "/^.raft.$/a tick_interval_ms = 100" /etc/centra-cloud/chainfire.toml'; done
   belay 0 add-node n4 --yes
   says 'also sets tick_interval_ms'
+}
+
+case_another_user_and_a_value_without_quotes() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'useradd -r -G chainfire centra && chmod 666 /srv/standin/calls.jsonl && systemctl stop chainfire && chown -R centra /var/lib/chainfire'
+  drop_in "$node" user User=centra
+  on "$node" 'systemctl start chainfire'
+  eventually 30 "$program" status
+  belay 4 plan rejoin "$node"
+  says 'it runs as centra'
+  sed -i -E "/^ +$node: /s|vars: [{]|vars: {\"user\":\"centra\",|" "$BELAY_INVENTORY"
+  belay 0 rejoin "$node" --yes
+  prints 3 member_count
+  on "$node" 'echo write_buffer_size = 128MB >> /etc/centra-cloud/chainfire.toml'
+  belay 4 restart-node "$node" --yes
+  says 'lacks quotes'
 }

@@ -313,3 +313,25 @@ case_writes_that_fail_after_a_rollback() {
   belay 4 status
   says 'writes have failed'
 }
+
+case_rollback_in_a_linked_directory_with_other_files() {
+  start 1
+  on n4 'rm -rf /var/lib/ledger && mkdir -p /mnt/ssd && touch /mnt/ssd/tls.key && ln -s /mnt/ssd /var/lib/ledger'
+  belay 5 add-node n4 --yes --rehearse-failure join:after
+  prints tls.key on n4 'ls -A /var/lib/ledger/'
+}
+
+case_disk_inside_the_data_directory() {
+  lab 4 0
+  on n4 'mkdir /var/lib/ledger/wal && mount -t tmpfs wal /var/lib/ledger/wal'
+  belay 5 remove-node n4 --yes
+  says 'unmount it first'
+  on n4 'umount /var/lib/ledger/wal'
+  belay 0 remove-node n4 --yes
+  inventory_says n4 spare
+  on n1 'mkdir /srv/state && ln -s /srv/state /var/lib/ledger/state'
+  fault n2 stop-host
+  fault n3 stop-host
+  belay 4 plan split-brain n1 n2,n3 --set lost=n2,n3
+  says 'state is a link or a mount point'
+}
