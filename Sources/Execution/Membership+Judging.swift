@@ -95,7 +95,8 @@ extension Membership {
     guard effect.kind == .transferLeadership, member(of: effect.node)?.leads == true, let heir = effect.other,
       member(of: heir)?.health != .healthy
     else { return nil }
-    return "\(heir) is to take over from \(effect.node), but is not a healthy member"
+    return "\(heir) is to take over from \(effect.node), but is not a healthy member. "
+      + "Repair it, or choose another one with belay move-leader"
   }
 
   /// etcd promotes a learner only if its log has at least 90% of the leader's.

@@ -15,12 +15,21 @@ struct Resumption {
       && machine.takenOver == nil && !machine.deferred.isCatchingUp
   }
 
+  /// The act that gives up data, if it has failed and is due again. Only its checks have chosen which data that is.
+  var failedLine: TaskKey? {
+    guard let line = machine.plan.steps.first(where: { $0.isFinal == true && usesTheChecks($0) }),
+      machine.plan.isRecovery || line.effect?.kind == .wipe
+    else { return nil }
+    let tried = line.taskKeys.filter(machine.mayBeUndone)
+    return tried.allSatisfy { machine.tasks[$0] == .pending } ? tried.first : nil
+  }
+
   /// The passed checks between the last act and the next one. An earlier check cannot be repeated, because the run
-  /// itself may have changed its answer.
-  var outdatedChecks: [StepID] {
+  /// itself may have changed its answer. The act `failed` counts as the next one.
+  func outdatedChecks(repeating failed: StepID?) -> [StepID] {
     let open = Set(machine.unfinishedTurns)
     let rest = machine.plan.steps.reversed().filter { machine.decisions[$0.id] != false }
-      .prefix { !usesTheChecks($0) }
+      .prefix { $0.id == failed || !usesTheChecks($0) }
       .drop { $0.role != .act || $0.taskKeys.allSatisfy(machine.isPassed) }
     return rest.reversed().filter { step in
       (step.role == .diagnose || step.role == .verify) && machine.isPassed(step)
@@ -50,7 +59,13 @@ extension Runner {
     if plan.isRecovery, machine.hasActed, let reason = await reasonAgainstRecovery(resumption) {
       return pause("\(reason). End this run: belay rollback \(world.run)")
     }
-    let steps = resumption.outdatedChecks
+    var failed = resumption.failedLine
+    if let key = failed, let step = plan.step(key.step), step.landed != nil,
+      await hasLanded(key, step, purpose: "before trying \(key) again", checkingTwice: false) == true
+    {
+      failed = nil
+    }
+    let steps = resumption.outdatedChecks(repeating: failed?.step)
     if !steps.isEmpty { record(.outdated(steps: steps)) }
   }
 
@@ -69,9 +84,16 @@ extension Runner {
     }
     guard !machine.hasActed || stops || step.isFinal == true, !hasBegunAnew(scope.now) else { return nil }
     let now = await observer.observe()
-    let back = now.works && !hasBegunAnew(now) ? now.returned(since: before).filter(world.lost.contains) : []
-    return back.isEmpty
-      ? nil : "the cluster works again, with \(back.map(\.rawValue).joined(separator: ", "))"
+    guard !hasBegunAnew(now) else { return nil }
+    let back = now.works ? now.returned(since: before).filter(world.lost.contains) : []
+    if !back.isEmpty {
+      return "the cluster works again, with \(back.map(\.rawValue).joined(separator: ", "))"
+    }
+    // One of them may not be enough for a quorum, because the run has stopped the others.
+    guard machine.firstFinalAct == nil else { return nil }
+    return before.unreachableNodes.intersection(world.lost).filter(now.wasReached).min().map {
+      "\($0) is reachable again, and may have newer data. Only a new plan can check it"
+    }
   }
 
   private func reasonAgainstRecovery(_ resumption: Resumption) async -> String? {

@@ -34,26 +34,3 @@ extension Runner {
     }
   }
 }
-
-extension Plan {
-  /// The name of a member that this cluster has never had. A machine may get a new job before its deferred acts run.
-  fileprivate func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> String? {
-    guard view.isHealthy || view.doubt != nil else { return nil }
-    let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
-    // The node that is back may spoil the agreement, so ask those that have stayed.
-    let stayed = formerNodes.filter { node in !step.tasks.contains { $0.place == .node(node) } }
-    let witnesses = stayed.compactMap { now?.report(of: $0)?.view }
-    // A new cluster may use the same names.
-    let ids = ((before?.reports.compactMap(\.view) ?? []) + witnesses).map(\.cluster)
-    if !ids.isEmpty, !ids.contains(view.cluster) {
-      return view.members?.first { $0.id == view.selfID }?.name ?? view.reporter.rawValue
-    }
-    let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
-    let names = members.map(\.name) + witnesses.flatMap { $0.members ?? [] }.map(\.name)
-    return view.members?.first { other in
-      if other.id == view.selfID || names.contains(other.name) { return false }
-      // Before a recovery, only the inventory may know the members. Otherwise it is no evidence: ids repeat among clusters.
-      return before?.works == true || other.node.map(formerNodes.contains) != true
-    }?.name
-  }
-}

@@ -57,6 +57,7 @@ extension Runner {
     guard let node = preparation(in: context).node(of: key, step) else {
       return leavePending(key, "belay does not know on which node to undo it")
     }
+    if let reason = foreignNodes[node] { return leavePending(key, reason) }
     let prepared: PreparedCommand
     do {
       prepared = try preparation(in: context).prepare(for: key, step, on: node)

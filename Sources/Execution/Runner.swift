@@ -77,6 +77,9 @@ package actor Runner {
   private(set) var unstartedActions = 0
   /// Set from a resume until belay has reviewed the run's evidence.
   private var mustReview = false
+  private(set) var isResumed = false
+  /// As a rollback has found them, before its own undos change what they answer.
+  private(set) var foreignNodes: [NodeName: String] = [:]
   /// The nodes on which the guards have allowed an effect since this process began.
   var clearedNodes: Set<NodeName> = []
 
@@ -99,6 +102,8 @@ package actor Runner {
       machine.phase == .forward ? [] : machine.unprovenMembers)
   }
 
+  var formerMembers: FormerMembers? { observer.map { FormerMembers(machine: machine, observer: $0) } }
+
   /// Returns the exit code. Throws if the journal could not be written.
   package func run() async throws -> ExitCode {
     for fence in world.lock?.others ?? [] { record(.locked(fence: fence, after: nil)) }
@@ -111,6 +116,7 @@ package actor Runner {
     where settled.ruling == .undone && machine.reopening != nil {
       record(.ruled(task: key, as: .undone, by: settled.by, because: settled.because))
     }
+    if machine.reopening != nil { foreignNodes = await formerMembers?.foreignNodes() ?? [:] }
     let exit = await withTaskGroup(of: RunAction.self, returning: ExitCode?.self) { group in
       var inFlight: Set<RunAction> = []
       var running = 0
@@ -174,7 +180,7 @@ package actor Runner {
 
   package func resumed(by operatorName: String) {
     record(.resumed(by: operatorName))
-    mustReview = true
+    (isResumed, mustReview) = (true, true)
   }
 
   /// Call this after `resumed` or `reopen`, if belay ran on another machine before.

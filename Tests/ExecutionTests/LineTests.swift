@@ -186,6 +186,24 @@ import Transport
     #expect(try await scene.bench.resume(scene.transport) == .done)
   }
 
+  @Test("guarantee 5: an act that gives up data is not repeated on the evidence of its first attempt")
+  func outdatedChoice() async throws {
+    let steps = """
+      look: { diagnose: x, at: n1, run: '[ ! -e fail-look ]' }
+      wipe: { act: x, at: n1, effect: { wipe: n3 }, run: "[ ! -e fail-wipe ] && echo wipe >> acts",
+        rollback: none, because: it is gone }
+      """
+    let scene = try Scene(steps, failing: "wipe")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try removeFile(scene.marker("wipe"))
+    try replaceFile(scene.marker("look"), with: [], mode: 0o644)
+    #expect(try await scene.bench.resume(scene.transport) == .interrupted)
+    #expect(scene.bench.acts().isEmpty)
+    try removeFile(scene.marker("look"))
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+    #expect(scene.bench.acts() == ["wipe"])
+  }
+
   @Test("rule 1: while a removed member cannot come back, the one that took its place stays")
   func failedReturn() async throws {
     let leave = Self.act("leave", ", effect: { remove: n3 }", undo: " && false, effect: { join: n3 }")

@@ -111,8 +111,12 @@ needs_snapshots() {         # to take writes
 check_still_newest() {      # RUN_IDS of the servers that `recover` has compared. A resumed run may promote one days later
   info=$(redis info) || exit
   master=$(field master_host "$info"):$(field master_port "$info")
-  [ "$(field master_link_status "$info")" != up ] || [ "$(at "$master" role 2>/dev/null | head -n 1)" != master ] ||
-    fail "it follows the working master $master by now. End this run with belay rollback"
+  # A link stays up for a while after its machine has died.
+  [ "$(field master_link_status "$info")" != up ] || case $(at "$master" role 2>&1) in
+    master*) fail "it follows the working master $master by now. End this run with belay rollback" ;;
+    slave* | *'Could not connect'* | *'no answer') ;;
+    *) fail "it follows $master, which runs but does not tell its role. Check that server, and resume" ;;
+  esac
   case ,$1, in *,"$(field run_id "$info")",*) ;; *) fail "it has restarted, and may no longer have the newest data. Begin a new recovery" ;; esac
 }
 is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing

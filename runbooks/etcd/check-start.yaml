@@ -16,6 +16,7 @@ steps:
       fi
       data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1)
       [ -n "$data" ] || data=${node.data_dir}
+      has data.dir || case $data in *.etcd) ;; *) fail "no setting names its data, so it would start empty. Set ETCD_DATA_DIR=$data" ;; esac
       ls "$${log:-$data/member/wal}"/*.wal >/dev/null 2>&1 ||
         fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
       # It reads the files from its last snapshot on. Their names are NUMBER-INDEX.wal and TERM-INDEX.snap.
@@ -25,7 +26,8 @@ steps:
         number=$((0x$${file%-*}))
         if [ $((0x$${file#*-})) -le $((0x0$snapshot)) ] || [ "$number" = "$next" ]; then next=$((number + 1)); else next=; fi
       done
-      [ -n "$next" ] || fail "it would not start: a file of its log is missing in $${log:-$data/member/wal}. Replace the node"
+      deleted=$(find /proc/[0-9]*/fd -lname "$(realpath -- "$${log:-$data/member/wal}")/*.wal (deleted)" 2>/dev/null)
+      [ -n "$next" ] && [ -z "$deleted" ] || fail "it would not start: a file of its log is missing in $${log:-$data/member/wal}. Replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )

@@ -23,10 +23,13 @@ steps:
       case $options in *socket.ssl* | *--ssl?cert=*) ;; *) exit 0 ;; esac
       for host in $hosts; do
         ! resolve "$host" | grep -qxF -- ${node.address} || continue
-        case $(timeout 3 openssl s_client -host "$host" -port ${node.group_port} </dev/null 2>&1) in *'certificate has expired'*)
+        said=$(timeout 5 openssl s_client -host "$host" -port ${node.group_port} </dev/null 2>&1)
+        if [ $? -lt 124 ]; then has_answer=1; else silent=$host; fi
+        case $said in *'certificate has expired'*)
           fail "it could not join, because $host shows an expired certificate. Renew the files, and run on each member: SET GLOBAL wsrep_provider_options = 'socket.ssl_reload=1'" ;;
         esac
       done
+      [ -n "$${has_answer:-}" ] || [ -z "$${silent:-}" ] || fail "belay could not check them: openssl s_client gets no answer from $silent. Check openssl and the network"
 
   running:                                  # a tool may have changed the files of all members, so only the server knows what its data needs
     diagnose: It would find and read the same tables as now

@@ -145,13 +145,28 @@ before_run: |
       fail "MariaDB would not start: the user $user cannot read $${3:-$2} ($1_key), or this key needs a passphrase, or does not belong to $2"
     [ "$1" = ssl ] || tls x509 -noout -checkend 0 -in "$2" >/dev/null || fail "it could not join the others: $2 has expired"
   )
+  provider_option() { setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | sed -nE "s/^ *$1 *= *(.*[^ ]) *\$/\\1/p"; }
+  check_logs() (              # the files that only a start creates
+    user=$(systemctl show -P User ${here.service}) || exit
+    cd ${here.data_dir} 2>/dev/null || exit 0
+    cache=$(provider_option gcache.dir) && name=$(provider_option gcache.name) || exit
+    case $name in /*) cache=$name ;; *) cache=$${cache:-.}/$${name:-galera.cache} ;; esac
+    log=$(my_print_defaults --mysqld | grep -E '^--(skip.|disable.)?log.bin(=|$)' | tail -n 1 | sed -n 's/^--log.bin=//p')
+    for file in "$cache" "$log"; do
+      case $file in /*) runuser -u "$${user:-root}" -- test -w "$${file%/*}/" || fail "MariaDB would not start: it cannot write in $${file%/*}. Create that for the user $user" ;; esac
+    done
+    size=$(provider_option gcache.size | tail -n 1 | tr kmgt KMGT | grep -xE '[0-9]+[KMGT]?' | numfmt --from=iec)
+    free=$(df -B1 --output=avail -- "$${cache%/*}/") && has=$([ ! -e "$cache" ] || stat -Lc %s -- "$cache") || exit
+    [ $(($${size:-0} - $${has:-0})) -le "$${free##*[!0-9]}" ] || fail "MariaDB would not start: its disk has no room for gcache.size. Lower that, or make room"
+  )
   check_settings() {
     said=$(try_settings) ||
       fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
     options=$(my_print_defaults --mysqld) || exit
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
-    provider() { setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | sed -nE "s/^ *socket[.]$1 *= *(.*[^ ]) *\$/\\1/p"; }
+    provider() { provider_option "socket[.]$1"; }
+    check_logs || exit
     check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" "$(setting 'ssl[_-]passphrase')" || exit
     provider ssl | grep -qixE 'no|off|false|0' ||
       check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" "file:$(provider ssl_password_file)" || exit

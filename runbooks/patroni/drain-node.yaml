@@ -27,6 +27,7 @@ steps:
       fail "PostgreSQL has made no slot for it. Raise max_replication_slots"
     idempotent: true
     rollback:
-      run: |
-        echo "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')" |
+      run: |                                # a replica that is still down needs the slot for the rest of the hour
+        echo "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')
+          and exists (select from pg_stat_replication where application_name = :'member' and state = 'streaming')" |
           sql -v ON_ERROR_STOP=1 -v member=${node.member_name}

@@ -12,6 +12,11 @@ steps:
     expect: $before.members | any(.leader and .running and .name != $inputs.node.name)
     otherwise: '"\($inputs.node.name) is the leader, or the cluster has none"'
 
+  runs:
+    diagnose: Patroni runs on ${node}
+    at: ${node}
+    run: said=$(own_state 2>&1) || fail "only Patroni can make the copy, and it does not answer. Start it there. $said"
+
   places:                                   # Patroni deletes the directory of the log, and a link in place of the data
     diagnose: Patroni can make the directories of ${node} again
     at: ${node}

@@ -161,8 +161,11 @@ steps:
     run: |
       [ ${here.name} = ${steps.newest.name} ] || { echo "not needed:" ${steps.newest.name} "has the newest data"; exit; }
       check_still_newest ${steps.data.process} && named=$(current_master) || exit
-      [ "$named" = ${steps.data.address} ] || ! sentinel ckquorum ${here.master} >/dev/null 2>&1 ||
-        fail "the sentinels can choose a master again, and name $named. End this run with belay rollback"
+      [ "$named" = ${steps.data.address} ] || case $(sentinel ckquorum ${here.master} 2>&1) in
+        *NOQUORUM*) ;;
+        OK*) fail "the sentinels can choose a master again, and name $named. End this run with belay rollback" ;;
+        *) fail "its sentinel does not answer SENTINEL CKQUORUM. Repair it, and resume" ;;
+      esac
       old=$(table config-epoch master ${here.master}) && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
       epoch=$(date +%s)
       [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))

@@ -200,7 +200,7 @@ before_run: |
     find_snapshot
     [ -n "$newest" ] || return 0
     type perl >/dev/null 2>&1 || fail "belay needs perl there, to check a snapshot"
-    said=$(dump SnapshotFormatter "$snapshots/$newest" | grep -aE -m 1 '^(Session Details|Exception|Error|java[.]lang[.])')
+    said=$(dump SnapshotFormatter "$snapshots/$newest" | grep -aE -m 1 '^(Session Details|Exception in thread|Error(:| occurred)|java[.]lang[.])')
     case $said in '' | *OutOfMemory* | Error*) fail "belay could not check $snapshots/$newest, perhaps for lack of memory. Keep that file. Java says: $${said:-nothing}" ;; esac
     # ZooKeeper's tools ignore the Adler-32 at the end of a snapshot. Its lower half is the sum of the bytes before it.
     [ "$said" != "$${said#Session}" ] && case $newest in *.*.*) ;; *)

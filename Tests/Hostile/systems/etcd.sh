@@ -1716,3 +1716,52 @@ case_new_certificate_without_its_intermediate() {
   for node in n1 n2 n3; do cat next.crt >>certs/$node.crt; done
   belay 0 "${words[@]}"
 }
+
+case_one_lost_member_returns_during_a_recovery() {
+  start 0
+  hold_back n1
+  eventually 30 takes_writes
+  etcd n2 put newer 1
+  fault n2 stop-host
+  fault n3 stop-host
+  let_go n1
+  recover_all
+  killed_after 'ok  *stop ' "${words[@]}" --yes
+  fault n2 start-host
+  belay 5,6 resume last
+  says 'n2 is reachable again'
+  eventually 90 prints 1 etcd n1 get newer --print-value-only
+}
+
+case_late_undo_on_a_spare_with_a_new_job() {
+  start 1
+  killed_after 'ok  *start ' add-node n4 --yes
+  fault n4 stop-host
+  belay 6 rollback last --yes
+  fault n4 start-host
+  new_job n4 https "https://$(address n4):2380" n4
+  belay 6 rollback last --yes
+  etcd n4 put own 1
+  says 'n4 serves another cluster now'
+}
+
+case_spare_that_changes_before_a_resume() {
+  start 1
+  killed_after 'ok  *configure ' add-node n4 --yes
+  on n4 'echo ETCD_QUOTA_BACKEND_BYTES=3000000 >> /etc/default/etcd'
+  belay 5,6 resume last
+  says 'smaller quota'
+  prints 3 voters
+}
+
+case_start_without_a_data_dir_or_the_open_log() {
+  start 0
+  on n2 'sed -i /ETCD_DATA_DIR/d /etc/default/etcd'
+  drop_in n2 plain Environment=
+  belay 4 restart-node n2 --yes
+  says 'no setting names its data'
+  on n3 'cd /var/lib/etcd/default/member/wal && cp -p *.wal ../copy && mv ../copy *.wal'
+  belay 4 restart-node n3 --yes
+  says 'a file of its log is missing'
+  prints 3 member_count
+}

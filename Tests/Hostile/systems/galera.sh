@@ -1551,3 +1551,15 @@ case_renewed_certificate_that_the_others_have_not_loaded() {
   belay 0 restart-node n3 --yes
   prints 3 member_count
 }
+
+case_files_that_a_start_could_not_create() {
+  start 0
+  belay 0 plan restart-node n2
+  on n2 "echo 'wsrep_provider_options=\"gcache.size=900T\"' >> $config"
+  belay 4 restart-node n2 --yes
+  says 'no room for gcache.size'
+  on n3 "printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config"
+  belay 4 restart-node n3 --yes
+  says 'cannot write in /srv/logs'
+  prints 3 member_count
+}

@@ -1989,3 +1989,72 @@ case_synchronous_mode_without_a_synchronous_replica() {
   belay 0,4 diagnose lab
   says 'no replica is synchronous'
 }
+
+case_removed_node_that_leads_before_a_resume() {
+  start 0
+  local node began
+  node=$(follower)
+  on "$node" 'systemctl stop patroni'
+  killed_after 'act  *disable ' remove-node "$node" --yes
+  sleep 3
+  on "$node" 'systemctl enable --now patroni'
+  eventually 90 prints 3 member_count
+  eventually 60 api "failover -d '{\"candidate\": \"$node\"}'"
+  eventually 90 prints 3 member_count
+  began=$(sql "$node" 'select pg_postmaster_start_time()')
+  belay 4,5,6,7 resume last
+  prints "$began" sql "$node" 'select pg_postmaster_start_time()'
+}
+
+case_late_rollback_of_a_join_meets_a_second_primary() {
+  start 1
+  belay 0 add-node n4 --yes
+  drop_in n4 once Restart=no KillMode=process
+  on n4 'systemctl kill --kill-who=main -s KILL patroni'
+  sql n4 'select pg_promote()'
+  sql n4 'create table own ()'
+  eventually 90 prints '' listed '.name == "n4"'
+  belay 4,6 rollback last --yes
+  says 'writes of its own'
+  sql n4 'table own'
+}
+
+case_failed_restart_keeps_the_log() {
+  start 0
+  local node
+  node=$(follower)
+  drop_in "$node" broken ExecStartPre=/bin/false
+  belay 6,7 restart-node "$node" --yes --set patience=10s
+  prints 1 sql "$(leader)" "select count(*) from pg_replication_slots where slot_name like 'belay%'"
+}
+
+case_spare_with_a_link_and_without_a_tablespace() {
+  start 1
+  local node data=/var/lib/postgresql/15/orders
+  on n4 "install -d -o postgres -m 700 /srv/big /srv/big/pg ${data%/*} && rm -df $data && ln -s /srv/big/pg $data"
+  belay 5 add-node n4 --yes --rehearse-failure start:after
+  prints /srv/big/pg on n4 "realpath -e $data && ls -A $data/"
+  for node in n1 n2 n3; do on $node 'install -d -o postgres /srv/space'; done
+  sql "$(leader)" "create tablespace space location '/srv/space'"
+  belay 4 plan add-node n4
+  says 'cannot make its tablespace in /srv'
+}
+
+case_resumed_copy_after_the_leader_has_lost_a_table() {
+  start 0
+  write_data
+  local node
+  node=$(follower)
+  words=(reinit-node "$node" --yes --confirm "discard the data on $node")
+  on "$node" 'systemctl stop patroni'
+  belay 4 "${words[@]}"
+  says 'only Patroni can make the copy'
+  on "$node" 'systemctl start patroni'
+  eventually 90 "$program" status
+  belay 7 "${words[@]}" --rehearse-failure copy:before
+  sql "$(leader)" checkpoint
+  on "$(leader)" "rm /var/lib/postgresql/15/orders/$(sql "$(leader)" "select pg_relation_filepath('orders')")"
+  belay 7 resume last
+  says 'lacks the data of'
+  prints 30000 sql "$node" 'select count(*) from orders'
+}

@@ -1,0 +1,94 @@
+import Acts
+import Model
+import Planning
+
+/// Judges the nodes that a run adds or removes, when the run goes on after a pause. The guards protect only members,
+/// and such a node may have got another job meanwhile.
+struct FormerMembers {
+  let machine: RunMachine
+  let observer: Observer
+
+  private var plan: Plan { machine.plan }
+
+  /// Why an act must not touch a node that the run has stopped for its removal.
+  func reasonAgainst(_ task: PlannedTask) async -> String? {
+    guard let node = task.place.name, plan.changes.removed.contains(node),
+      let unit = observer.liveness.service(on: node), task.act?.stops(unit) != true
+    else { return nil }
+    let acts = plan.steps.flatMap { zip($0.taskKeys, $0.tasks) }
+      .filter { machine.sentTo[$0.0] == node && machine.mayBeUndone($0.0) }
+    guard
+      let (stop, last) = acts.last(where: { $1.act?.stops(unit) == true || $1.act?.starts(unit) == true }),
+      last.act?.starts(unit) == false
+    else { return nil }
+    return switch await observer.liveness.isActive(on: node) {
+    case false?: nil
+    case true?: "\(node) runs again, although \(stop.step) has stopped it"
+    case nil: "belay could not check whether \(node) is still stopped"
+    }
+  }
+
+  /// The nodes on which `belay rollback` must undo nothing, with the reason.
+  func foreignNodes() async -> [NodeName: String] {
+    let open = plan.changes.added.union(plan.changes.removed).sorted().compactMap { node in
+      plan.steps.last { step in
+        step.undo.acts && step.taskKeys.contains { machine.sentTo[$0] == node && machine.mayBeUndone($0) }
+      }.map { (node, $0) }
+    }
+    guard !open.isEmpty else { return [:] }
+    let now = await observer.observe()
+    var found: [NodeName: String] = [:]
+    for (node, step) in open where !now.unreachableNodes.contains(node) {
+      found[node] = await otherJob(of: node, undoing: step, now: now)
+    }
+    return found
+  }
+
+  private func otherJob(of node: NodeName, undoing step: PlannedStep, now: Observation) async -> String? {
+    let member = now.membership?.member(of: node)
+    guard member?.health != .healthy else { return nil }
+    do {
+      guard let view = try await observer.view(of: node), view.members?.count ?? 0 > 1 || !mayRunAlone(node),
+        let stranger = plan.stranger(in: view, of: step, now: now)
+      else { return nil }
+      return "\(node) serves another cluster now, with \(stranger). If that is a mistake, stop its database"
+    } catch {
+      // A node that is still joining gives no answer either.
+      guard machine.hasEndedWell, now.membership != nil, member == nil else { return nil }
+      return "\(node) is no longer a member, but may still serve, with writes of its own (\(error.why)). "
+        + "Check that, and stop its database"
+    }
+  }
+
+  /// Whether the run itself may have left the node as a cluster of one: before its join, or after its removal.
+  private func mayRunAlone(_ node: NodeName) -> Bool {
+    guard let unit = observer.liveness.service(on: node), !plan.changes.removed.contains(node) else {
+      return true
+    }
+    return plan.steps.prefix { $0.effect?.node != node || $0.effect?.kind.addsAMember != true }
+      .flatMap(\.tasks).contains { $0.place.name == node && $0.act?.starts(unit) == true }
+  }
+}
+
+extension Plan {
+  /// The name of a member that this cluster has never had. A machine may get a new job before its deferred acts run.
+  func stranger(in view: MemberView, of step: PlannedStep, now: Observation?) -> String? {
+    guard view.isHealthy || view.doubt != nil else { return nil }
+    let formerNodes = nodes.filter { $0.state == .member }.map(\.name)
+    // The node that is back may spoil the agreement, so ask those that have stayed.
+    let stayed = formerNodes.filter { node in !step.tasks.contains { $0.place == .node(node) } }
+    let witnesses = stayed.compactMap { now?.report(of: $0)?.view }
+    // A new cluster may use the same names.
+    let ids = ((before?.reports.compactMap(\.view) ?? []) + witnesses).map(\.cluster)
+    if !ids.isEmpty, !ids.contains(view.cluster) {
+      return view.members?.first { $0.id == view.selfID }?.name ?? view.reporter.rawValue
+    }
+    let members = (before?.membership?.members ?? []) + (now?.membership?.members ?? [])
+    let names = members.map(\.name) + witnesses.flatMap { $0.members ?? [] }.map(\.name)
+    return view.members?.first { other in
+      if other.id == view.selfID || names.contains(other.name) { return false }
+      // Before a recovery, only the inventory may know the members. Otherwise it is no evidence: ids repeat among clusters.
+      return before?.works == true || other.node.map(formerNodes.contains) != true
+    }?.name
+  }
+}
