@@ -10,11 +10,32 @@ struct FormerMembers {
 
   private var plan: Plan { machine.plan }
 
-  /// Why an act must not touch a node that the run has stopped for its removal.
-  func reasonAgainst(_ task: PlannedTask) async -> String? {
-    guard let node = task.place.name, plan.changes.removed.contains(node),
-      let unit = observer.liveness.service(on: node), task.act?.stops(unit) != true
+  /// Why an act must not touch a node that the run has removed, or has stopped for that.
+  func reasonAgainst(_ task: PlannedTask, of step: PlannedStep) async -> String? {
+    guard let node = task.place.name, plan.changes.removed.contains(node) else { return nil }
+    if let reason = await restart(of: node, before: task) { return reason }
+    // Guards judge an act with an effect, and deferred acts have their own rule.
+    guard step.effect == nil, !machine.deferred.isCatchingUp,
+      let removal = plan.steps.last(where: {
+        $0.effect?.node == node && $0.effect?.kind.changesMembers == true && machine.isDoneAct($0)
+      }), removal.effect?.kind == .remove
     else { return nil }
+    let now = await observer.observeSettled()
+    guard let membership = now.membership else {
+      return now.report(of: node)?.state == .serves && isListed(node, in: now)
+        ? now.reasonForNoMembership : nil
+    }
+    return membership.member(of: node)?.health == .healthy
+      ? "\(node) is a healthy member, although \(removal.id) has removed it. Only a new plan can remove it again"
+      : nil
+  }
+
+  private func isListed(_ node: NodeName, in now: Observation) -> Bool {
+    now.reports.contains { $0.node != node && $0.view?.members?.contains { $0.node == node } == true }
+  }
+
+  private func restart(of node: NodeName, before task: PlannedTask) async -> String? {
+    guard let unit = observer.liveness.service(on: node), task.act?.stops(unit) != true else { return nil }
     let acts = plan.steps.flatMap { zip($0.taskKeys, $0.tasks) }
       .filter { machine.sentTo[$0.0] == node && machine.mayBeUndone($0.0) }
     guard

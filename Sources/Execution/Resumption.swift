@@ -69,6 +69,16 @@ extension Runner {
     if !steps.isEmpty { record(.outdated(steps: steps)) }
   }
 
+  /// Why the first act must not run after a pause or an approval. Its checks have read `$before`, which is old by now.
+  func reasonAgainstAnOldPlan() async -> String? {
+    guard !machine.hasActed, machine.skippedTurns.isEmpty, plan.before != nil,
+      isResumed
+        || plan.steps.contains(where: { $0.role == .approve && !$0.isSkipped && machine.isPassed($0) })
+    else { return nil }
+    let now = await observe(purpose: "before the first act")
+    return await survey.refusalOfANewPlan(for: machine, in: now.scope)
+  }
+
   /// Why a recovery must not go on with this act. The lost nodes may return at any time, so belay looks for them before
   /// the first act, each stop and each final act, until the new cluster serves.
   func reasonToEndRecovery(before step: PlannedStep) async -> String? {

@@ -21,7 +21,8 @@ extension Runner {
     if machine.downtime(neededBy: key) != nil, await stopsAgain(before: key) { return }
     var obstacle = await reasonNotToStop(step)
     if obstacle == nil { obstacle = await reasonToEndRecovery(before: step) }
-    if obstacle == nil, isResumed { obstacle = await formerMembers?.reasonAgainst(task) }
+    if obstacle == nil { obstacle = await reasonAgainstAnOldPlan() }
+    if obstacle == nil, isResumed { obstacle = await formerMembers?.reasonAgainst(task, of: step) }
     if let reason = obstacle {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)

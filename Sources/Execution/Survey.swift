@@ -97,6 +97,29 @@ package struct Survey: Sendable {
     return nil
   }
 
+  /// Why a new plan would be refused: a passed check that fails with the last observation as `$before`.
+  /// The run keeps its old results, because the operator has agreed to those.
+  func refusalOfANewPlan(for machine: RunMachine, in old: Scope) async -> String? {
+    var scope = old
+    scope.before = old.now
+    var changed = ["$before"]
+    for step in machine.plan.steps
+    where step.role == .diagnose && machine.decisions[step.id] != false && machine.isPassed(step) {
+      let queries =
+        step.out.values + [step.expect ?? ""] + step.tasks.flatMap(\.lateValues).map { "$" + $0.path }
+      guard !step.isSkipped, queries.contains(where: { query in changed.contains { query.contains($0) } })
+      else { continue }
+      switch await result(of: step, in: scope, expecting: machine.changes) {
+      case .failed(let reason), .unanswered(let reason):
+        return "the check \(step.id) fails on the cluster as it is now: \(reason)"
+      case .passed(let out):
+        if out != scope.steps[step.id] ?? [:] { changed = ["$before", "$steps"] }
+        scope.steps[step.id] = out
+      }
+    }
+    return nil
+  }
+
   private func dueSteps(in draft: Plan, facts: PlanningFacts) -> [PlannedStep] {
     var afterAnAct = Set(draft.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id))
     var due: [PlannedStep] = []

@@ -32,7 +32,7 @@ package enum StandardGuard: String, CaseIterable, Sendable {
       return rule(
         on: [.stop, .remove, .wipe], "$target.member.leads != true",
         because: "${target} leads: move leadership away first (belay move-leader ${target})",
-        evidence: #""\($target.name) is \($target.member.health)""#)
+        evidence: #""\($target.name) is \($target.member.health // "not a member")""#)
     case .keepAReplica:
       return rule(
         on: [.stop, .remove, .wipe],

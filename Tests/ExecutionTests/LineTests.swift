@@ -204,6 +204,19 @@ import Transport
     #expect(scene.bench.acts() == ["wipe"])
   }
 
+  @Test("rule 3: a resume does not clean up a removed node that is a member again")
+  func memberAgain() async throws {
+    let clean = "\nclean: { act: x, at: n3, run: touch cleaned, rollback: { run: rm -f cleaned } }"
+    let scene = try Scene(Self.remove + Self.check + clean, failing: "check")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try removeFile(scene.marker("check"))
+    try scene.bench.show(members: ["n1", "n2", "n3"].map { ($0, $0) })
+    #expect(try await scene.bench.resume(scene.transport) == .interrupted)
+    #expect(try scene.bench.replay().machine.attempts[TaskKey(StepID("clean"), 0)] == nil)
+    try scene.bench.show(members: ["n1", "n2"].map { ($0, $0) })
+    #expect(try await scene.bench.resume(scene.transport) == .done)
+  }
+
   @Test("rule 1: while a removed member cannot come back, the one that took its place stays")
   func failedReturn() async throws {
     let leave = Self.act("leave", ", effect: { remove: n3 }", undo: " && false, effect: { join: n3 }")

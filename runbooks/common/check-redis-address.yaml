@@ -46,6 +46,8 @@ steps:
       case $port in '' | 0 | "$bus") ;; *) fail "it would announce the bus port $port, but listens on $bus. Correct cluster-announce-bus-port in" ${file} ;; esac
       host=$(setting ${file} cluster-announce-hostname) || exit
       is_own || echo "$host"
+      [ -n "$host" ] || [ "$(setting ${file} cluster-preferred-endpoint-type)" != hostname ] ||
+        fail "clients could not find it as a master. Set cluster-announce-hostname in" ${file}
       said=$(redis config get replica-announce-ip 2>&1) || case $said in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "$said" ;; esac
       host=$(echo "$said" | sed 1d)
       is_own || fail "it announces itself as $host, but its address is" ${node.address}". Correct replica-announce-ip with CONFIG SET"

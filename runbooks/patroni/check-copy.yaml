@@ -81,24 +81,23 @@ steps:
       fail "it cannot run any of its create_replica_methods ($methods). Install the program, or add basebackup to that list"
 
   log:
-    diagnose: It could make the directories for its tablespaces and its log
+    diagnose: It could make the directory for its log
     at: ${node}
-    # belay: allow text-may-run because only `test` gets the directories
     run: |
       next=$(log_dir) && cd / && echo "$next" || exit
-      can_make() (            # WHAT DIRECTORY
-        place=$2
-        for _ in $(seq 20); do [ -e "$place" ] || place=$(dirname -- "$place"); done
-        as_postgres test -w "$place" || fail "the copy would fail, because it cannot make its $1 in $place. Create $2 for the user postgres"
-      )
-      echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ space; do
-        case $space in /*) can_make tablespace "$space" || exit ;; esac
-      done || exit
       [ -n "$next" ] && [ ! "$next" -ef ${node.data_dir}/pg_wal ] || exit 0    # Patroni deletes the old log
       [ ! -e "$next" ] || files=$(ls -A -- "$next") || exit
       [ -z "$${files:-}" ] || fail "the copy would fail, because its waldir $next is not empty. Move those files away"
       can_make waldir "$next"
     out: { directory: . }
+
+  spaces:
+    diagnose: It could make the directories for the tablespaces
+    at: ${node}
+    run: |
+      cd / && echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
+        case $place in /*) can_make tablespace "$place" || exit ;; esac
+      done
 
   room:
     diagnose: Each of its disks has room for its part of the data

@@ -20,7 +20,7 @@ node:                         # defaults for every node; the inventory can overr
   may_differ: ""              # settings in which the next leader may differ from the old one, with commas between them
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
-data_programs: [rest]
+data_programs: [rest, can_make]
 include: [common/machine.sh]
 before_run: |
   rest() {                    # curl's own --fail hides what Patroni says
@@ -79,6 +79,11 @@ before_run: |
     esac
   }
   log_dir() { all=$(configuration) && printf '%s\n' "$all" | sed -nE 's|^postgresql.basebackup.*waldir[^/]*(/[[:alnum:]_./-]+).*|\1|p'; }   # of the next copy
+  can_make() (                # WHAT DIRECTORY, for the next copy
+    place=$2
+    for _ in $(seq 20); do [ -e "$place" ] || place=$(dirname -- "$place"); done
+    as_postgres test -w "$place" || fail "the copy would fail, because it cannot make its $1 in $place. Create $2 for the user postgres"
+  )
   last_copy() { find ${here.data_dir}/ -maxdepth 1 -name backup_label.old -printf '%TF %TT'; }   # pg_rewind and each base backup leave this file
   check_tls() {               # after a reload with a bad key, `ssl` is on, and the server has no TLS
     uses=$(sql -c 'show ssl') || exit

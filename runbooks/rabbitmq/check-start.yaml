@@ -36,6 +36,8 @@ steps:
     at: ${node}
     run: |
       settings >/dev/null || exit
+      level=$(settings | sed -nE 's/^log[.](default|file)[.]level *= *//p' | grep -m 1 -vE '^(info|debug)') &&
+        fail "with the log level $level, belay cannot check that. A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
       log=$(place LOG_BASE /var/log/rabbitmq)/${node.rabbit_name}.log
       log=$(settings | sed -n 's/^log\.file *= *\(\/.*\)/\1/p' | grep . || echo "$log")
       { if [ -s "$log" ] || [ -s "$log.1" ] || [ -s "$log.1.gz" ]; then zcat -f -- "$log.1.gz" "$log.1" "$log" 2>/dev/null
@@ -44,6 +46,7 @@ steps:
           /running_partitioned_network/ { found = "partition" } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { found = "no" }
           /Starting RabbitMQ [0-9]|Cluster minority/ { split("", lost); paused = /minority/ }
           /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
+          /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
           /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
       split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != []

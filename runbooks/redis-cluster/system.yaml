@@ -210,6 +210,7 @@ observe:
             then "it has lost a slot that it was still moving, so clients do not find the keys that are left. Run redis-cli --cluster fix"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
+            elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" then "has no cluster-announce-hostname"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
           has_keys: ($info.db0 != null), has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),

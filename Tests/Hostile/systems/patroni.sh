@@ -1995,14 +1995,15 @@ case_removed_node_that_leads_before_a_resume() {
   local node began
   node=$(follower)
   on "$node" 'systemctl stop patroni'
-  killed_after 'act  *disable ' remove-node "$node" --yes
-  sleep 3
+  sed -i '/^  postgres:/i\  slow: { diagnose: It takes a while, at: leader, run: timeout 3 tail -f /dev/null || true }' runbooks/patroni/remove-node.yaml
+  killed_after 'ok  *disable ' remove-node "$node" --yes
   on "$node" 'systemctl enable --now patroni'
   eventually 90 prints 3 member_count
   eventually 60 api "failover -d '{\"candidate\": \"$node\"}'"
   eventually 90 prints 3 member_count
   began=$(sql "$node" 'select pg_postmaster_start_time()')
-  belay 4,5,6,7 resume last
+  belay 5,6 resume last
+  says 'runs again, although disable has stopped it'
   prints "$began" sql "$node" 'select pg_postmaster_start_time()'
 }
 

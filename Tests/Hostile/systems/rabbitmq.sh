@@ -1059,3 +1059,23 @@ case_unit_that_would_start_it_under_another_name() {
   drop_in n2 name Environment=RABBITMQ_NODENAME=rabbit
   belay 0 plan restart-node n2
 }
+
+case_stopped_node_with_a_quiet_log() {
+  start 0
+  on n3 "systemctl stop $service"
+  belay 0 plan restart-node n3
+  on n3 'echo log.file.level = warning >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 restart-node n3 --yes
+  says 'with the log level warning'
+}
+
+case_removed_node_that_joins_again_before_a_resume() {
+  start 0
+  belay 4 remove-node n3 --yes
+  belay 7 remove-node n3 --yes --confirm "$(sed -E "s/.*--confirm '([^']*)'.*/\1/" <<<"$said")" --rehearse-failure refill:before
+  on n3 "$ctl force_reset && $ctl join_cluster rabbit@n1 && $ctl start_app"
+  client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 100)"
+  belay 7 resume last
+  says 'n3 is a healthy member'
+  prints 100 client n3 "print(count('invoices'))"
+}

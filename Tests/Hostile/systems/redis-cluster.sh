@@ -1105,3 +1105,19 @@ case_resumed_recovery_after_a_crash_of_the_newest_replica() {
   belay 7 resume last
   prints slave role n4
 }
+
+case_resumed_reshard_to_a_master_that_has_filled_up() {
+  start 1
+  on n7 'echo cluster-preferred-endpoint-type hostname >> /etc/redis/redis.conf'
+  belay 4 plan replace-node n6 --with n7
+  says 'Set cluster-announce-hostname'
+  fill() { redis "$1" "eval 'for i = 1, $3 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 20000)) end' 1 '{$2}'"; }
+  local node
+  for node in $(members); do redis "$node" config set maxmemory 40mb maxmemory-policy allkeys-lru && redis "$node" config rewrite; done
+  fill n1 06S 500
+  killed_after 'ok  *whole ' reshard n1 n2 --set slots=1 --yes
+  for node in 1 2 3 4 5; do fill n2 "c}$node{" 320; done
+  belay 4,5 resume last
+  says 'Raise maxmemory'
+  prints 1600 redis n2 dbsize
+}
