@@ -12,7 +12,9 @@ struct FormerMembers {
 
   /// Why an act must not touch a node that the run has removed, or has stopped for that.
   func reasonAgainst(_ task: PlannedTask, of step: PlannedStep) async -> String? {
-    guard let node = task.place.name, plan.changes.removed.contains(node) else { return nil }
+    guard let node = step.effect?.node ?? task.place.name, plan.changes.removed.contains(node) else {
+      return nil
+    }
     if let reason = await restart(of: node, before: task) { return reason }
     // Guards judge an act with an effect, and deferred acts have their own rule.
     guard step.effect == nil, !machine.deferred.isCatchingUp,
@@ -44,7 +46,7 @@ struct FormerMembers {
     else { return nil }
     return switch await observer.liveness.isActive(on: node) {
     case false?: nil
-    case true?: "\(node) runs again, although \(stop.step) has stopped it"
+    case true?: "\(node) runs again, although \(stop.step) has stopped it. Only a stopped node can leave"
     case nil: "belay could not check whether \(node) is still stopped"
     }
   }

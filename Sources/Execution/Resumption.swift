@@ -75,8 +75,18 @@ extension Runner {
       isResumed
         || plan.steps.contains(where: { $0.role == .approve && !$0.isSkipped && machine.isPassed($0) })
     else { return nil }
-    let now = await observe(purpose: "before the first act")
-    return await survey.refusalOfANewPlan(for: machine, in: now.scope)
+    let review =
+      planReview
+      ?? Task {
+        let now = await observe(purpose: "before the first act")
+        return await survey.refusalOfANewPlan(for: machine, in: now.scope)
+      }
+    planReview = review
+    return await withTaskCancellationHandler {
+      await review.value
+    } onCancel: {
+      review.cancel()
+    }
   }
 
   /// Why a recovery must not go on with this act. The lost nodes may return at any time, so belay looks for them before

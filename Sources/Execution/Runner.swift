@@ -78,6 +78,8 @@ package actor Runner {
   /// Set from a resume until belay has reviewed the run's evidence.
   private var mustReview = false
   private(set) var isResumed = false
+  /// The first act may start on many nodes at once. All of them wait for this one answer.
+  var planReview: Task<String?, Never>?
   /// As a rollback has found them, before its own undos change what they answer.
   private(set) var foreignNodes: [NodeName: String] = [:]
   /// The nodes on which the guards have allowed an effect since this process began.

@@ -43,8 +43,9 @@ steps:
       { if [ -s "$log" ] || [ -s "$log.1" ] || [ -s "$log.1.gz" ]; then zcat -f -- "$log.1.gz" "$log.1" "$log" 2>/dev/null
         else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
         awk '{ gsub(/\033[^m]*m|\047/, "") }
-          /running_partitioned_network/ { found = "partition" } /Starting RabbitMQ [0-9]|rabbit on node .* up$/ { found = "no" }
-          /Starting RabbitMQ [0-9]|Cluster minority/ { split("", lost); paused = /minority/ }
+          /running_partitioned_network/ { found = "partition" } /rabbit on node .* up$/ { found = "no"; alone = 0 }
+          /Starting RabbitMQ [0-9]/ { paused = 0; alone = 1 } /Server startup complete/ && alone { found = "partition" }
+          /Cluster minority/ { split("", lost); paused = 1 }
           /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
           /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
           /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'

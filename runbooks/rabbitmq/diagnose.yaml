@@ -50,7 +50,7 @@ findings:
     when: '[$cluster.groups[] | select($cluster.unknown == [] and (.tolerates < 0 or (.tolerates == 0 and .down == [])))]'
     means: ${it.name} has too few copies to survive a failure
     evidence: '"copies: \($it.members | join(", "))"'
-    mend: rabbitmq-queues grow NODE all, or rabbitmq-streams add_replica STREAM NODE
+    mend: rabbitmq-queues grow NODE all, or /usr/lib/rabbitmq/bin/rabbitmq-streams add_replica STREAM NODE
   copy_down:
     when: '[$cluster.groups[] | select(.down - $cluster.unknown != [])]'
     means: not all copies of ${it.name} run and are in sync

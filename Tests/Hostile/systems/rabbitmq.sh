@@ -952,6 +952,9 @@ case_node_that_stopped_while_it_was_cut_off() {
   eventually 150 prints 2 on n3 'grep -c net_tick_timeout /var/log/rabbitmq/rabbit@n3.log'
   eventually 90 write_invoices n3
   on n3 "systemctl stop $service"
+  belay 4 plan restart-node n3
+  says 'has stopped during a partition'
+  on n3 "systemctl start $service && systemctl stop $service"
   fault n3 accept-all
   belay 4 restart-node n3 --yes
   says 'has stopped during a partition'
@@ -1071,11 +1074,21 @@ case_stopped_node_with_a_quiet_log() {
 
 case_removed_node_that_joins_again_before_a_resume() {
   start 0
-  belay 4 remove-node n3 --yes
-  belay 7 remove-node n3 --yes --confirm "$(sed -E "s/.*--confirm '([^']*)'.*/\1/" <<<"$said")" --rehearse-failure refill:before
+  killed_after 'ok  *forget ' remove-node n3 --yes
   on n3 "$ctl force_reset && $ctl join_cluster rabbit@n1 && $ctl start_app"
   client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 100)"
   belay 7 resume last
   says 'n3 is a healthy member'
   prints 100 client n3 "print(count('invoices'))"
+}
+
+case_old_node_fails_during_its_replacement() {
+  start 1
+  write_data
+  local watcher
+  { eventually 600 on n4 "systemctl is-active -q $service" && on n3 "systemctl stop $service"; } &
+  watcher=$!
+  belay 0 replace-node n3 --with n4 --yes
+  wait $watcher
+  on n1 "$ctl list_queues name members" | grep '^events.*rabbit@n4'
 }

@@ -1121,3 +1121,14 @@ case_resumed_reshard_to_a_master_that_has_filled_up() {
   says 'Raise maxmemory'
   prints 1600 redis n2 dbsize
 }
+
+case_stopped_node_that_runs_again_before_its_removal() {
+  start 1
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  killed_after 'ok  *stop ' remove-node n7 --yes
+  on n7 "systemctl start $service"
+  belay 5,6 resume last
+  says 'n7 runs again'
+  eventually 60 prints 7 member_count
+}
