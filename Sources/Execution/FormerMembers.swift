@@ -7,33 +7,41 @@ import Planning
 struct FormerMembers {
   let machine: RunMachine
   let observer: Observer
+  let clock: any RunClock
 
   private var plan: Plan { machine.plan }
 
   /// Why an act must not touch a node that the run has removed, or has stopped for that.
   func reasonAgainst(_ task: PlannedTask, of step: PlannedStep) async -> String? {
-    guard let node = step.effect?.node ?? task.place.name, plan.changes.removed.contains(node) else {
-      return nil
+    let target = step.effect?.node ?? task.place.name
+    for node in plan.changes.removed.sorted() {
+      if node == target, let reason = await restart(of: node, before: task) { return reason }
+      // Guards judge an act with an effect, and deferred acts have their own rule.
+      guard step.effect == nil, !machine.deferred.isCatchingUp else { continue }
+      // An act on another node may clean up after this one too, unless the operator has left that out.
+      if node == target || machine.skippedTurns.isEmpty, let reason = await rejoin(of: node) { return reason }
     }
-    if let reason = await restart(of: node, before: task) { return reason }
-    // Guards judge an act with an effect, and deferred acts have their own rule.
-    guard step.effect == nil, !machine.deferred.isCatchingUp,
+    return nil
+  }
+
+  private func rejoin(of node: NodeName) async -> String? {
+    guard
       let removal = plan.steps.last(where: {
         $0.effect?.node == node && $0.effect?.kind.changesMembers == true && machine.isDoneAct($0)
       }), removal.effect?.kind == .remove
     else { return nil }
-    let now = await observer.observeSettled()
-    guard let membership = now.membership else {
-      return now.report(of: node)?.state == .serves && isListed(node, in: now)
-        ? now.reasonForNoMembership : nil
+    // The members need a moment to learn of a removal.
+    for _ in 0..<5 {
+      guard servesAsAMember(node, in: await observer.observeSettled()) else { return nil }
+      await clock.sleep(for: Runner.membershipDelay)
     }
-    return membership.member(of: node)?.health == .healthy
-      ? "\(node) is a healthy member, although \(removal.id) has removed it. Only a new plan can remove it again"
-      : nil
+    return "\(node) is a member again, although \(removal.id) has removed it. Only a new plan can remove it"
   }
 
-  private func isListed(_ node: NodeName, in now: Observation) -> Bool {
-    now.reports.contains { $0.node != node && $0.view?.members?.contains { $0.node == node } == true }
+  private func servesAsAMember(_ node: NodeName, in now: Observation) -> Bool {
+    guard now.report(of: node)?.state == .serves else { return false }
+    if let membership = now.membership { return membership.member(of: node)?.health == .healthy }
+    return now.reports.contains { $0.node != node && $0.view?.members?.contains { $0.node == node } == true }
   }
 
   private func restart(of node: NodeName, before task: PlannedTask) async -> String? {
@@ -47,7 +55,8 @@ struct FormerMembers {
     return switch await observer.liveness.isActive(on: node) {
     case false?: nil
     case true?: "\(node) runs again, although \(stop.step) has stopped it. Only a stopped node can leave"
-    case nil: "belay could not check whether \(node) is still stopped"
+    // A machine that was switched off must stay removable.
+    case nil: task.place.name == node ? "belay could not check whether \(node) is still stopped" : nil
     }
   }
 
@@ -90,6 +99,12 @@ struct FormerMembers {
     }
     return plan.steps.prefix { $0.effect?.node != node || $0.effect?.kind.addsAMember != true }
       .flatMap(\.tasks).contains { $0.place.name == node && $0.act?.starts(unit) == true }
+  }
+}
+
+extension Runner {
+  var formerMembers: FormerMembers? {
+    observer.map { FormerMembers(machine: machine, observer: $0, clock: world.clock) }
   }
 }
 

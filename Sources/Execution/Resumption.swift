@@ -71,7 +71,7 @@ extension Runner {
 
   /// Why the first act must not run after a pause or an approval. Its checks have read `$before`, which is old by now.
   func reasonAgainstAnOldPlan() async -> String? {
-    guard !machine.hasActed, machine.skippedTurns.isEmpty, plan.before != nil,
+    guard !machine.hasActed, machine.skippedTurns.isEmpty, !machine.deferred.isCatchingUp, plan.before != nil,
       isResumed
         || plan.steps.contains(where: { $0.role == .approve && !$0.isSkipped && machine.isPassed($0) })
     else { return nil }

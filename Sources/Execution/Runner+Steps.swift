@@ -28,6 +28,9 @@ extension Runner {
     }
   }
 
+  /// For an act that needs no observation of its own.
+  var unobserved: ActContext { ActContext(scope, time: world.clock.now) }
+
   /// Observes the cluster, and journals the observation.
   func observe(purpose: String) async -> ActContext {
     guard let observer else { return unobserved }

@@ -95,16 +95,11 @@ package actor Runner {
 
   var plan: Plan { machine.plan }
 
-  /// For an act that needs no observation of its own.
-  var unobserved: ActContext { ActContext(scope, time: world.clock.now) }
-
   /// Its list of expected members includes the changes of this run.
   var observer: Observer? {
     world.observer?.expecting(machine.changes).doubting(
       machine.phase == .forward ? [] : machine.unprovenMembers)
   }
-
-  var formerMembers: FormerMembers? { observer.map { FormerMembers(machine: machine, observer: $0) } }
 
   /// Returns the exit code. Throws if the journal could not be written.
   package func run() async throws -> ExitCode {

@@ -109,7 +109,8 @@ case_voter_without_the_log() {
   on n1 'standin fault stuck n4'
   belay 4 backup n1 --yes
   says caught_up
-  belay 0 plan backup n4
+  belay 4 plan backup n4
+  says 'its backup could lack'
 }
 
 case_split_brain_with_moved_data() {

@@ -1078,7 +1078,7 @@ case_removed_node_that_joins_again_before_a_resume() {
   on n3 "$ctl force_reset && $ctl join_cluster rabbit@n1 && $ctl start_app"
   client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 100)"
   belay 7 resume last
-  says 'n3 is a healthy member'
+  says 'n3 is a member again'
   prints 100 client n3 "print(count('invoices'))"
 }
 
@@ -1086,7 +1086,7 @@ case_old_node_fails_during_its_replacement() {
   start 1
   write_data
   local watcher
-  { eventually 600 on n4 "systemctl is-active -q $service" && on n3 "systemctl stop $service"; } &
+  { eventually 600 on n4 "systemctl is-active -q $service"; on n3 "systemctl stop $service"; } &
   watcher=$!
   belay 0 replace-node n3 --with n4 --yes
   wait $watcher

@@ -1113,7 +1113,7 @@ case_resumed_reshard_to_a_master_that_has_filled_up() {
   says 'Set cluster-announce-hostname'
   fill() { redis "$1" "eval 'for i = 1, $3 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 20000)) end' 1 '{$2}'"; }
   local node
-  for node in $(members); do redis "$node" config set maxmemory 40mb maxmemory-policy allkeys-lru && redis "$node" config rewrite; done
+  for node in $(members); do redis "$node" config set maxmemory 40mb maxmemory-policy allkeys-lru; redis "$node" config rewrite; done
   fill n1 06S 500
   killed_after 'ok  *whole ' reshard n1 n2 --set slots=1 --yes
   for node in 1 2 3 4 5; do fill n2 "c}$node{" 320; done
