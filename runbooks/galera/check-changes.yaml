@@ -11,9 +11,11 @@ steps:
     run: |
       ! is_stopped || exit 0
       now=$(sql -NBre "set session wsrep_on = off; select 'now', variable_name, global_value_origin, replace(ifnull(global_value, ''), '\n', ' ') from information_schema.system_variables") || exit
+      handshake=$(sql --default-character-set=koi8u -NBre "set session wsrep_on = off;
+        select 'now', 'character_set_client_handshake', 'CONFIG', if(@@character_set_client = 'koi8u', 'ON', 'OFF') from dual where @@init_connect = ''") || exit    # no variable shows it
       next=$(try_settings) || exit 0        # the guard `next_start` says why
       options=$(my_print_defaults --mysqld) || exit
-      printf '%s\n' "$options" "$now" "$next" | awk -F '\t' '
+      printf '%s\n' "$options" "$now" "$handshake" "$next" | awk -F '\t' '
         function key(text) {
           sub(/[= ].*/, "", text); gsub(/-/, "_", text); text = tolower(text); sub(/^tx_/, "transaction_", text)
           return text == "time_zone" ? "default_time_zone" : text

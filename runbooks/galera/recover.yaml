@@ -68,12 +68,13 @@ steps:
         fail "it has tables and no grastate.dat, so belay cannot compare its data. Put that file back. To give the data up, move it away, and name the node as lost"
       cat -- ${here.data_dir}/grastate.dat || exit
       sed -n '1s/^# renewed.*/renewed: yes/p' ${here.data_dir}/grastate.dat
-      alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && last_view
+      alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && date '+time: %s' && last_view
     parse: keys
     out:
       cluster: .uuid
       half_done: (.uuid | test("[1-9a-f]") | not) and .renewed == null    # a full copy, or a change of the schema
       self: .my_uuid
+      time: .time | tonumber
       ran_alone: .alone != ""
       voted_out: .out != ""
       view: .view // "" | split(" ") - [""]
@@ -181,10 +182,25 @@ steps:
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
+  idle:                                     # during a pause. Writes without Galera do not move the position
+    diagnose: None of them has served since belay read its state
+    at: ${nodes}
+    run: |
+      stamp=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${here.service}) && stamp=$${stamp#n/a} && alone=$(run_without_galera) || exit
+      date -d "$${stamp:-@0}" '+served: %s' && echo "alone: $alone"
+    parse: keys
+    expect: |
+      ($steps.check_data.nodes[] | select(.node == $here.name)) as $then
+      | (.served | tonumber) <= $then.time and ($then.ran_alone or (.alone | test("has run without Galera( since|$)") | not))
+    otherwise: '"MariaDB has served there meanwhile, and may have new rows. End this run with belay rollback, and recover again"'
+
   tables:                                   # a crash may damage a file, and a full copy would spread the damage
     diagnose: Read which tables each node cannot open
     at: ${nodes}
-    run: ask_stopped "$damaged_tables"
+    run: |
+      known=$(ask_stopped "$known_tables") || exit
+      [ "$known" != unknown ] || { echo unknown; exit; }
+      without_files ${here.data_dir} "$known" && ask_stopped "$damaged_tables"
     out: { damaged: split("\n") }
     timeout: 30m
 
@@ -255,6 +271,15 @@ steps:
       ($steps.forks.names | join(",")) as $names
       | "\($steps.first.name) has the highest position, but \($names) may have taken writes without it. A full copy would replace them. "
       + "Save that data, and recover again with --set overwrite=\($names). To keep it instead, move the data of \($steps.first.name) away, and name it as lost"
+
+  still_lost:                               # the checks since `stop` may take long
+    diagnose: No lost node has returned with its data
+    when: $inputs.lost // [] | length > 0
+    at: ${lost}
+    unreachable: skip
+    run: has_data
+    expect: . == "no"
+    otherwise: '"\($here.name) is back, and may have the newest data. End this run with belay rollback, and name that node as remaining"'
 
   # Lost nodes that return together can restore a Primary component of their own.
   # belay: allow stop-without-effect because it stops no member of the new cluster

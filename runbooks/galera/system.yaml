@@ -66,6 +66,11 @@ before_run: |
   }
   damaged_tables="select concat(table_schema, '.', table_name) from information_schema.tables
     where table_schema <> 'performance_schema' and table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"
+  known_tables="select name from information_schema.innodb_sys_tables where name not rlike '^SYS_|/(FTS_|#sql)'"
+  without_files() (           # DATADIR KNOWN_TABLES. MariaDB does not list a table whose definition it cannot find, but InnoDB does
+    cd "$1" && printf '%s\n' "$2" | cut -d '#' -f 1 | sort -u |
+      runuser -u mysql -- sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
+  )
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
     answer=$(if_running) || return
     case $answer in *STATE_COMMENT=Inconsistent*) echo "the others have voted it out"; return ;; esac
@@ -146,9 +151,13 @@ before_run: |
     [ "$1" = ssl ] || tls x509 -noout -checkend 0 -in "$2" >/dev/null || fail "it could not join the others: $2 has expired"
   )
   provider_option() { setting 'wsrep[_-]provider[_-]options' | tr ';' '\n' | sed -nE "s/^ *$1 *= *(.*[^ ]) *\$/\\1/p"; }
-  check_logs() (              # the files that only a start creates
+  check_files() (             # those that only a start opens or creates
     user=$(systemctl show -P User ${here.service}) || exit
     cd ${here.data_dir} 2>/dev/null || exit 0
+    closed=$(runuser -u "$${user:-root}" -- find . -mindepth 1 -maxdepth 1 -type d ! -writable 2>/dev/null)
+    for place in $closed; do
+      [ ! -e "$place/db.opt" ] || fail "it would start without the database $${place#./}. Give that directory to the user $user"
+    done
     cache=$(provider_option gcache.dir) && name=$(provider_option gcache.name) || exit
     case $name in /*) cache=$name ;; *) cache=$${cache:-.}/$${name:-galera.cache} ;; esac
     log=$(my_print_defaults --mysqld | grep -E '^--(skip.|disable.)?log.bin(=|$)' | tail -n 1 | sed -n 's/^--log.bin=//p')
@@ -166,7 +175,7 @@ before_run: |
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
     provider() { provider_option "socket[.]$1"; }
-    check_logs || exit
+    check_files || exit
     check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" "$(setting 'ssl[_-]passphrase')" || exit
     provider ssl | grep -qixE 'no|off|false|0' ||
       check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" "file:$(provider ssl_password_file)" || exit
@@ -222,6 +231,7 @@ before_run: |
     for file in "$name" "$${name%.*}"-*."$${name##*.}"; do [ ! -e "$file" ] || sed -n 4p -- "$file" || exit; done
   )
   unusable() {                # the tables that it cannot open, and the plugins that it lacks
+    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" || return
     sql -NBe "$damaged_tables;
       select concat('the plugin ', name) from (select binary lower(name) name from mysql.plugin union select binary lower(plugin) from mysql.user) used
       where name <> '' and name not in (select binary lower(plugin_name) from information_schema.plugins where plugin_status = 'ACTIVE')"

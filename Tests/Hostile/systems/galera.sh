@@ -1563,3 +1563,71 @@ case_files_that_a_start_could_not_create() {
   says 'cannot write in /srv/logs'
   prints 3 member_count
 }
+
+case_run_without_galera_during_a_paused_recovery() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node 'systemctl stop mariadb'; done
+  killed_after 'ok  *position ' recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  eventually 60 on n1 '! pgrep mariadbd'
+  on n1 "echo wsrep_on=OFF >> $config && systemctl start mariadb"
+  write_data
+  on n1 "systemctl stop mariadb && sed -i '\$d' $config"
+  belay 7 resume last
+  says 'has served there meanwhile'
+  prints '' running
+}
+
+case_newest_node_has_lost_a_database() {
+  start 0
+  as_root n1 'create database shop; create table shop.orders (id int primary key)'
+  local node
+  for node in n1 n2; do on $node 'systemctl stop mariadb'; done
+  write_data n3
+  on n3 'systemctl stop mariadb && mv /var/lib/mysql/shop /root/'
+  belay 7 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  says 'cannot open shop/orders'
+  on n3 'mv /root/shop /var/lib/mysql/'
+  belay 0,6 rollback last --yes --confirm 'roll back across stop'
+  belay 0 recover n1,n2,n3 --yes --confirm 'start from the newest of n1,n2,n3 and lose what only other nodes have'
+  is_whole 3
+}
+
+case_closed_database_and_a_dropped_handshake() {
+  start 0
+  on n2 'chown -R root: /var/lib/mysql/lab'
+  belay 4 restart-node n2 --yes
+  says 'without the database lab'
+  on n2 'chown -R mysql: /var/lib/mysql/lab'
+  on n3 "echo skip-character-set-client-handshake >> $config && systemctl restart mariadb"
+  belay 0 plan restart-node n3
+  on n3 "sed -i /handshake/d $config"
+  belay 4 restart-node n3 --yes
+  says character_set_client_handshake
+  belay 0 restart-node n2 --yes
+}
+
+case_spare_that_changes_before_a_resume() {
+  start 1
+  killed_after 'act  *directory ' add-node n4 --yes
+  on n4 "echo lower_case_table_names=1 >> $config"
+  belay 5 resume last
+  says lower_case_table_names
+  on n4 "sed -i /lower_case/d $config"
+  belay 0 add-node n4 --yes
+  prints 4 member_count
+}
+
+case_lost_node_returns_before_the_new_start() {
+  start 0
+  local node
+  for node in n1 n2; do on $node 'systemctl stop mariadb'; done
+  write_data n3
+  on n3 'systemctl disable --now mariadb'
+  fault n3 stop-host
+  killed_after 'ok  *stop ' recover n1,n2 n3 --yes --confirm 'start from the newest of n1,n2 and lose what only other nodes have'
+  fault n3 start-host
+  belay 7 resume last
+  says 'n3 is back'
+  prints '' running
+}
