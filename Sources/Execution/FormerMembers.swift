@@ -39,8 +39,12 @@ struct FormerMembers {
   }
 
   private func servesAsAMember(_ node: NodeName, in now: Observation) -> Bool {
-    guard now.report(of: node)?.state == .serves else { return false }
-    if let membership = now.membership { return membership.member(of: node)?.health == .healthy }
+    guard let report = now.report(of: node), report.state != .down else { return false }
+    // Some systems list a removed node for a while. One that does not answer may serve, unless its machine is off.
+    guard report.state != .unreachable || report.listens == true else { return false }
+    if let membership = now.membership {
+      return membership.member(of: node).map { $0.health == .healthy || !report.state.isKnown } ?? false
+    }
     return now.reports.contains { $0.node != node && $0.view?.members?.contains { $0.node == node } == true }
   }
 

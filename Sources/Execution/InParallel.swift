@@ -12,3 +12,20 @@ package func inParallel<Item: Sendable, Result: Sendable>(
     return items.indices.compactMap { results[$0] }
   }
 }
+
+/// The first caller finds the answer, and the others wait for it. A `Task` would leave the executor of that caller.
+actor SharedAnswer<Answer: Sendable> {
+  private var answer: Answer?
+  /// Nil until the first call.
+  private var waiting: [CheckedContinuation<Answer, Never>]?
+
+  func value(_ find: @Sendable () async -> Answer) async -> Answer {
+    if let answer { return answer }
+    if waiting != nil { return await withCheckedContinuation { waiting?.append($0) } }
+    waiting = []
+    let found = await find()
+    answer = found
+    while let waiter = waiting?.popLast() { waiter.resume(returning: found) }
+    return found
+  }
+}

@@ -37,6 +37,26 @@ struct Resumption {
     }.map(\.id)
   }
 
+  /// The checks that have allowed the first effect on a spare. The acts between them only prepare it, so they must
+  /// still pass.
+  func checksOfTheSpare(before step: PlannedStep) -> [PlannedStep] {
+    let plan = machine.plan
+    let done = plan.steps.prefix { $0.id != step.id }.filter {
+      machine.decisions[$0.id] != false && !$0.isSkipped
+    }
+    guard let spare = step.effect?.node, plan.changes.added.contains(spare), !plan.isRecovery,
+      !done.contains(where: { $0.effect?.node == spare }), !step.taskKeys.contains(where: machine.mayBeUndone)
+    else { return [] }
+    return done.reversed().prefix { $0.role != .act || prepares($0) }.reversed()
+      .filter { $0.role == .diagnose && machine.isPassed($0) }
+  }
+
+  private func prepares(_ act: PlannedStep) -> Bool {
+    let removed = machine.plan.steps.filter { $0.effect?.kind == .remove && machine.isDoneAct($0) }
+    return act.effect == nil && act.isFinal != true
+      && !act.tasks.contains { task in removed.contains { $0.effect?.node == task.place.name } }
+  }
+
   /// An act on a lost node changes nothing that the remaining nodes could show. An approver has seen the old answers.
   private func usesTheChecks(_ step: PlannedStep) -> Bool {
     if step.role == .approve { return step.needs.compactMap(machine.step).allSatisfy(machine.isPassed) }
@@ -67,6 +87,7 @@ extension Runner {
     }
     let steps = resumption.outdatedChecks(repeating: failed?.step)
     if !steps.isEmpty { record(.outdated(steps: steps)) }
+    oldChecks = Set(plan.steps.filter { $0.role == .diagnose && machine.isPassed($0) }.map(\.id))
   }
 
   /// Why the first act must not run after a pause or an approval. Its checks have read `$before`, which is old by now.
@@ -75,18 +96,21 @@ extension Runner {
       isResumed
         || plan.steps.contains(where: { $0.role == .approve && !$0.isSkipped && machine.isPassed($0) })
     else { return nil }
-    let review =
-      planReview
-      ?? Task {
-        let now = await observe(purpose: "before the first act")
-        return await survey.refusalOfANewPlan(for: machine, in: now.scope)
-      }
-    planReview = review
-    return await withTaskCancellationHandler {
-      await review.value
-    } onCancel: {
-      review.cancel()
+    return await planReview.value {
+      let now = await self.observe(purpose: "before the first act")
+      return await self.survey.refusalOfANewPlan(for: self.machine, in: now.scope)
     }
+  }
+
+  /// Why a spare that was prepared before a pause must not start or join now.
+  func reasonAgainstAnOldSpare(_ step: PlannedStep) async -> String? {
+    let checks = Resumption(machine: machine, lost: world.lost).checksOfTheSpare(before: step)
+    guard checks.contains(where: { oldChecks.contains($0.id) }) else { return nil }
+    var scope = await observe(purpose: "before \(step.id)").scope
+    if !plan.steps.contains(where: { $0.effect != nil && $0.taskKeys.contains(where: machine.mayBeUndone) }) {
+      scope.before = scope.now
+    }
+    return await survey.refusal(by: checks, in: scope, expecting: machine.changes)
   }
 
   /// Why a recovery must not go on with this act. The lost nodes may return at any time, so belay looks for them before

@@ -22,3 +22,8 @@ package struct IllegalEvent: Error, Hashable, Sendable {
 func require(_ condition: Bool, _ reason: @autoclosure () -> String) throws(IllegalEvent) {
   if !condition { throw IllegalEvent(reason: reason()) }
 }
+
+extension RunAction {
+  var isStart: Bool { if case .start = self { true } else { false } }
+  var isRollback: Bool { if case .rollBack = self { true } else { false } }
+}

@@ -22,6 +22,7 @@ extension Runner {
     var obstacle = await reasonNotToStop(step)
     if obstacle == nil { obstacle = await reasonToEndRecovery(before: step) }
     if obstacle == nil { obstacle = await reasonAgainstAnOldPlan() }
+    if obstacle == nil, isResumed { obstacle = await reasonAgainstAnOldSpare(step) }
     if obstacle == nil, isResumed { obstacle = await formerMembers?.reasonAgainst(task, of: step) }
     if let reason = obstacle {
       guard isStillToStart(key) else { return }

@@ -79,7 +79,9 @@ package actor Runner {
   private var mustReview = false
   private(set) var isResumed = false
   /// The first act may start on many nodes at once. All of them wait for this one answer.
-  var planReview: Task<String?, Never>?
+  let planReview = SharedAnswer<String?>()
+  /// The checks that have passed before the resume, and are not due again.
+  var oldChecks: Set<StepID> = []
   /// As a rollback has found them, before its own undos change what they answer.
   private(set) var foreignNodes: [NodeName: String] = [:]
   /// The nodes on which the guards have allowed an effect since this process began.
@@ -291,9 +293,4 @@ package actor Runner {
     }
     return journalFailure == nil ? code : nil
   }
-}
-
-extension RunAction {
-  fileprivate var isStart: Bool { if case .start = self { true } else { false } }
-  fileprivate var isRollback: Bool { if case .rollBack = self { true } else { false } }
 }

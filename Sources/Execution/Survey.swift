@@ -102,18 +102,29 @@ package struct Survey: Sendable {
   func refusalOfANewPlan(for machine: RunMachine, in old: Scope) async -> String? {
     var scope = old
     scope.before = old.now
-    var changed = ["$before"]
-    for step in machine.plan.steps
-    where step.role == .diagnose && machine.decisions[step.id] != false && machine.isPassed(step) {
+    let checks = machine.plan.steps.filter {
+      $0.role == .diagnose && !$0.isSkipped && machine.decisions[$0.id] != false && machine.isPassed($0)
+    }
+    return await refusal(by: checks, reading: ["$before"], in: scope, expecting: machine.changes)
+  }
+
+  /// Repeats these checks, or only those that read one of the `variables` or a result that has changed.
+  func refusal(
+    by checks: [PlannedStep], reading variables: Set<String>? = nil, in old: Scope,
+    expecting changes: MembershipChanges
+  ) async -> String? {
+    var (scope, changed) = (old, variables)
+    for step in checks {
       let queries =
         step.out.values + [step.expect ?? ""] + step.tasks.flatMap(\.lateValues).map { "$" + $0.path }
-      guard !step.isSkipped, queries.contains(where: { query in changed.contains { query.contains($0) } })
-      else { continue }
-      switch await result(of: step, in: scope, expecting: machine.changes) {
+      if let changed, !queries.contains(where: { query in changed.contains { query.contains($0) } }) {
+        continue
+      }
+      switch await result(of: step, in: scope, expecting: changes) {
       case .failed(let reason), .unanswered(let reason):
         return "the check \(step.id) fails on the cluster as it is now: \(reason)"
       case .passed(let out):
-        if out != scope.steps[step.id] ?? [:] { changed = ["$before", "$steps"] }
+        if out != scope.steps[step.id] ?? [:] { changed?.insert("$steps") }
         scope.steps[step.id] = out
       }
     }

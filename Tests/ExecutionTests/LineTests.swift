@@ -204,6 +204,17 @@ import Transport
     #expect(scene.bench.acts() == ["wipe"])
   }
 
+  @Test("guarantee 5: a spare that was prepared before a pause must pass its checks again")
+  func outdatedSpare() async throws {
+    let look = "look: { diagnose: x, at: n1, run: '[ ! -e fail-look ]' }\n"
+    let scene = try Scene(
+      look + Self.join.replacing("\njoin:", with: "\nsure: { approve: x }\njoin:"), failing: "none")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try replaceFile(scene.marker("look"), with: [], mode: 0o644)
+    #expect(try await scene.bench.resume(scene.transport) { _, _ in .approved(by: "x") } == .rolledBack)
+    #expect(scene.bench.acts() == ["prepare", "undo-prepare"])
+  }
+
   @Test("rule 3: a resume does not clean up a removed node that is a member again")
   func memberAgain() async throws {
     let clean = "\nclean: { act: x, at: n3, run: touch cleaned, rollback: { run: rm -f cleaned } }"

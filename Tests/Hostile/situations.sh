@@ -150,6 +150,20 @@ case_spare_without_its_disk() {
   says "is not mounted on ${spares[0]}"
 }
 
+# The preparation of a spare must not make its own checks fail.
+case_resume_before_the_join() {
+  start 1
+  local count last words=(replace-node "$(follower)" --with "${spares[0]}")
+  count=$(member_count)
+  write_data
+  last=$("$program" plan "${words[@]}" --json | jq -er --arg spare "${spares[0]}" '
+    .steps | map(select(.condition.skipped == null and .tasks != [])) | .[:map(.effect.node) | index($spare)]
+    | (map(select(.role == "act" and .condition.always))[-1] // .[-1]).id')
+  killed_after " $last " "${words[@]}" --yes
+  belay 0 resume last
+  is_whole "$count"
+}
+
 # upgrade_that_does_not_start PACKAGE: for the systems that come as packages.
 upgrade_that_does_not_start() {
   start 0

@@ -12,7 +12,8 @@ steps:
       set -- $(unit_and_file)
       [ -e "$2" ] || exit 0                 # the guard `next_start` knows whether it needs one
       user=$(systemctl show -P User "$1") || exit
-      awk '{ was_text = is_text; is_text = (is_text + gsub(/"""|\047\047\047/, "\"")) % 2; if (was_text) next }
+      awk '!is_text { sub(/^[^"\047#]*("[^"]+"[^"\047#]*|\047[^\047]+\047[^"\047#]*)*#/, "&\n"); sub(/\n.*/, "") }
+        { was_text = is_text; is_text = (is_text + gsub(/"""|\047\047\047/, "\"")) % 2; if (was_text) next }
         { sub(/#.*/, ""); gsub(/[ \t\r]/, "") } /^\[\[/ { table = NR; next } /^\[[A-Za-z_][A-Za-z0-9_.-]*\]$/ { table = $0; if (seen[table]++) print FILENAME, "has", table, "twice" }
         /^\[[A-Za-z_][A-Za-z0-9_.-]*$/ { print FILENAME, "lacks a ] in line", NR }
         /^[A-Za-z0-9_.-]+=([A-Za-z\/]|[0-9.]+[A-Za-z]+$|[0-9]+[.][0-9]+[.])/ && !/=(true|false|inf|nan|0x.*)$/ { print FILENAME, "lacks quotes in line", NR }

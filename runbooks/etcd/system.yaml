@@ -310,7 +310,7 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter], use: common/check-mask, except: [etcd/add-pod, etcd/replace-pod] }
   certificates: { on: start, use: etcd/check-certs }
   http_api: { on: add-learner, use: etcd/check-http }
-  same_settings: { on: [add-learner, promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
+  same_settings: { on: [promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }

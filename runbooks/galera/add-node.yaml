@@ -93,13 +93,6 @@ steps:
     idempotent: true
     rollback: { covered-by: aside }
 
-  still_joins:                              # a resume repeats only the checks since the last act
-    diagnose: It would still join this cluster
-    at: ${node}
-    run: check_joins
-
-  still_fits: { use: galera/check-clients, with: { node: "${node}" } }
-
   start:
     act: Start and enable MariaDB on it; it copies the data from a member
     at: ${node}

@@ -154,7 +154,8 @@ before_run: |
   check_files() (             # those that only a start opens or creates
     user=$(systemctl show -P User ${here.service}) || exit
     cd ${here.data_dir} 2>/dev/null || exit 0
-    closed=$(runuser -u "$${user:-root}" -- find . -mindepth 1 -maxdepth 1 -type d ! -writable 2>/dev/null)
+    closed=$(runuser -u "$${user:-root}" -- find . -mindepth 1 -maxdepth 1 -type d ! -writable) ||
+      [ ! -d mysql ] || fail "MariaDB would not start: the user $user cannot read its data directory"
     for place in $closed; do
       [ ! -e "$place/db.opt" ] || fail "it would start without the database $${place#./}. Give that directory to the user $user"
     done

@@ -265,7 +265,7 @@ case_clients_with_their_own_authority() {
   on n3 "cp -a $certs /etc/live && sed -i 's|$certs|/etc/live|' $config"
   belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
   says 'its ca_file is /etc/live/ca.crt'
-  printf '%s\n' 'note = """' 'owner = team' 'owner = other' '"""' | on n2 "cat >> $config"
+  printf '%s\n' '# a long text begins with """' 'note = """' 'owner = team' 'owner = other' '"""' | on n2 "cat >> $config"
   belay 0 plan backup n2
   on n2 "echo '[storage]' >> $config"
   belay 4 backup n2 --yes
