@@ -37,18 +37,28 @@ struct Resumption {
     }.map(\.id)
   }
 
-  /// The checks that have allowed the first effect on a spare. The acts between them only prepare it, so they must
-  /// still pass.
-  func checksOfTheSpare(before step: PlannedStep) -> [PlannedStep] {
+  /// The checks that have allowed a spare to start or to join. The acts between them only prepare it, so they must
+  /// still pass. `units`: the unit of the database on each node.
+  func checksOfTheSpare(before step: PlannedStep, units: [NodeName: String]) -> [PlannedStep] {
     let plan = machine.plan
-    let done = plan.steps.prefix { $0.id != step.id }.filter {
+    func activates(_ act: PlannedStep) -> Bool {
+      plan.changes.added.contains { spare in
+        if let effect = act.effect, effect.node == spare {
+          return effect.kind.addsAMember || effect.kind == .start
+        }
+        return act.tasks.contains { task in
+          task.place.name == spare && units[spare].map { task.act?.starts($0) == true } == true
+        }
+      }
+    }
+    guard activates(step), !plan.isRecovery, !step.taskKeys.contains(where: machine.mayBeUndone) else {
+      return []
+    }
+    return plan.steps.prefix { $0.id != step.id }.filter {
       machine.decisions[$0.id] != false && !$0.isSkipped
     }
-    guard let spare = step.effect?.node, plan.changes.added.contains(spare), !plan.isRecovery,
-      !done.contains(where: { $0.effect?.node == spare }), !step.taskKeys.contains(where: machine.mayBeUndone)
-    else { return [] }
-    return done.reversed().prefix { $0.role != .act || prepares($0) }.reversed()
-      .filter { $0.role == .diagnose && machine.isPassed($0) }
+    .reversed().prefix { $0.role != .act || prepares($0) && !activates($0) }
+    .reversed().filter { $0.role == .diagnose && machine.isPassed($0) }
   }
 
   private func prepares(_ act: PlannedStep) -> Bool {
@@ -104,7 +114,8 @@ extension Runner {
 
   /// Why a spare that was prepared before a pause must not start or join now.
   func reasonAgainstAnOldSpare(_ step: PlannedStep) async -> String? {
-    let checks = Resumption(machine: machine, lost: world.lost).checksOfTheSpare(before: step)
+    let checks = Resumption(machine: machine, lost: world.lost).checksOfTheSpare(
+      before: step, units: observer?.units ?? [:])
     guard checks.contains(where: { oldChecks.contains($0.id) }) else { return nil }
     var scope = await observe(purpose: "before \(step.id)").scope
     if !plan.steps.contains(where: { $0.effect != nil && $0.taskKeys.contains(where: machine.mayBeUndone) }) {

@@ -17,13 +17,7 @@ steps:
           exit 0 ;;
         *) fail "belay could not check whether it has keys only in its memory: $info" ;;
       esac
-      [ -n "$(field 'db[0-9]*' "$info")" ] && [ "$(field master_link_status "$info")" != up ] && [ "$(field aof_enabled "$info")" = 0 ] || exit 0
-      [ "$(field rdb_last_bgsave_status "$info")" = ok ] || exit 0    # it cannot save; see the guard `can_exit`
-      points=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
-      [ -n "$(echo "$points" | sed 1d)" ] && [ "$shutdown" = "$${shutdown#*nosave}" ] || echo unsaved
-    expect: . == ""
-    otherwise: |
-      "\($inputs.node.name) may have keys that its master lacks, and saves nothing when it stops. Run CONFIG SET save '3600 1' there first, and take nosave out of shutdown-on-sigterm"
+      check_keeps_keys "$info"
 
   files:
     diagnose: Remind the operator of its files

@@ -119,6 +119,13 @@ check_still_newest() {      # RUN_IDS of the servers that `recover` has compared
   esac
   case ,$1, in *,"$(field run_id "$info")",*) ;; *) fail "it has restarted, and may no longer have the newest data. Begin a new recovery" ;; esac
 }
+check_keeps_keys() {        # INFO, before this server leaves. Its master may have restarted without them
+  [ -n "$(field 'db[0-9]*' "$1")" ] && [ "$(field master_link_status "$1")" != up ] && [ "$(field aof_enabled "$1")" = 0 ] || return 0
+  [ "$(field rdb_last_bgsave_status "$1")" = ok ] || return 0    # it cannot save; see the guard `can_exit`
+  points=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
+  [ -n "$(echo "$points" | sed 1d)" ] && [ "$shutdown" = "$${shutdown#*nosave}" ] ||
+    fail "it may have keys that its master lacks, and saves nothing when it stops. Run CONFIG SET save '3600 1' there first, and take nosave out of shutdown-on-sigterm"
+}
 is_paused() {               # a script and a message wait during CLIENT PAUSE, although they write nothing
   secret=$(password) || exit
   for words in 'eval return 0' 'publish belay probe'; do

@@ -80,7 +80,9 @@ steps:
     idempotent: true
     rollback:
       effect: { stop: "${node}" }
-      run: systemctl disable --now ${node.service} && set_aside set-aside-${run.id}
+      run: |
+        ! info=$(redis info 2>&1) || check_keeps_keys "$info"
+        systemctl disable --now ${node.service} && set_aside set-aside-${run.id}
 
   users:
     verify: It has every ACL user of the members

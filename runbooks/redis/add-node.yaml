@@ -184,7 +184,9 @@ steps:
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
+      # belay: allow text-may-run because the value is true or false
       run: |
+        ! info=$(redis info 2>&1) || check_keeps_keys "$info"    # guards judge only the servers that the master lists
         systemctl disable --now ${node.service} || exit
         [ ${steps.vacant.has_sentinel} = true ] || systemctl disable --now ${node.sentinel_service}
 

@@ -24,7 +24,8 @@ steps:
     diagnose: Find its address, and a sentinel
     out:
       heir: '$cluster.members[] | select(.name == $steps.heir.name) | .id'
-      sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))][0].id // "" | sub(":[0-9]+$"; "")'
+      # No network fault can hide from the master what its own sentinel has done.
+      sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))] | sort_by(.leader | not)[0].id // "" | sub(":[0-9]+$"; "")'
 
   history:
     diagnose: Read the name of the master's history

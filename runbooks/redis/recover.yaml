@@ -84,7 +84,7 @@ steps:
   copies:
     diagnose: Read how much data each remaining node has
     at: ${left}
-    run: redis info && echo users:$(redis acl users)
+    run: redis info && ignores=$(redis config get replica-ignore-maxmemory) && echo limit:$ignores && echo users:$(redis acl users)
     parse: keys
     out:
       process: .run_id
@@ -94,7 +94,7 @@ steps:
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       master: .role == "master"
       skipped: .role != "master" and .unexpected_error_replies != "0"
-      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
+      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0" and (.limit | endswith("yes") | not))
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
       rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", all(.rdb_last_bgsave_status, .aof_last_write_status; . == "ok"), (.users | split(" ") | length), .aof_enabled == "1", .slave_priority != "0"]'   # among equally new ones

@@ -9,18 +9,6 @@ inputs:
   patience: { type: duration, default: 10m, help: how long each member may take to serve again }
 
 steps:
-  sentinels:
-    diagnose: While one sentinel restarts, the others could replace the master
-    expect: |
-      [$before.members[].watches[]?] | all((.sentinels | length) as $running | (.lost_sentinels | length) as $lost
-        | $lost == 0 or $running > ([.quorum, (($running + $lost) / 2 | floor) + 1] | max))
-    otherwise: '"The sentinel at \([$before.members[].watches[]?.lost_sentinels[]] | unique | join(", ")) is down, so no failover would be possible during the upgrade. Start it first"'
-
-  users:
-    diagnose: Each sentinel would start again, and keep its users
-    at: members - ${skip}
-    run: can_restart_sentinel
-
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }

@@ -171,6 +171,13 @@ before_run: |
       fail "$1. belay could not save the data of the old master and stop it. Do that now"
     fail "$1. belay has stopped the old master, and kept its data in $copy. Restore what is missing before you start it again"
   }
+  refuse_writes() {           # HEIR. It ends the pause, or the sentinels would take this server for dead
+    least=$(redis config get min-replicas-to-write) && lag=$(redis config get min-replicas-max-lag | sed 1d) || exit
+    back="CONFIG SET $(echo $least)"
+    [ "$lag" != 0 ] || { back="$back, CONFIG SET min-replicas-max-lag 0"; insist config set min-replicas-max-lag 10; }
+    insist config set min-replicas-to-write 999 && insist client unpause
+    fail "No sentinel answers for this failover, so $1 may be the master or become it. New writes would be lost then, so $self refuses them. When all sentinels name one master, run on $self: $back, CONFIG REWRITE"
+  }
   can_promote() {             # HOST:PORT, with the login of this node's sentinel
     [ -e ${here.sentinel_file} ] || fail "belay could not check the login of the sentinel:" ${here.sentinel_file} "is missing. Set sentinel_file in the inventory"
     ! grep -qi '^sentinel rename-command .* slaveof ' ${here.sentinel_file} || return 0
@@ -181,7 +188,7 @@ before_run: |
       fail "Sentinel could not promote it: $(echo "$said" | grep -vE '^(OK|QUEUED|)$' || echo no answer)"
   }
   hand_over() {               # HEIR, on the master. Sentinel alone would lose the last writes
-    self=${here.address}:${here.port}
+    self=${here.address}:${here.port} was_silent=
     sentinel_login
     said=$(ask "$sentinel_user" "$sentinel_secret" "$watcher" info sentinel 2>&1) || fail "the sentinel at $watcher does not say whether it can start a failover: $said"
     case $said in *sentinel_tilt:1*)
@@ -213,26 +220,21 @@ before_run: |
     await_sentinel "$1" && hurry && calm "$watcher" $peers && caught_up 10 $electable && reserve && stop_pings || exit
     redis client pause 30000 write >/dev/null || exit
     # From here on it must outlast a stall of this server, which would wake up as a second master.
-    paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null &&
-      sentinel failover ${here.master} >/dev/null || { insist client unpause; exit 1; }
+    paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null || { insist client unpause; exit 1; }
+    # Without an answer, the sentinel may still have the order.
+    answer=$(sentinel failover ${here.master} 2>&1) || case $answer in *'no answer') ;; *) insist client unpause; fail "$answer" ;; esac
     # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
     while flags=$(table flags master ${here.master}) && new=$(current_master) || { flags= new=$self; }; [ "$new" = "$self" ]; do
       case $flags in *failover_in_progress*) ;; *)
+        [ -z "$flags" ] || [ -n "$was_silent" ] || { insist client unpause; fail "Sentinel gave up the failover; its log says why"; }
         # A sentinel that has crashed may have promoted the replica, and names it as the master when it is back.
-        [ -n "$flags" ] || [ "$(at "$1" role | head -n 1)" != master ] || { new=$1; break; }
-        # One that only hangs may promote it later, and the writes until then would be lost. So another one finishes the failover.
-        [ -z "$flags" ] && [ -n "$peers" ] || {
-          why="Sentinel gave up the failover; its log says why"
-          if [ -z "$flags" ]; then
-            least=$(redis config get min-replicas-to-write) && redis config set min-replicas-to-write 999 >/dev/null || exit
-            why="No sentinel answers, and one could still promote $1. New writes would be lost then, so this master refuses them."
-            why="$why Restart the sentinels, then run here: CONFIG SET $(echo $least)"
-          fi
-          insist client unpause
-          fail "$why"
-        }
+        was_silent=1 role=$(at "$1" role | head -n 1)
+        [ "$role" != master ] || { new=$1; break; }
+        # One that only hangs may promote it later. So another one finishes the failover, but only with the same replica:
+        # both may use the same epoch, and would never agree on one of two masters.
+        [ -z "$flags" ] && [ -n "$peers" ] && [ "$role" = slave ] || refuse_writes "$1"
         watcher=$(echo "$peers" | head -n 1) peers=$(echo "$peers" | sed 1d)
-        [ "$(current_master)" != "$self" ] || sentinel failover ${here.master} >/dev/null ;;
+        [ "$(current_master)" != "$self" ] || ! (await_sentinel "$1") || sentinel failover ${here.master} >/dev/null ;;
       esac
       sleep 0.1
     done
@@ -484,6 +486,10 @@ unsupported:
     found: .hidden
     means: a replica has replica-announced no. Sentinel could elect it, but does not tell belay about it. Set its replica-priority to 0
     on: [transfer-leadership]
+  second_name:
+    found: '[.watches[]?.servers | unique[]] | length != (unique | length)'
+    means: the sentinels watch one server under two names. After a failover of one name, they would fail over again and again. Take the other name out with SENTINEL REMOVE
+    on: [transfer-leadership]
   no_config_command:
     found: .priority == null
     means: belay cannot read the settings of Redis. It needs the CONFIG command under this name
@@ -502,6 +508,10 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
   sentinel_login: { on: [stop, remove], use: redis/check-sentinels }
+  sentinel_stops:             # the exceptions leave the sentinel running, or remove it
+    on: stop
+    use: redis/check-sentinel-stop
+    except: [redis/restart-node, redis/rolling-restart, redis/remove-node, redis/replace-node, redis/recover]
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 
 guards:                       # `stop` includes `restart`

@@ -24,8 +24,8 @@ steps:
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       snapshots=$data/version-2 logs=$${logs:-$data}/version-2 remedy="Remove this member, and add it again"
       check_snapshot "$remedy"
-      [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] || { properties; java_properties; } | grep -q '^[^#]*snapshot.trust.empty=true' ||
-        fail "it has logs and no snapshot, so it would not start. $remedy"
+      [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] ||
+        fail "it has logs and no snapshot, so it would not start, or lack its older data. $remedy"
       damage=$(log_damage) || exit
       [ -z "$damage" ] || fail "$damage, so it would not start, or lack some of its data. $remedy"
     timeout: 10m

@@ -19,11 +19,11 @@ steps:
       [ "$${logs:-$data}" -ef "$data" ] || [ ! -e "$1" ] || fail "it has a dataLogDir, and would not start with logs in $data/version-2. Stop it and move them, or remove that setting"
 
   limits:                                   # only a leader reads them, so a rolling restart would fail at its last member
-    diagnose: As the leader, it could send its data to a follower
+    diagnose: It has no limit that would keep it from leading
     at: ${node}
     run: |
       lines=$(java_properties && properties) || exit
-      for name in leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs; do
+      for name in leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs znode.container.checkIntervalMs; do
         case $(tls_setting $name) in 0 | -*) fail "it could not lead, because $name is below 1. Raise it" ;; esac
       done
 

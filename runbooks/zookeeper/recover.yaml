@@ -122,7 +122,7 @@ steps:
       check_snapshot "To go on with the older snapshot and the logs, move that file away"
       damage=$(log_damage) || exit
       [ -z "$damage" ] || fail "$damage, so later changes would be lost. Copy the logs. To give these changes up, cut that file there, and move the later logs away"
-      [ -n "$newest" ] || exit 0
+      [ -n "$newest" ] || fail "it has logs and no snapshot, so its older data may be missing. Put a snapshot from a backup into $snapshots"
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
       ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"
         for log in $([ ! -e "$logs" ] || find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||
@@ -164,7 +164,9 @@ steps:
     at: ${keep}
     run: |
       keep ${keep.config_file} ${keep.config_file}.before-${run.id} && old=$(setting dynamicConfigFile) || exit
-      own=$(beside ${keep.config_file} cat -- ${keep.config_file} "$${old:-/dev/null}" | grep "^server[.]"${keep.server_id}=) || exit
+      lines=$(beside ${keep.config_file} cat -- ${keep.config_file} "$${old:-/dev/null}") || exit
+      own=$(printf '%s\n' "$lines" | grep "^server[.]"${keep.server_id}=) ||    # a spare that was about to join lists only the others
+        own='server.'${keep.server_id}'='${keep.address}':'${keep.peer_port}':'${keep.election_port}':participant;'${keep.listen}':'${keep.port}
       [ ! -e ${keep.members_file} ] || keep ${keep.members_file} ${keep.members_file}.before-${run.id} || exit
       echo "$own" | tail -n 1 | sed 's/:observer/:participant/' | save ${keep.members_file} && use_members_file peerType || exit
       [ ! -e ${keep.config_file}.dynamic.next ] || mv -T -- ${keep.config_file}.dynamic.next ${keep.config_file}.next-${run.id}

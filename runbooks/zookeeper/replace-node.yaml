@@ -7,18 +7,21 @@ inputs:
   patience: { type: duration, default: 10m, help: how long copying the data may take }
 
 steps:
-  join:
-    use: zookeeper/add-node
-    when: $before.learners | all(.name != $inputs.old.name)
-    with: { node: "${new}", patience: "${patience}" }
-  spare:                                    # a new observer serves clients before it is listed
+  spare:                                    # it serves clients before it is listed
     use: zookeeper/start-spare
-    when: $before.learners | any(.name == $inputs.old.name)
     with: { node: "${new}", patience: "${patience}" }
+  join:
+    use: zookeeper/list-member
+    when: ($before.voters | length) as $count | $before.members | all(.name != $inputs.old.name or .voter and (.healthy or $count < 3))
+    with: { node: "${new}" }
   leave:
     use: zookeeper/remove-node
     with: { node: "${old}" }
-  observer:
-    use: zookeeper/list-observer
-    when: $before.learners | any(.name == $inputs.old.name)
+  voter:                                    # beside a dead voter, the new majority would depend on the spare
+    use: zookeeper/list-member
+    when: $before.voters | length >= 3 and any(.name == $inputs.old.name and (.healthy | not))
     with: { node: "${new}" }
+  observer:
+    use: zookeeper/list-member
+    when: $before.learners | any(.name == $inputs.old.name)
+    with: { node: "${new}", role: observer }

@@ -1641,3 +1641,69 @@ case_typo_for_a_sentinel_and_a_full_disk_of_the_next_master() {
   says 'The disk of n2 may be too small'
   prints n1 leader
 }
+
+case_sentinel_that_stops_during_an_upgrade() {
+  start 0
+  local old before
+  started() { on n2 'systemctl show -P InvocationID redis-sentinel redis-server'; }
+  old=$(on n2 'standin offer redis-server') before=$(started)
+  killed_after 'ok  *fetch.download' rolling-upgrade --set "version=$old+lab" --set skip=n1,n3 --yes
+  on n3 'systemctl stop redis-sentinel'
+  belay 7 resume last
+  says 'no failover would be possible'
+  prints "$before" started
+  on n3 'systemctl start redis-sentinel'
+  eventually 30 eval 'sentinel n1 ckquorum orders | grep "OK 3"'
+  belay 0 resume last
+  before=$(started)
+  on n2 'chown root:root /etc/redis/sentinel.conf'
+  belay 4,6 rollback last --yes
+  says 'its sentinel would not start again'
+  prints "$before" started
+  on n2 'chown redis:redis /etc/redis/sentinel.conf'
+  belay 0,5 rollback last --yes
+  on n2 '! dpkg-query -W redis-server | grep -F +lab'
+  is_whole 3
+}
+
+# cut_during_the_failover NODE: n2 takes over from n1 through its own sentinel, and NODE loses its network meanwhile.
+cut_during_the_failover() {
+  start 0
+  local node moving
+  for node in n2 n3; do sentinel "$node" set orders down-after-milliseconds 600000; done
+  on n1 'systemctl stop redis-sentinel'
+  "$program" move-leader --to n2 --yes &
+  moving=$!
+  grep -qx message <(on n2 'timeout 200 redis-cli -p 26379 subscribe +try-failover')
+  fault "$1" link-down
+  on n1 'systemctl start redis-sentinel'
+  eventually 60 eval 'redis n1 set during 1 2>&1 | grep NOREPLICAS'
+  prints slave role n3
+  fault "$1" link-up
+  if wait $moving; then fail 'belay has called it done'; fi
+}
+
+case_heir_cut_off_during_the_failover() { cut_during_the_failover n2; }
+case_master_cut_off_during_the_failover() { cut_during_the_failover n1; }
+
+case_rollback_of_the_last_copy_in_memory() {
+  start 1
+  belay 0 add-node n4 --yes
+  write_data
+  redis n4 "config set appendonly no save ''"
+  hold_back n4
+  belay 6 rollback last --yes
+  says 'saves nothing'
+  prints 1000 redis n4 scard orders
+}
+
+case_master_with_two_names() {
+  start 0
+  sentinel n2 monitor carts "$(address n1)" 6379 2
+  sentinel n2 set carts auth-pass lab
+  belay 4 move-leader --yes
+  says 'two names'
+  sentinel n2 remove carts
+  belay 0 move-leader --to n3 --yes
+  prints n3 leader
+}

@@ -824,7 +824,7 @@ case_new_member_that_fails_before_the_old_one_leaves() {
   old=$(follower)
   # shellcheck disable=SC2016 # belay expands it
   printf '%s\n' '' '  # belay: allow stop-without-effect because it stands for a crash' \
-    '  crash: { act: Crash, at: "${node}", run: systemctl stop zookeeper, rollback: "true" }' >>runbooks/zookeeper/add-node.yaml
+    '  crash: { act: Crash, at: "${node}", run: systemctl stop zookeeper, rollback: "true" }' >>runbooks/zookeeper/list-member.yaml
   belay 5,6 replace-node "$old" --with n4 --yes
   says "belay keeps $old"
   prints 3 member_count
@@ -1198,4 +1198,42 @@ case_linked_data_and_a_limit_that_only_a_leader_reads() {
   on n2 'echo export _JAVA_OPTIONS=-Xmx1m >> /usr/share/zookeeper/bin/zkEnv.sh'
   belay 4 plan restart-node n2
   says 'Keep that file'
+}
+
+case_spare_that_hangs_while_it_replaces_a_dead_voter() {
+  start 1
+  write_data
+  local node
+  node=$(follower)
+  on "$node" "systemctl stop $service"
+  killed_after 'act .*@.*Give it a vote' replace-node "$node" --with n4 --yes
+  fault n4 pause-service
+  # Longer than syncLimit, after which a leader without a majority gives up.
+  sleep 30
+  takes_writes
+  data_is_whole
+}
+
+case_recover_without_a_snapshot() {
+  start 0
+  write_data
+  on n1 "printf '%s=true\n' snapshot.trust.empty extendedTypesEnabled >> $config && rm /var/lib/zookeeper/version-2/snapshot.*"
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 60 eval '! serves n1'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'no snapshot'
+}
+
+case_recover_from_a_spare_that_had_not_joined() {
+  start 1
+  belay 0 run zookeeper/start-spare n4 --yes
+  write_data
+  local node
+  for node in n1 n2 n3; do fault $node stop-host; done
+  on n4 "systemctl stop $service"
+  recover_words n4 n1,n2,n3
+  belay 7 "${words[@]}" --yes
+  is_whole 1
 }

@@ -12,7 +12,7 @@ extension EndToEndTests.Databases {
   struct ZooKeeperTests {
     static let table = [
       OperationFaults(
-        command: "add-node n4", act: "join", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
+        command: "add-node n4", act: "enter.join", joins: ["n4"], revert: [.belay("remove-node", "n4")]),
       OperationFaults(
         command: "replace-node n3 --with n4", act: "join.join", killedIn: "leave.remove", joins: ["n4"],
         leaves: ["n3"],
@@ -75,7 +75,7 @@ extension EndToEndTests.Databases {
         _ = try await lab.output(
           name, "mv \(client) \(client).real && echo '\(wrapper)' > \(client) && chmod +x \(client)")
       }
-      try await belay.run("add-node n4 --yes --rehearse-failure join:after", exits: 6)
+      try await belay.run("add-node n4 --yes --rehearse-failure enter.join:after", exits: 6)
       #expect(try await lab.output("n4", "systemctl is-active zookeeper") == "active\n")
       for name in all { _ = try await lab.output(name, "mv \(client).real \(client)") }
       try await belay.run("rollback last --yes", exits: 0)

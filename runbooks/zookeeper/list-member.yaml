@@ -1,0 +1,39 @@
+runbook: zookeeper/list-member
+summary: Add a node that `zookeeper/start-spare` has started to the members.
+inputs:
+  node: { type: node, state: spare, help: the node that has copied the data }
+  role: { type: choice, choices: [participant, observer], default: participant, help: an observer has no vote }
+
+steps:
+  # belay: allow even-voters because the runbook that uses this one decides the number
+  join:
+    act: Give it a vote
+    when: $inputs.role == "participant"
+    at: leader
+    effect: { join: "${node}" }
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant;'${node.listen}':'${node.port}
+    timeout: 2m
+    idempotent: true
+    rollback:
+      effect: { remove: "${node}" }
+      at: any(members - ${node})            # it may lead by then
+      run: reconfigure -remove ${node.server_id}
+
+  observer:
+    act: Add it as an observer
+    when: $inputs.role == "observer"
+    at: leader
+    effect: { add-learner: "${node}" }
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer;'${node.listen}':'${node.port}
+    timeout: 2m
+    idempotent: true
+    rollback:
+      effect: { remove: "${node}" }
+      run: reconfigure -remove ${node.server_id}
+
+  healthy:
+    verify: It is a healthy member
+    expect: $cluster.leader != null and ($cluster.members | all(.unsaved != true) and any(.name == $inputs.node.name and .healthy and .voter == ($inputs.role == "participant")))
+    otherwise: '"\($inputs.node.name) is not a healthy \($inputs.role), or a member could not save the new list. See belay diagnose"'
+    within: 1m
+    steady: 3
