@@ -77,6 +77,11 @@ struct FormerMembers {
     for (node, step) in open where !now.unreachableNodes.contains(node) {
       found[node] = await otherJob(of: node, undoing: step, now: now)
     }
+    if now.membership == nil,
+      let node = await ForeignStarts(machine: machine, observer: observer).memberThatJoinedByHand()
+    {
+      found[node] = "\(node) runs, and belay could not check whether it has joined without this run"
+    }
     return found
   }
 

@@ -42,14 +42,7 @@ struct Resumption {
   func checksOfTheSpare(before step: PlannedStep, units: [NodeName: String]) -> [PlannedStep] {
     let plan = machine.plan
     func activates(_ act: PlannedStep) -> Bool {
-      plan.changes.added.contains { spare in
-        if let effect = act.effect, effect.node == spare {
-          return effect.kind.addsAMember || effect.kind == .start
-        }
-        return act.tasks.contains { task in
-          task.place.name == spare && units[spare].map { task.act?.starts($0) == true } == true
-        }
-      }
+      plan.changes.added.contains { act.activates($0, unit: units[$0]) }
     }
     guard activates(step), !plan.isRecovery, !step.taskKeys.contains(where: machine.mayBeUndone) else {
       return []
@@ -88,6 +81,11 @@ extension Runner {
   func review(_ resumption: Resumption) async {
     if plan.isRecovery, machine.hasActed, let reason = await reasonAgainstRecovery(resumption) {
       return pause("\(reason). End this run: belay rollback \(world.run)")
+    }
+    if let node = await foreignStarts?.memberThatJoinedByHand() {
+      return pause(
+        "\(node) runs, and may have joined without this run. See how to end the run: belay rollback \(world.run)"
+      )
     }
     var failed = resumption.failedLine
     if let key = failed, let step = plan.step(key.step), step.landed != nil,

@@ -24,6 +24,11 @@ extension Runner {
     if obstacle == nil { obstacle = await reasonAgainstAnOldPlan() }
     if obstacle == nil, isResumed { obstacle = await reasonAgainstAnOldSpare(step) }
     if obstacle == nil, isResumed { obstacle = await formerMembers?.reasonAgainst(task, of: step) }
+    if obstacle == nil, machine.firstFinalAct == nil, !machine.actedBefore(key),
+      isResumed || task.movesData || step.isFinal == true
+    {
+      obstacle = await foreignStarts?.reasonAgainst(key, of: step)
+    }
     if let reason = obstacle {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)

@@ -48,6 +48,9 @@ extension Runner {
       return await finishUndo(key, step, outcome)
     }
     var refusal = await refusalOfAHiddenStop(step, key)
+    if refusal == nil, step.tasks[key.index].movesData {
+      refusal = await foreignStarts?.reasonAgainst(key, of: step)
+    }
     if refusal == nil { refusal = await refusalByRunbooks(step, key, isUndo: true, in: context) }
     if refusal == nil { refusal = await prepareRestart(by: step.undo.effect, key) }
     if let reason = refusal {

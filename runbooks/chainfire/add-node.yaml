@@ -53,8 +53,8 @@ steps:
       { type chainfire-server chainfire-client && id -- ${node.user} && systemctl cat ${node.unit}; } >/dev/null 2>&1 ||
         { echo "a program, the user or the unit of chainfire is missing: --set archive=FILE" >&2; exit 1; }
       ! systemctl is-active --quiet ${node.unit} || { echo "chainfire is already running" >&2; exit 1; }
-      [ "$(stat -L -c %U -- ${node.data_dir})" = chainfire ] ||
-        { echo "it needs an empty directory" ${node.data_dir} "owned by chainfire" >&2; exit 1; }
+      [ "$(stat -L -c %U -- ${node.data_dir})" = ${node.user} ] ||
+        { echo "it needs an empty directory" ${node.data_dir} "owned by" ${node.user} >&2; exit 1; }
       [ -z "$(ls -A -I lost+found -- ${node.data_dir})" ] || { echo "there is data from an earlier membership in" ${node.data_dir} >&2; exit 1; }
       sockets=$(ss -Hltn) || exit
       ! echo "$sockets" | grep -Eq ":("${node.client_port}"|"${node.raft_port}"|"${node.gossip_port}") " ||

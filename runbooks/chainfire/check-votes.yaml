@@ -12,10 +12,9 @@ steps:
       [$before.nodes[] | select(.state == "unknown") | "could not check whether \(.name) has its data: \(.why)"][0] + ". If clients get no answer either, stop Chainfire there"
 
   logs:                                     # the sentence is that of the view
-    diagnose: None of them has an empty log
-    when: $before.leader == null
-    expect: $before.nodes | all(.why != "it runs without data")
+    diagnose: If there is no leader now, no running member has an empty log
+    expect: $cluster.leader != null or ($cluster.nodes | all(.why != "it runs without data"))
     otherwise: |
-      [$before.nodes[] | select(.why == "it runs without data").name][0]
+      [$cluster.nodes[] | select(.why == "it runs without data").name][0]
       | "\(.) runs without data, so it could elect a member that lacks the newest writes. Stop Chainfire there, and mount its disk. "
       + "If its data is lost, empty its data_dir, start a majority of the others, and then: belay rejoin \(.)"

@@ -32,6 +32,11 @@ steps:
     effect: { stop: "${node}" }
     service: { name: "${node.unit}", state: stopped }
 
+  setting:                                  # a boot while the data is aside would start a second cluster
+    act: Set bootstrap to false
+    at: ${node}
+    file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
+
   aside:
     act: Set the data aside
     at: ${node}

@@ -235,7 +235,7 @@ guards:
   one_leaves:
     on: [remove, stop]
     require: $target.member == null or ($cluster.members | all(.name == $target.member.name or .state != "Offline"))
-    because: another store is being emptied, and only one store may leave at a time
+    because: another store is being emptied, and only one store may leave at a time. `belay run flaredb/start-node` starts one that is down
     evidence: '[$cluster.members[] | select(.state == "Offline") | .name]'
 
 dialects:

@@ -11,6 +11,11 @@ inputs:
 # A healthy member leaves last, so the cluster never shrinks. A dead member leaves first: an extra voter would raise the
 # quorum while one voter is down.
 steps:
+  listed:
+    diagnose: The cluster lists ${old}
+    expect: $before.members | . == [] or any(.name == $inputs.old.name)
+    otherwise: '"\($inputs.old.name) has already left. Use belay add-node \($inputs.new.name)"'
+
   remove_dead:
     use: ledger/remove-node
     when: $before.members | any(.name == $inputs.old.name and (.healthy | not))

@@ -84,6 +84,11 @@ steps:
 
   copy: { use: common/archive, with: { node: "${first}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
 
+  no_boot:                                  # with the next file, a boot would cross the line without belay
+    act: Keep StemeDB from starting at boot on the first node
+    at: ${first}
+    service: { name: "${first.service}", enabled: false }
+
   configure:
     act: Write the cluster settings of the first node, and keep its other settings
     at: ${first}
@@ -103,10 +108,10 @@ steps:
   # The undo declares no effect, so the guards do not check it. It stops the only node with the data. The undo of `stop`
   # then starts that node with its old settings.
   start:
-    act: Start the first node, now as a member
+    act: Enable and start the first node, now as a member
     at: ${first}
     effect: { start: "${first}" }
-    run: systemctl start ${first.service}
+    run: systemctl enable --quiet ${first.service} && systemctl start ${first.service}
     final: true                             # from then on, the other two may have shards and writes of their own
     rollback:
       run: |

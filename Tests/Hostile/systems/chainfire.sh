@@ -487,3 +487,32 @@ case_another_user_and_a_value_without_quotes() {
   belay 4 restart-node "$node" --yes
   says 'lacks quotes'
 }
+
+case_split_brain_whose_members_change_before_the_resume() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  recover_all
+  killed_after 'act  *archive @' "${words[@]}" --yes
+  sleep 2
+  on n2 'systemctl start chainfire'
+  on n3 'systemctl start chainfire'
+  eventually 30 takes_writes
+  write_data
+  belay 5,6,7 resume last
+  prints 1000 on n2 'jq -r .kv.orders /var/lib/chainfire/raft.json'
+}
+
+case_empty_voter_before_a_resume() {
+  start 0
+  local node others
+  node=$(follower)
+  mapfile -t others < <(members | grep -vx "$node")
+  killed_after 'ok  *stop ' backup "$node" --yes
+  write_data
+  on "${others[0]}" 'systemctl stop chainfire'
+  on "${others[1]}" 'systemctl stop chainfire && rm -r /var/lib/chainfire/* && sed -i "s/^bootstrap.*/bootstrap = false/" /etc/centra-cloud/chainfire.toml && systemctl start chainfire'
+  belay 6,7 resume last
+  says 'runs without data'
+  on "$node" '! systemctl is-active chainfire'
+}

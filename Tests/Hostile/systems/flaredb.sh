@@ -433,3 +433,15 @@ case_store_without_metrics_that_does_not_register_again() {
   belay 4 plan restart-node n3
   says 'has just started'
 }
+
+case_store_that_joins_by_hand_before_a_resume() {
+  start 1
+  killed_after 'ok  *configure ' add-node n4 --yes
+  on n4 'systemctl start flaredb'
+  eventually 60 prints 4 member_count
+  belay 7 resume last
+  says 'without this run'
+  on n1 'systemctl stop placement-driver'
+  belay 6 rollback last --yes
+  on n4 'systemctl is-active flaredb && test -d /var/lib/flaredb'
+}

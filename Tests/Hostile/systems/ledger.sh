@@ -336,3 +336,10 @@ case_disk_inside_the_data_directory() {
   belay 4 plan split-brain n1 n2,n3 --set lost=n2,n3
   says 'state is a link or a mount point'
 }
+
+case_replacement_of_a_node_that_has_left() {
+  start 1
+  belay 0 remove-node n3 --set least=1 --yes
+  belay 4 replace-node n3 --with n4 --yes
+  says 'has already left'
+}

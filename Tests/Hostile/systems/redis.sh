@@ -1644,17 +1644,19 @@ case_typo_for_a_sentinel_and_a_full_disk_of_the_next_master() {
 
 case_sentinel_that_stops_during_an_upgrade() {
   start 0
+  write_data
   local old before
   started() { on n2 'systemctl show -P InvocationID redis-sentinel redis-server'; }
   old=$(on n2 'standin offer redis-server') before=$(started)
   killed_after 'ok  *fetch.download' rolling-upgrade --set "version=$old+lab" --set skip=n1,n3 --yes
   on n3 'systemctl stop redis-sentinel'
-  belay 7 resume last
+  belay 6 resume last
   says 'no failover would be possible'
   prints "$before" started
   on n3 'systemctl start redis-sentinel'
   eventually 30 eval 'sentinel n1 ckquorum orders | grep "OK 3"'
-  belay 0 resume last
+  belay 0,5 rollback last --yes
+  belay 0 rolling-upgrade --set "version=$old+lab" --set skip=n1,n3 --yes
   before=$(started)
   on n2 'chown root:root /etc/redis/sentinel.conf'
   belay 4,6 rollback last --yes

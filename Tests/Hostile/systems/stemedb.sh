@@ -419,3 +419,14 @@ case_backend_with_a_host_name_that_is_down() {
   belay 4 load-balancer n4 --yes
   says 'which member localhost is'
 }
+
+case_restore_under_a_server_that_runs_again() {
+  lab 1 1
+  belay 0 backup n1 --yes
+  killed_after 'ok  *stop ' restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup'
+  on n1 "systemctl start $service"
+  eventually 30 write_data
+  belay 5,6 resume last
+  says 'n1 runs again'
+  data_is_whole
+}
