@@ -139,7 +139,8 @@ import Testing
       case .ruled(let task, let ruling, _, _):
         takenBack[task, default: 0] += ruling == .never && before.phase == .forward ? 1 : 0
       case .reopened:
-        #expect(before.hasActed || before.phase == .forward, "seed \(seed)")
+        // A run without acts may still hold the lock, until it has ended.
+        #expect(before.hasActed || !before.hasEnded, "seed \(seed)")
         #expect(machine.undone == before.undone, "what is undone stays so: seed \(seed)")
       case .undoIntended(let task, _, _, _):
         #expect(
