@@ -48,13 +48,14 @@ struct ForeignStarts {
   }
 
   /// The rest of the run, and its rollback, would treat such a member as a spare.
-  func memberThatJoinedByHand() async -> NodeName? {
+  func memberThatJoinedByHand(in seen: Observation? = nil) async -> NodeName? {
     let spares = waitingSpares
     guard !spares.isEmpty, machine.hasActed, machine.skippedTurns.isEmpty else { return nil }
-    let now = await observer.observe()
+    let now = if let seen { seen } else { await observer.observe() }
     for node in spares {
       let mayBeListed = now.membership.map { $0.member(of: node) != nil } ?? true
-      if mayBeListed, await observer.liveness.isActive(on: node) == true { return node }
+      guard mayBeListed, observer.liveness.service(on: node) != nil else { continue }
+      if await observer.liveness.isActive(on: node) != false { return node }
     }
     return nil
   }

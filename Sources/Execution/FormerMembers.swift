@@ -78,9 +78,9 @@ struct FormerMembers {
       found[node] = await otherJob(of: node, undoing: step, now: now)
     }
     if now.membership == nil,
-      let node = await ForeignStarts(machine: machine, observer: observer).memberThatJoinedByHand()
+      let node = await ForeignStarts(machine: machine, observer: observer).memberThatJoinedByHand(in: now)
     {
-      found[node] = "\(node) runs, and belay could not check whether it has joined without this run"
+      found[node] = "belay could not check whether \(node) has joined without this run"
     }
     return found
   }

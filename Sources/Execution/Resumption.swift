@@ -77,14 +77,14 @@ struct Resumption {
 }
 
 extension Runner {
-  /// Before a resumed run goes forward: stops a recovery whose reasons are gone, and makes outdated checks due again.
+  /// Before a run goes on after a wait: stops a recovery whose reasons are gone, and makes outdated checks due again.
   func review(_ resumption: Resumption) async {
     if plan.isRecovery, machine.hasActed, let reason = await reasonAgainstRecovery(resumption) {
       return pause("\(reason). End this run: belay rollback \(world.run)")
     }
     if let node = await foreignStarts?.memberThatJoinedByHand() {
       return pause(
-        "\(node) runs, and may have joined without this run. See how to end the run: belay rollback \(world.run)"
+        "\(node) may have joined without this run. See how to end the run: belay rollback \(world.run)"
       )
     }
     var failed = resumption.failedLine
@@ -95,14 +95,27 @@ extension Runner {
     }
     let steps = resumption.outdatedChecks(repeating: failed?.step)
     if !steps.isEmpty { record(.outdated(steps: steps)) }
-    oldChecks = Set(plan.steps.filter { $0.role == .diagnose && machine.isPassed($0) }.map(\.id))
+  }
+
+  /// Why an act must not run, for a cause that no guard can see.
+  func obstacle(to key: TaskKey, of step: PlannedStep) async -> String? {
+    let task = step.tasks[key.index]
+    if let reason = await reasonNotToStop(step) { return reason }
+    if let reason = await reasonToEndRecovery(before: step) { return reason }
+    if evidenceAge.hasWaited {
+      if let reason = await reasonAgainstAnOldPlan() { return reason }
+      if let reason = await reasonAgainstAnOldSpare(step) { return reason }
+      if let reason = await formerMembers?.reasonAgainst(task, of: step) { return reason }
+    }
+    guard machine.firstFinalAct == nil, !machine.actedBefore(key),
+      evidenceAge.hasWaited || task.movesData || step.isFinal == true
+    else { return nil }
+    return await foreignStarts?.reasonAgainst(key, of: step)
   }
 
   /// Why the first act must not run after a pause or an approval. Its checks have read `$before`, which is old by now.
-  func reasonAgainstAnOldPlan() async -> String? {
-    guard !machine.hasActed, machine.skippedTurns.isEmpty, !machine.deferred.isCatchingUp, plan.before != nil,
-      isResumed
-        || plan.steps.contains(where: { $0.role == .approve && !$0.isSkipped && machine.isPassed($0) })
+  private func reasonAgainstAnOldPlan() async -> String? {
+    guard !machine.hasActed, machine.skippedTurns.isEmpty, !machine.deferred.isCatchingUp, plan.before != nil
     else { return nil }
     return await planReview.value {
       let now = await self.observe(purpose: "before the first act")
@@ -111,10 +124,10 @@ extension Runner {
   }
 
   /// Why a spare that was prepared before a pause must not start or join now.
-  func reasonAgainstAnOldSpare(_ step: PlannedStep) async -> String? {
+  private func reasonAgainstAnOldSpare(_ step: PlannedStep) async -> String? {
     let checks = Resumption(machine: machine, lost: world.lost).checksOfTheSpare(
       before: step, units: observer?.units ?? [:])
-    guard checks.contains(where: { oldChecks.contains($0.id) }) else { return nil }
+    guard checks.contains(where: { evidenceAge.oldChecks.contains($0.id) }) else { return nil }
     var scope = await observe(purpose: "before \(step.id)").scope
     if !plan.steps.contains(where: { $0.effect != nil && $0.taskKeys.contains(where: machine.mayBeUndone) }) {
       scope.before = scope.now
@@ -124,7 +137,7 @@ extension Runner {
 
   /// Why a recovery must not go on with this act. The lost nodes may return at any time, so belay looks for them before
   /// the first act, each stop and each final act, until the new cluster serves.
-  func reasonToEndRecovery(before step: PlannedStep) async -> String? {
+  private func reasonToEndRecovery(before step: PlannedStep) async -> String? {
     guard let observer, !world.lost.isEmpty, plan.isRecovery, !machine.deferred.isCatchingUp,
       let before = plan.before
     else { return nil }

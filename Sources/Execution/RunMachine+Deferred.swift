@@ -157,6 +157,7 @@ extension RunMachine {
       "\(finding), and this act could harm it. If the act is no longer needed, add "
       + "--settle \(task.step)=done --because \"…\". To run it anyway, add "
       + "--settle \(task.step)=never --because \"…\""
+      + (wasRemoved ? ". If it has joined by itself, use belay remove-node \(node)" : "")
   }
 
   /// The plan's membership changes, and the removals that the run has done so far.

@@ -19,17 +19,7 @@ extension Runner {
       return refuse(key, reason)
     }
     if machine.downtime(neededBy: key) != nil, await stopsAgain(before: key) { return }
-    var obstacle = await reasonNotToStop(step)
-    if obstacle == nil { obstacle = await reasonToEndRecovery(before: step) }
-    if obstacle == nil { obstacle = await reasonAgainstAnOldPlan() }
-    if obstacle == nil, isResumed { obstacle = await reasonAgainstAnOldSpare(step) }
-    if obstacle == nil, isResumed { obstacle = await formerMembers?.reasonAgainst(task, of: step) }
-    if obstacle == nil, machine.firstFinalAct == nil, !machine.actedBefore(key),
-      isResumed || task.movesData || step.isFinal == true
-    {
-      obstacle = await foreignStarts?.reasonAgainst(key, of: step)
-    }
-    if let reason = obstacle {
+    if let reason = await obstacle(to: key, of: step) {
       guard isStillToStart(key) else { return }
       return refuse(key, reason)
     }

@@ -75,13 +75,9 @@ package actor Runner {
   private(set) var isCutOff = false
   /// How many actions have a task but have not started yet.
   private(set) var unstartedActions = 0
-  /// Set from a resume until belay has reviewed the run's evidence.
-  private var mustReview = false
-  private(set) var isResumed = false
+  private(set) var evidenceAge = EvidenceAge()
   /// The first act may start on many nodes at once. All of them wait for this one answer.
   let planReview = SharedAnswer<String?>()
-  /// The checks that have passed before the resume, and are not due again.
-  var oldChecks: Set<StepID> = []
   /// As a rollback has found them, before its own undos change what they answer.
   private(set) var foreignNodes: [NodeName: String] = [:]
   /// The nodes on which the guards have allowed an effect since this process began.
@@ -120,9 +116,9 @@ package actor Runner {
       var inFlight: Set<RunAction> = []
       var running = 0
       rounds: while canAct {
-        let resumption = mustReview ? Resumption(machine: machine, lost: world.lost) : nil
+        let resumption = evidenceAge.needsReview ? Resumption(machine: machine, lost: world.lost) : nil
         if let resumption, resumption.isDue, inFlight.isEmpty {
-          mustReview = false
+          evidenceAge.needsReview = false
           await review(resumption)
           continue
         }
@@ -179,7 +175,6 @@ package actor Runner {
 
   package func resumed(by operatorName: String) {
     record(.resumed(by: operatorName))
-    (isResumed, mustReview) = (true, true)
   }
 
   /// Call this after `resumed` or `reopen`, if belay ran on another machine before.
@@ -233,6 +228,7 @@ package actor Runner {
       // before it.
       try journal.append(entry, durable: !JournalFormat.mayShareSync(entry.kind))
       machine = next
+      evidenceAge.note(event, in: machine)
       eventCount += 1
       freshObservation = nil
       switch event {

@@ -61,11 +61,16 @@ package struct Survey: Sendable {
   /// Makes a plan, looks at what the plan names, and plans again until the plan names nothing new.
   private func plan(with planner: Planner, _ known: PlanningFacts) async throws -> Plan {
     var facts = known
+    var tried: Set<StepID> = []
     // This loop ends: each round finishes at least one step or file.
     while true {
       let draft = try planner.plan(facts)
       facts.observation = draft.before
-      let steps = dueSteps(in: draft, facts: facts)
+      let early = draft.checksOfSparesAfterTheLine.filter {
+        facts.results[$0.id] == nil && !tried.contains($0.id)
+      }
+      tried.formUnion(early.map(\.id))
+      let steps = dueSteps(in: draft, facts: facts) + early
       let probes = dueProbes(in: draft, facts: facts)
       if steps.isEmpty && probes.isEmpty { return draft }
       async let seen = inParallel(Array(probes), atMost: atOnce) {
@@ -73,11 +78,15 @@ package struct Survey: Sendable {
       }
       let scope = Scope(planner, facts)
       let results = await inParallel(steps) { step in
-        if step.isRuledOut(in: scope) { return (step.id, SurveyResult.passed(out: [:])) }
-        return (step.id, await result(of: step, in: scope, expecting: draft.changes))
+        if step.isRuledOut(in: scope) { return SurveyResult.passed(out: [:]) }
+        return await result(of: step, in: scope, expecting: draft.changes)
       }
       for (probe, result) in await seen { facts.probes[probe] = result }
-      for (step, result) in results { facts.results[step] = result }
+      for (step, result) in zip(steps, results) {
+        // A check that ran only in part can refuse the plan, but has not passed.
+        if case .passed = result, step != draft.step(step.id) { continue }
+        facts.results[step.id] = result
+      }
     }
   }
 
@@ -148,7 +157,7 @@ package struct Survey: Sendable {
       else { continue }
       if isReady(step) { due.append(step) }
     }
-    return due + draft.checksOfSparesAfterTheLine.filter { facts.results[$0.id] == nil }
+    return due
   }
 
   /// The probes without a result, each with the `become:` of a task that has one.
@@ -206,16 +215,19 @@ extension Plan {
     var isAfterTheLine = false
     return steps.filter { step in
       let places = step.tasks.map(\.place.name)
-      if step.role == .act {
+      if step.role == .act, !step.isSkipped {
         changed.formUnion(places.compactMap(\.self) + [step.effect?.node].compactMap(\.self))
       }
       if step.id == line.id { isAfterTheLine = true }
-      // A step with `out:` or `expect:` may need the steps before it, or be needed with a later value.
       return isAfterTheLine && step.role == .diagnose && step.condition == .always && step.poll == nil
-        && step.out.isEmpty && step.expect?.contains("$steps") != true
-        && step.expect?.contains("$cluster") != true
         && step.tasks.allSatisfy(\.lateValues.isEmpty)
         && places.allSatisfy { $0.map { !changed.contains($0) } ?? false }
+    }.map { step in
+      // These parts may need the steps before it, or be needed with a later value.
+      var check = step
+      check.out = [:]
+      if ["$steps", "$cluster"].contains(where: { step.expect?.contains($0) == true }) { check.expect = nil }
+      return check
     }
   }
 }

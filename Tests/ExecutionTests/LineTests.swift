@@ -215,6 +215,21 @@ import Transport
     #expect(scene.bench.acts() == ["prepare", "undo-prepare"])
   }
 
+  @Test("guarantee 5: so must one that was prepared before an approval in the terminal")
+  func spareAfterAnApproval() async throws {
+    let look = "look: { diagnose: x, at: n1, run: '[ ! -e fail-look ]' }\n"
+    let scene = try Scene(
+      look + Self.join.replacing("\njoin:", with: "\nsure: { approve: x }\njoin:"), failing: "none")
+    let marker = scene.marker("look")
+    let exit = try await scene.bench.start(
+      scene.transport,
+      approve: { _, _ in
+        try? replaceFile(marker, with: [], mode: 0o644)
+        return .approved(by: "x")
+      })
+    #expect(exit == .rolledBack && scene.bench.acts() == ["prepare", "undo-prepare"])
+  }
+
   @Test("rule 3: a resume does not clean up a removed node that is a member again")
   func memberAgain() async throws {
     let clean = "\nclean: { act: x, at: n3, run: touch cleaned, rollback: { run: rm -f cleaned } }"

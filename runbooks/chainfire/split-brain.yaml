@@ -90,14 +90,9 @@ steps:
         tar -C ${here.data_dir} -cf ${here.backups}/split-brain-${run.id}.tar . && tar -tf ${here.backups}/split-brain-${run.id}.tar >/dev/null
     rollback: { run: "rm -f -- ${here.backups}/split-brain-${run.id}.tar" }
 
-  unchanged:
-    verify: Each member still has the data of its archive
-    at: ["${keep}", "${losers}"]
-    timeout: 1h
-    run: |
-      tar -C ${here.data_dir} -df ${here.backups}/split-brain-${run.id}.tar >/dev/null 2>&1 ||
-        { echo "its data has changed since it was archived. Check its disk, and make a new plan" >&2; exit 1; }
-    within: 1s
+  kept_unchanged: { use: chainfire/check-archive, with: { nodes: "${keep}" } }
+
+  others_unchanged: { use: chainfire/check-archive, with: { nodes: "${losers}" } }
 
   aside:
     act: Set the data of the others aside
@@ -117,14 +112,7 @@ steps:
     at: ${losers}
     file: { path: "${here.config}", format: toml, set: { cluster.bootstrap: false } }
 
-  intact:
-    verify: ${keep} still has the data of its archive
-    at: ${keep}
-    timeout: 1h
-    run: |
-      tar -C ${here.data_dir} -df ${here.backups}/split-brain-${run.id}.tar >/dev/null 2>&1 ||
-        { echo "its data has changed since it was archived. Check its disk, and make a new plan" >&2; exit 1; }
-    within: 1s
+  intact: { use: chainfire/check-archive, with: { nodes: "${keep}" } }
 
   start:
     act: Start ${keep}

@@ -24,6 +24,19 @@ steps:
     expect: . as $id | $before.members | any(.name == $inputs.node.name and .id == $id)
     otherwise: '"PD knows it as store \($before.members[] | select(.name == $inputs.node.name).id). Write that store_id into \($inputs.node.settings)"'
 
+  address:
+    diagnose: Its settings name an address of this machine
+    at: ${node}
+    run: |
+      next=$(sed -nE "/^ *\[/q; s/^ *addr *= *[\"']([^\"']+).*/\\1/p" ${node.settings}) || exit
+      [ -n "$next" ] || exit 0
+      [ "$${next##*:}" = ${node.store_port} ] || fail "it would listen on $next, and store_port in the inventory is" ${node.store_port}". Correct addr"
+      host=$(printf %s "$${next%:*}" | tr -d '[]')
+      case $host in ${node.address} | 0.0.0.0 | ::) exit 0 ;; esac
+      own=$(hostname -I) || exit
+      for found in $(getent ahosts "$host" | cut -d ' ' -f 1); do case " $own " in *" $found "*) exit 0 ;; esac; done
+      fail "the other stores cannot reach it at $next. Correct addr in" ${node.settings}
+
   pd:
     diagnose: It reaches the PD that its settings name
     when: $before.members | any(.name == $inputs.node.name and .healthy)

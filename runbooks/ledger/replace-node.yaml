@@ -16,6 +16,16 @@ steps:
     expect: $before.members | . == [] or any(.name == $inputs.old.name)
     otherwise: '"\($inputs.old.name) has already left. Use belay add-node \($inputs.new.name)"'
 
+  install:
+    use: common/install
+    when: $inputs.archive != "" and $inputs.new.pod == ""
+    with: { node: "${new}", programs: "inferadb-ledger,grpcurl", archive: "${archive}" }
+
+  room:
+    use: ledger/check-room
+    when: $inputs.new.pod == ""
+    with: { node: "${new}" }
+
   remove_dead:
     use: ledger/remove-node
     when: $before.members | any(.name == $inputs.old.name and (.healthy | not))
@@ -23,7 +33,7 @@ steps:
 
   add:
     use: ledger/add-node
-    with: { node: "${new}", archive: "${archive}", patience: "${patience}", settle: "${settle}", without: "${old}" }
+    with: { node: "${new}", patience: "${patience}", settle: "${settle}", without: "${old}" }
 
   remove_living:
     use: ledger/remove-node

@@ -13,16 +13,6 @@ steps:
     each: { peer: members }
     run: '[ ${peer.name} = "${without}" ] || nc -z -w 3 ${peer.address} ${peer.rpc_port} || fail "it cannot connect to port" ${peer.rpc_port} of ${peer.name}". Check the firewall"'
 
-  size:
-    diagnose: Read the leader's data size and version
-    needs: []
-    at: leader
-    run: |
-      du -Hsk -- ${leader.data_dir} || exit
-      inferadb-ledger --version 2>/dev/null || true
-    parse: { lines: '^((?<used>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
-    out: { used: '[.[].used // empty] | first | tonumber', version: '[.[].version // empty] | first' }
-
   socket:
     diagnose: Read where the leader listens
     at: leader
@@ -61,17 +51,7 @@ steps:
       [ ! -d ${node.data_dir} ] || ls -A -- ${node.data_dir}/
     out: { files: split("\n") | join("/") }
 
-  room:
-    diagnose: There is room for twice the data, and the version is the leader's
-    needs: [size, vacant]
-    at: ${node}
-    run: |
-      df -Pk -- ${node.data_dir} 2>/dev/null || df -Pk -- "$(dirname -- ${node.data_dir})" || exit
-      inferadb-ledger --version 2>/dev/null || true
-    parse: { lines: '^(\S+\s+\d+\s+\d+\s+(?<free>\d+)\s.*|(?<version>inferadb-ledger .*))$' }
-    expect: >-
-      ([.[].free // empty] | first | tonumber) >= $steps.size.used * 2
-      and ([.[].version // empty] | first) == $steps.size.version
+  room: { use: ledger/check-room, with: { node: "${node}" } }
 
   seeds:
     diagnose: List the peers for the new node

@@ -186,7 +186,7 @@ steps:
       effect: { remove: "${node}" }
       # belay: allow text-may-run because the value is true or false
       run: |
-        ! info=$(redis info 2>&1) || check_keeps_keys "$info"    # guards judge only the servers that the master lists
+        ! is_running || { info=$(redis info) && check_keeps_keys "$info"; } || exit    # guards judge only the servers that the master lists
         systemctl disable --now ${node.service} || exit
         [ ${steps.vacant.has_sentinel} = true ] || systemctl disable --now ${node.sentinel_service}
 

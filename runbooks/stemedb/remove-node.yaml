@@ -23,7 +23,7 @@ steps:
     out:
       todo: |                               # the counts of the others have grown since it stopped
         if $before.members | any(.name == $inputs.node.name and .healthy) then ""
-        else "\($inputs.node.name) does not serve, so its last assertions may have no copy. belay leaves its data there: keep its disk" end
+        else "\($inputs.node.name) does not serve, so its last assertions may have no copy. belay leaves its data there: keep its disk. If its machine is off, block its gossip port before it boots, or it joins again" end
 
   remove:
     act: Tell the cluster to move the node's shards and then remove the node

@@ -64,8 +64,10 @@ extension ClusterLock {
       phrases = ["unlock \(cluster) without \(silent.map(\.rawValue).joined(separator: ","))"]
       danger = "most members do not answer. If they still run, the run may go on with them"
     }
-    if let holding = view.holding, holding.isFresh {
-      phrases.append("take \(cluster) from run \(holding.run)")
+    if let holding = view.holding {
+      // The heartbeat may have got old since belay asked for the phrase.
+      let phrase = "take \(cluster) from run \(holding.run)"
+      if holding.isFresh || arguments.values(.confirm).contains(phrase) { phrases.append(phrase) }
     }
     let confirmed = try session.confirmDanger(phrases, arguments, danger: danger)
     var note = LockNote.ofThisProcess(run: view.holding?.run ?? RunID(""))

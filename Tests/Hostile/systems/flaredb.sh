@@ -445,3 +445,13 @@ case_store_that_joins_by_hand_before_a_resume() {
   belay 6 rollback last --yes
   on n4 'systemctl is-active flaredb && test -d /var/lib/flaredb'
 }
+
+case_address_of_another_store() {
+  start 0
+  on n2 "sed -i '/^addr/s/$(address n2)/$(address n3)/' /etc/centra-cloud/flaredb.toml"
+  belay 4 restart-node n2 --yes
+  says 'Correct addr'
+  prints 3 member_count
+  on n2 "sed -i '/^addr/s/$(address n3)/$(address n2)/' /etc/centra-cloud/flaredb.toml"
+  belay 0 plan restart-node n2
+}

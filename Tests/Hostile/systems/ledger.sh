@@ -343,3 +343,15 @@ case_replacement_of_a_node_that_has_left() {
   belay 4 replace-node n3 --with n4 --yes
   says 'has already left'
 }
+
+case_unfit_spare_for_a_dead_member() {
+  start 1
+  local node
+  node=$(follower)
+  on "$node" 'systemctl stop ledger'
+  on n4 'mkdir -p /var/lib/ledger && echo 7 > /var/lib/ledger/node_id'
+  belay 4 replace-node "$node" --with n4 --yes
+  says 'there is data of node_id 7'
+  on "$node" 'systemctl start ledger'
+  eventually 60 prints 3 member_count
+}
