@@ -22,6 +22,15 @@ steps:
     expect: (if $inputs.effect == "wipe" then 0 else 1 end) as $more | .senders >= 2 + $more and .slots >= 1 + $more
     otherwise: '"The leader has \(.senders) free WAL senders and \(.slots) free replication slots, too few for a copy. Raise max_wal_senders or max_replication_slots"'
 
+  sources:                                  # Patroni takes any that runs, and the other checks ask only the healthy ones
+    diagnose: Each replica that may give the copy is healthy
+    expect: |
+      $before.members | all(.tags.clonefrom != true or .healthy or .leads or .name == $inputs.node.name
+        or (.state | IN("running", "streaming", "in archive recovery") | not))
+    otherwise: |
+      [$before.members[] | select(.tags.clonefrom == true and (.healthy | not) and .name != $inputs.node.name) | "\(.name) (\(.why))"]
+      | "Patroni may copy from \(join(" or ")). Repair it, stop it, or remove its tag clonefrom"
+
   clones:                                   # Patroni prefers a replica with the tag clonefrom
     diagnose: Each replica that may give the copy has free senders and slots
     when: $before.members | any(.tags.clonefrom == true)

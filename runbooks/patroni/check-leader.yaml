@@ -54,18 +54,6 @@ steps:
       command=$(sql -c "select current_setting('archive_command')") && has_scripts archive_command "$command" || exit
       check_promotion callbacks.on_role_change
 
-  own_files:
-    diagnose: Patroni can write the settings of the other replicas
-    at: healthy - ${node} - ${to}
-    empty: ok
-    run: check_own_files
-
-  restore:
-    diagnose: The other replicas can run their restore_command
-    at: healthy - ${node} - ${to}
-    empty: ok
-    run: check_restore
-
   archive:                                  # as a replica, it no longer archives what is left
     diagnose: The old leader can archive its log
     at: ${node}
@@ -144,10 +132,17 @@ steps:
     run: await_consumers
     timeout: 90s
 
+  name:                                     # PostgreSQL knows a synchronous replica only by its name
+    diagnose: No other client can confirm writes in the name of the next leader
+    at: ${node}
+    run: sql -c "select lower(application_name) from pg_stat_replication where state <> 'backup' group by 1 having count(*) > 1"
+    expect: split("\n") | all(IN($inputs.to[].member_name | ascii_downcase) | not)
+    otherwise: '"Two clients replicate under the name \(split("\n") | join(", ")), so writes could be lost. Give the other one an application_name of its own"'
+
   follow:
-    for: { member: healthy }
+    for: { member: members }
     steps:
-      one: { use: patroni/check-login, with: { from: "${member}", to: "${to}" } }
+      one: { use: patroni/check-follower, with: { node: "${member}", old: "${node}", to: "${to}" } }
 
   settings:                                 # without places, tuning, and what Patroni sets for each role. A command may contain a password
     diagnose: Read the settings of the members
@@ -223,7 +218,7 @@ steps:
   limits:                                   # a replica with less than its leader stops
     diagnose: The other replicas have its limits
     expect: |
-      [$before.members[] | select(.healthy and .name != $inputs.node.name)] as $replicas
+      [$before.members[] | select((.healthy or .receiver == "streaming") and .name != $inputs.node.name)] as $replicas
       | [$replicas[] | select(.name | IN($inputs.to[].name)).limits | to_entries[] | . as $next | $replicas[] | .limits[$next.key] >= $next.value] | all
     otherwise: '"A replica would stop, because the next leader has a higher max_connections or a similar limit. First run: belay rolling-restart --set only=pending"'
 

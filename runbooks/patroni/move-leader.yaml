@@ -70,7 +70,10 @@ steps:
     within: 2m
     every: 1s
     steady: 2
-    out: { todo: '[$cluster.members[] | select(.waits and (.healthy | not)) | "Check that \(.name) streams again when its delay has passed"] | join(". ")' }
+    out:
+      todo: |
+        [$cluster.members[] | select((.healthy | not) and (.waits or (.name | IN($before.members[] | select(.receiver == "streaming").name))))
+         | "Check that \(.name) streams again when \(if .waits then "its delay has passed" else "it has applied its log" end)"] | join(". ")
 
   whole:                                    # PostgreSQL does not show which session has switched synchronous_commit off
     verify: The new leader has all the log of ${node}

@@ -23,6 +23,8 @@ steps:
     run: |
       data=${node.data_dir} && cd / || exit
       [ ! -L "$${data%/}" ] || fail "$data is a link. Patroni would delete it, and copy the data to another disk. Use belay replace-node"
+      disk=$(inner_disk) || exit
+      [ -z "$disk" ] || fail "Patroni could not delete $disk, because a disk is mounted there. Mount it outside of the data directory, and put a link in its place"
       for place in "$data"/ "$data"/pg_tblspc/*/; do
         [ ! -d "$place" ] || foreign=$(find "$place" -mindepth 1 -maxdepth 1 -type d ! -user postgres -print -quit) || exit
         [ -z "$${foreign:-}" ] || fail "Patroni could not delete $foreign, and the copy needs an empty directory. Move that away"

@@ -30,7 +30,10 @@ steps:
     needs: []
     at: ${node}
     unreachable: skip
-    run: check_data_dir
+    run: |
+      check_data_dir
+      disk=$(inner_disk) || exit
+      [ -z "$disk" ] || fail "belay cannot set its data aside, because a disk is mounted at $disk. Make sure that it does not lead, stop Patroni there, and unmount the disk first"
 
   check_etcd:
     diagnose: Check whether it is also a member of Patroni's etcd

@@ -284,6 +284,10 @@ before_run: |
     [ "$(realpath -m -- "$configured")" = "$(realpath -m -- ${here.data_dir})" ] ||
       fail "Patroni keeps the data in $configured, but data_dir in the inventory is" ${here.data_dir}
   }
+  inner_disk() (              # prints a mount point inside of the data directory, which would move with it
+    data=$(realpath -m -- ${here.data_dir}) && disks=$(findmnt -lno TARGET) || exit
+    printf '%s\n' "$disks" | while read -r disk; do case $disk in "$data"/*) echo "$disk"; break ;; esac; done
+  )
   is_member() {
     [ ! -e ${here.config_file} ] || check_data_dir
     if [ -e ${here.data_dir}/patroni.dynamic.json ]; then echo yes; else echo no; fi
@@ -355,7 +359,10 @@ observe:
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
-          union all select 'followers=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication where state <> 'backup'
+          union all select 'followers=' || coalesce(string_agg(case when name = '' then 'a client without a name' when place > 1 then 'a second client named ' || name else name end, ','), '')
+            from (select application_name, dense_rank() over (partition by application_name order by client_addr) from pg_stat_replication where state <> 'backup') client (name, place)
+          union all select 'ahead=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication
+            where state = 'streaming' and case when not pg_is_in_recovery() then flush_lsn > pg_current_wal_flush_lsn() end
           union all select 'physical_slots=' || coalesce(string_agg(slot_name, ' ' order by slot_name), '') from pg_replication_slots where slot_type = 'physical' and not temporary
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
@@ -398,6 +405,8 @@ observe:
     | ($self.xlog | if .received_location == null then 0 else .received_location - .replayed_location end) as $unapplied
     | ($listed.lag // 0 | if type == "number" then . + $unapplied else null end) as $lag
     | ([$postgres.listen // "*", $listed.host // "localhost" | test("^((127[.][0-9.]+|::1|localhost)[, ]*)+$")] == [true, false]) as $only_local
+    # After two failovers, two different logs can have the same number of the timeline.
+    | ($postgres.ahead // "" | split(",") | map(select(IN($members[].name))) | join(", ")) as $ahead
     | ($config.synchronous_mode | IN(null, false, "off", "false") | not) as $synchronous_mode
     | (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null) as $can_be_synchronous
     | (if $self.state == "unknown" then null
@@ -448,12 +457,14 @@ observe:
             elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
             elif ($file.disk // "") != "" then $file.disk
             elif $postgres.wraps != null then "it refuses writes now or soon: few transaction IDs are left. Run VACUUM in \($postgres.wraps)"
+            elif $ahead != "" then "its replica \($ahead) has more log than it has written, so their data differs"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server"
             elif $listed.api_url != null and ($members | any(.name != $name and .api_url == $listed.api_url))
             then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
+          ahead: $ahead,
           local_commits: ($postgres.local_commits // ""),
           manual_standbys: ($postgres.has_standby_names == "true" and ($synchronous_mode | not)),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
@@ -519,6 +530,11 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and .barred == null))
     because: no healthy replica can take over
     evidence: '[$cluster.members[] | select(.name != $target.name) | "\(.name) \(.barred // "is \(.health)")"] | join(", ")'
+  same_log:
+    on: transfer-leadership
+    require: ($target.member.ahead // "") == ""
+    because: a replica has more log than ${target} has written, so each has writes that the other lacks. Save those of the replica, and use belay reinit-node
+    evidence: $target.member.ahead // ""
   upstream:
     on: [remove, wipe]
     require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))

@@ -2059,3 +2059,68 @@ case_resumed_copy_after_the_leader_has_lost_a_table() {
   says 'lacks the data of'
   prints 30000 sql "$node" 'select count(*) from orders'
 }
+
+case_replica_that_only_lags() {
+  start 0
+  local old late next
+  old=$(leader) late=$(follower) next=$(followers | tail -n 1)
+  tag "$late" clonefrom true
+  on "$late" "kill -STOP $(sql "$late" "select pid from pg_stat_activity where backend_type = 'startup'")"
+  write_data
+  belay 4 plan reinit-node "$next"
+  says "may copy from $late"
+  belay 0 plan move-leader --to "$next"
+  on "$next" "sed -i '1i host replication all $(address "$late")/32 reject' $(sql "$next" 'show hba_file')"
+  sql "$next" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$next" --yes
+  says "it could not follow $next"
+  prints "$old" leader
+}
+
+# follow_as NODE NAME POSITION: a client that replicates from the node, and says that it has the log up to there.
+follow_as() {
+  on "$1" 'cat > /run/follow.py' <<END
+import time, psycopg2.extras
+link = psycopg2.connect(application_name="$2", connection_factory=psycopg2.extras.PhysicalReplicationConnection)
+stream = link.cursor()
+stream.execute("IDENTIFY_SYSTEM")
+stream.start_replication(start_lsn=stream.fetchone()[2])
+for _ in range(3000):
+    stream.read_message()
+    place = max($3, stream.wal_end)
+    stream.send_feedback(write_lsn=place, flush_lsn=place, force=True)
+    time.sleep(0.1)
+END
+  on "$1" 'systemd-run --uid postgres /usr/bin/python3 /run/follow.py'
+  sleep 3
+}
+
+case_followers_with_misleading_names() {
+  start 0
+  local old next
+  old=$(leader) next=$(follower)
+  follow_as "$next" '' 0
+  belay 4 plan remove-node "$next"
+  says 'a client without a name'
+  follow_as "$old" "$next" 0
+  belay 4 move-leader --to "$next" --yes
+  says "Two clients replicate under the name $next"
+  follow_as "$old" "$next" '2 ** 40'
+  belay 4 status
+  says 'their data differs'
+  belay 4 plan move-leader --to "$next"
+  says 'a replica has more log'
+  prints "$old" leader
+}
+
+case_disk_inside_of_the_data() {
+  start 0
+  local node log
+  node=$(follower) log=$(sql "$(follower)" 'show data_directory')/pg_wal
+  on "$node" "mount --bind $log $log"
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'a disk is mounted there'
+  belay 4 remove-node "$node" --yes
+  says 'a disk is mounted at'
+  prints 3 member_count
+}

@@ -1,0 +1,20 @@
+runbook: patroni/check-follower
+summary: A part of check-leader. Check that a member could follow the next leader, also if it lags now.
+inputs:
+  node: { type: node, help: the member that would follow }
+  old: { type: node, help: the member that leads now }
+  to: { type: nodes, help: the members that may lead next }
+
+steps:
+  login:
+    use: patroni/check-login
+    when: $before.members | any(.name == $inputs.node.name and (.healthy or .receiver == "streaming"))
+    with: { from: "${node}", to: "${to}" }
+
+  files:                                    # check-leader asks the old and the next leader
+    diagnose: Patroni can write the settings of ${node}, and its restore_command runs
+    when: |
+      ($inputs.node.name | IN($inputs.old.name, $inputs.to[].name) | not)
+      and ($before.members | any(.name == $inputs.node.name and (.healthy or .receiver == "streaming")))
+    at: ${node}
+    run: check_own_files && check_restore
