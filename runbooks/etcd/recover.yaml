@@ -187,8 +187,10 @@ steps:
     rollback: |
       cd ${keep.data_dir} || exit
       [ -e member.before-${run.id} ] || exit 0
-      check_stopped
       mark=forced-${run.id}
+      [ ! -e "$mark" ] || ! systemctl is-active --quiet etcd ||
+        fail "etcd has started there as a cluster of one, and may have taken writes. To keep them, let it run, keep etcd off on all other old members, and settle the open undos"
+      check_stopped
       if [ -e "$mark" ]; then
         changed=$(! grep -qx ended "$mark" || find member/wal -name '*.wal' -newer "$mark") || exit
         [ -z "$changed" ] && grep -qxFf /proc/sys/kernel/random/boot_id "$mark" ||

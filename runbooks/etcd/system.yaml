@@ -310,6 +310,7 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter], use: common/check-mask, except: [etcd/add-pod, etcd/replace-pod] }
   certificates: { on: start, use: etcd/check-certs }
   http_api: { on: add-learner, use: etcd/check-http }
+  spare_settings: { on: add-learner, use: etcd/check-settings, except: [etcd/add-node, etcd/replace-node, etcd/add-pod, etcd/replace-pod] }   # add-node has this step
   same_settings: { on: [promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
   same_hash: { on: remove, use: etcd/check-hash }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }

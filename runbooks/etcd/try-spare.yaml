@@ -13,7 +13,9 @@ steps:
   empty:
     diagnose: etcd is installed there, is not running and has no data
     at: ${node}
-    run: check_spare
+    run: |
+      check_spare
+      [ ! -L ${node.env_file} ] || fail ${node.env_file} "is a link, and belay would replace it. Let the unit read the real file, and set env_file in the inventory"
 
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 

@@ -1765,3 +1765,24 @@ case_start_without_a_data_dir_or_the_open_log() {
   says 'a file of its log is missing'
   prints 3 member_count
 }
+
+case_rollback_of_a_recovery_that_a_reboot_has_started() {
+  start 1
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 30 eval 'etcd n1 endpoint status | grep "no leader"'
+  killed_after 'ok  *compact' "${words[@]}" --yes
+  on n1 'systemctl start etcd'
+  eventually 30 etcd n1 put late 1
+  belay 6 rollback last --yes
+  says 'let it run'
+  prints 1 etcd n1 get late --print-value-only
+}
+
+case_trial_with_a_linked_file() {
+  start 1
+  on n4 'touch /etc/default/etcd && mv /etc/default/etcd /etc/etcd.conf && ln -s /etc/etcd.conf /etc/default/etcd'
+  belay 4 run etcd/try-spare n4 --yes
+  on n4 'test -L /etc/default/etcd && ! grep trial /etc/etcd.conf'
+}
