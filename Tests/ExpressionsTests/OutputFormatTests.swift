@@ -91,6 +91,13 @@ import Testing
     #expect(try lines.parse([]) == [])
   }
 
+  /// A node may print Latin-1, or cut a line in the middle of a character.
+  @Test(arguments: [[0xE9], [0xC3], [0xF0, 0x9F]] as [[UInt8]])
+  func readsALineThatEndsInsideACharacter(end: [UInt8]) throws {
+    let lines = OutputFormat.lines(pattern: "^(?<word>\\w+)(?<rest>.*)")
+    #expect(try lines.parse(Array("caf".utf8) + end) == [["word": "caf", "rest": "\u{FFFD}"]])
+  }
+
   @Test func readsTextAndJSON() throws {
     #expect(try OutputFormat.text.parse(Array("a\nb\n\n".utf8)) == "a\nb\n")
     #expect(try OutputFormat.text.parse([0x61, 0xFF]) == "a\u{FFFD}")

@@ -25,10 +25,10 @@ struct LinePattern {
     let text = output.last == UInt8(ascii: "\n") ? output.dropLast() : output[...]
     guard !output.isEmpty else { return .array([]) }
     for line in try OutputLine.all(in: Array(text)) {
-      let bytes = Array(line.bytes)
+      let subject = RegularExpression.Subject(Expressions.text(line.bytes))
       do throws(PatternError) {
-        let groups = try expression.firstMatch(in: bytes, from: 0, retries: OutputLimits.patternRetries)
-        if let groups { records.append(.object(record(groups, bytes))) }
+        let groups = try expression.firstMatch(in: subject, from: 0, retries: OutputLimits.patternRetries)
+        if let groups { records.append(.object(record(groups, subject.bytes))) }
       } catch {
         throw line.failure("the pattern of `lines` gives up: \(error.message)")
       }

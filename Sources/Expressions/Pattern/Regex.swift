@@ -70,8 +70,15 @@ package struct PatternError: Error {
 
   deinit { unsafe onig_free(regex) }
 
-  /// The first match at or after the byte offset `start`. Offsets are bytes of `text`.
-  func firstMatch(in text: [UInt8], from start: Int, retries: Int) throws(PatternError) -> Groups? {
+  /// The bytes of a string. Oniguruma takes UTF-8 on trust: it reads past the end of a text that ends inside a character.
+  struct Subject {
+    let bytes: [UInt8]
+    init(_ text: String) { bytes = Array(text.utf8) }
+  }
+
+  /// The first match at or after the byte offset `start`. Offsets are bytes of `subject`.
+  func firstMatch(in subject: Subject, from start: Int, retries: Int) throws(PatternError) -> Groups? {
+    let text = subject.bytes
     guard let region = unsafe onig_region_new(), let parameters = unsafe onig_new_match_param() else {
       throw PatternError(message: "out of memory")
     }
@@ -93,8 +100,8 @@ package struct PatternError: Error {
     if status == ONIG_MISMATCH { return nil }
     guard status >= 0 else { throw unsafe PatternError(message: Self.text(of: status, nil)) }
     return (0..<Int(unsafe region.pointee.num_regs)).map { group in
-      let lower = Int(unsafe region.pointee.beg[group])
-      return lower < 0 ? nil : lower..<Int(unsafe region.pointee.end[group])
+      let (lower, upper) = unsafe (Int(region.pointee.beg[group]), Int(region.pointee.end[group]))
+      return 0 <= lower && lower <= upper && upper <= text.count ? lower..<upper : nil
     }
   }
 

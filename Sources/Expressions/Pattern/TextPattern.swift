@@ -10,6 +10,6 @@ package struct TextPattern {
 
   /// Also false if matching would take too long.
   package func matches(_ text: String) -> Bool {
-    (try? expression.firstMatch(in: Array(text.utf8), from: 0, retries: 200_000)) != nil
+    (try? expression.firstMatch(in: .init(text), from: 0, retries: 200_000)) != nil
   }
 }

@@ -10,7 +10,8 @@ extension Evaluator {
     let letters = flags == .null ? "" : try flags.string(or: "\(described(flags)) is not a string")
     let isGlobal = letters.utf8.contains(UInt8(ascii: "g"))
     let regex = try expression(pattern, letters)
-    let bytes = Array(text.utf8)
+    let subject = RegularExpression.Subject(text)
+    let bytes = subject.bytes
     try chargeString(bytes: bytes.count)
     var places = CodePoints(bytes)
     var found: [PatternMatch] = []
@@ -19,7 +20,7 @@ extension Evaluator {
       try charge(20)
       let groups: RegularExpression.Groups?
       do throws(PatternError) {
-        groups = try regex.firstMatch(in: bytes, from: start, retries: limits.patternRetries)
+        groups = try regex.firstMatch(in: subject, from: start, retries: limits.patternRetries)
       } catch {
         throw exceeded("a regular expression gives up: \(error.message)")
       }
