@@ -1,6 +1,6 @@
 import Acts
-import Model
-import Planning
+package import Model
+package import Planning
 
 /// Judges the nodes that a run adds or removes, when the run goes on after a pause. The guards protect only members,
 /// and such a node may have got another job meanwhile.
@@ -64,15 +64,15 @@ struct FormerMembers {
     }
   }
 
-  /// The nodes on which `belay rollback` must undo nothing, with the reason.
-  func foreignNodes() async -> [NodeName: String] {
+  /// The nodes on which belay must undo nothing, with the reason.
+  func foreignNodes(in seen: Observation? = nil) async -> [NodeName: String] {
     let open = plan.changes.added.union(plan.changes.removed).sorted().compactMap { node in
       plan.steps.last { step in
         step.undo.acts && step.taskKeys.contains { machine.sentTo[$0] == node && machine.mayBeUndone($0) }
       }.map { (node, $0) }
     }
     guard !open.isEmpty else { return [:] }
-    let now = await observer.observe()
+    let now = if let seen { seen } else { await observer.observe() }
     var found: [NodeName: String] = [:]
     for (node, step) in open where !now.unreachableNodes.contains(node) {
       found[node] = await otherJob(of: node, undoing: step, now: now)
@@ -95,7 +95,8 @@ struct FormerMembers {
       return "\(node) serves another cluster now, with \(stranger). If that is a mistake, stop its database"
     } catch {
       // A node that is still joining gives no answer either.
-      guard machine.hasEndedWell, now.membership != nil, member == nil else { return nil }
+      guard machine.hasEndedWell || machine.changes.gone.contains(node), now.membership != nil, member == nil
+      else { return nil }
       return "\(node) is no longer a member, but may still serve, with writes of its own (\(error.why)). "
         + "Check that, and stop its database"
     }
@@ -108,6 +109,13 @@ struct FormerMembers {
     }
     return plan.steps.prefix { $0.effect?.node != node || $0.effect?.kind.addsAMember != true }
       .flatMap(\.tasks).contains { $0.place.name == node && $0.act?.starts(unit) == true }
+  }
+}
+
+extension Observer {
+  /// For the preview of a rollback: the nodes on which it would undo nothing, with the reason.
+  package func foreignNodes(of machine: RunMachine, in now: Observation?) async -> [NodeName: String] {
+    await FormerMembers(machine: machine, observer: self, clock: SystemClock()).foreignNodes(in: now)
   }
 }
 

@@ -87,6 +87,9 @@ extension Runner {
         "\(node) may have joined without this run. See how to end the run: belay rollback \(world.run)"
       )
     }
+    if machine.skippedTurns.isEmpty, let node = plan.changes.added.intersection(foreignNodes.keys).min() {
+      return pause("\(foreignNodes[node] ?? ""). To end this run: belay rollback \(world.run)")
+    }
     var failed = resumption.failedLine
     if let key = failed, let step = plan.step(key.step), step.landed != nil,
       await hasLanded(key, step, purpose: "before trying \(key) again", checkingTwice: false) == true

@@ -78,7 +78,7 @@ package actor Runner {
   private(set) var evidenceAge = EvidenceAge()
   /// The first act may start on many nodes at once. All of them wait for this one answer.
   let planReview = SharedAnswer<String?>()
-  /// As a rollback has found them, before its own undos change what they answer.
+  /// As `resume` or `rollback` has found them, before its own acts and undos change what they answer.
   private(set) var foreignNodes: [NodeName: String] = [:]
   /// The nodes on which the guards have allowed an effect since this process began.
   var clearedNodes: Set<NodeName> = []
@@ -111,7 +111,9 @@ package actor Runner {
     where settled.ruling == .undone && machine.reopening != nil {
       record(.ruled(task: key, as: .undone, by: settled.by, because: settled.because))
     }
-    if machine.reopening != nil { foreignNodes = await formerMembers?.foreignNodes() ?? [:] }
+    if machine.reopening != nil || evidenceAge.hasWaited && !machine.deferred.isCatchingUp {
+      foreignNodes = await formerMembers?.foreignNodes() ?? [:]
+    }
     let exit = await withTaskGroup(of: RunAction.self, returning: ExitCode?.self) { group in
       var inFlight: Set<RunAction> = []
       var running = 0

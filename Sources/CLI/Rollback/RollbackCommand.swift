@@ -61,9 +61,8 @@ extension Command {
 extension Workspace {
   /// Plans the rollback from the cluster's state and the files that the run wrote.
   fileprivate func rollback(of replay: RunLog.Replay, _ rulings: Rulings) async throws -> RollbackPlan {
-    let observation = await observer?.expecting(replay.machine.changes).doubting(
-      replay.machine.unprovenMembers
-    ).observeSettled()
+    let observer = observer?.expecting(replay.machine.changes).doubting(replay.machine.unprovenMembers)
+    let observation = await observer?.observeSettled()
     try observation?.refuseIfUnreachable()
     let later = try RunStore().runs(after: replay)
     try later.refuseNodesThatJoinedAgain(since: replay.machine, now: observation?.membership)
@@ -80,7 +79,8 @@ extension Workspace {
     var plan = try RollbackPlan(
       replay, seeing: observation, files: files, nodes: planner.nodeValues, secrets: secrets.values,
       by: Host.userName, on: replay.otherHost.map { _ in Host.name }, rulings: rulings.byTask,
-      units: observer?.units ?? [:])
+      units: observer?.units ?? [:],
+      foreignNodes: await observer?.foreignNodes(of: replay.machine, in: observation) ?? [:])
     plan.note(laterRuns: later)
     let spares = (cluster?.nodes ?? []).filter { $0.state == .spare }.map(\.name)
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))

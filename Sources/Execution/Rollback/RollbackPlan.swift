@@ -62,6 +62,8 @@ package struct RollbackPlan: Sendable {
 
   /// The unit of the database on each node.
   private var units: [NodeName: String]
+  /// The nodes that have got another job, with the reason.
+  private var foreignNodes: [NodeName: String]
 
   /// The phrase for a rollback that undoes anything after a final act.
   package var phrases: [String] { undos.isEmpty ? [] : line.map { [$0.phraseToCross] } ?? [] }
@@ -100,9 +102,10 @@ package struct RollbackPlan: Sendable {
   package init(
     _ replay: RunLog.Replay, seeing observation: Observation?, files: [TaskKey: ProbeResult],
     nodes: [NodeName: Value.Object], secrets: [String: Secret], by operatorName: String,
-    on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:], units: [NodeName: String] = [:]
+    on host: String? = nil, rulings: [TaskKey: OperatorRuling] = [:], units: [NodeName: String] = [:],
+    foreignNodes: [NodeName: String] = [:]
   ) throws {
-    self.units = units
+    (self.units, self.foreignNodes) = (units, foreignNodes)
     var machine = replay.machine
     try machine.apply(.reopened(by: operatorName, why: "to see what it would take"))
     if let host, let old = replay.host(before: host) { try machine.apply(.moved(from: old, to: host)) }
@@ -173,6 +176,7 @@ package struct RollbackPlan: Sendable {
       if case .unreachable(let why, _)? = observation?.answer(of: node) {
         undo.block("\(node) cannot be reached: \(why)")
       }
+      undo.block(foreignNodes[node])
     } else {
       undo.block("belay does not know on which node to undo it")
     }
@@ -255,7 +259,7 @@ package struct RollbackPlan: Sendable {
   package var confirmedLines: [String] {
     undos.map { undo in
       "undo of \(undo.task)\(undo.node.map { " @\($0)" } ?? ""): \(undo.command)"
-        + (undo.obstacle.map { " (cannot be done: \($0))" } ?? "")
+        + (undo.obstacle == nil ? "" : " (cannot be done)")  // the node's own error may have a time in it
     } + needless.map { "nothing to undo for \($0.task): \($0.why)" }
   }
 }
