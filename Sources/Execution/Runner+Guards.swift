@@ -35,13 +35,21 @@ extension Runner {
     if let reason = declared.flatMap({ context.membership?.reasonAgainstHeir(of: $0) }) { return reason }
     guard !observer.system.guardRunbooks.isEmpty else { return nil }
     let start = isUndo ? nil : undeclaredStart(key, step, on: context.scope.node(at: task.place))
-    // A member that has never passed its checks may fail these too, and must still leave.
     let removal = context.membership.flatMap { now in
-      declared.flatMap { isUndo && machine.hasEndedWell ? machine.removal(after: $0, on: now) : nil }
+      declared.flatMap { stop in
+        guard isUndo else { return plan.removal(after: stop, of: step, on: now) }
+        // A member that has never passed its checks may fail these too, and must still leave.
+        return machine.hasEndedWell ? machine.removal(after: stop, on: now) : nil
+      }
     }
     for effect in [declared, start, removal].compactMap(\.self) {
-      let calls = plan.calls(
-        of: observer.system.guardRunbooks, before: effect, now: context.scope.now, isUndo: isUndo)
+      // The guards that judge both effects have just passed for the stop.
+      let guards = observer.system.guardRunbooks.filter { effect != removal || !$0.effects.contains(.stop) }
+      var calls = plan.calls(of: guards, before: effect, now: context.scope.now, isUndo: isUndo)
+      // The new member of a successful run has served like any other since.
+      if effect.kind == .remove, machine.hasEndedWell {
+        for index in calls.indices { calls[index].hasServed = true }
+      }
       if let reason = refusal(of: effect, among: await verdicts(of: calls), key, isUndo) { return reason }
       if !calls.isEmpty, effect != removal, effect.kind != .stop || !isUndo {
         clearedNodes.insert(effect.node)

@@ -131,9 +131,11 @@ extension Runner {
     var reason = attempt.reason
     if let effect = step.undo.effect, effect.kind == .start,
       let report = attempt.observation?.report(of: effect.node),
-      report.state == .down, let why = report.why
+      report.state != .serves, let why = report.why
     {
-      reason = "\(effect.node) does not serve (\(why))"
+      reason =
+        report.state == .down
+        ? "\(effect.node) does not serve (\(why))" : "could not check \(effect.node): \(why)"
     }
     let failure = UndoOutcome.stillToUndo(reason: "the undo ran, but its check failed: \(reason)")
     record(.undoFinished(task: key, outcome: attempt.outcome == .done ? .undone : failure, output: output))

@@ -214,7 +214,10 @@ package struct StepChecker: Sendable {
         )
       }
     } catch let error as QueryError {
-      attempt.fail(for: error.message + disagreement(scope))
+      // Without agreed members, most queries meet a null. Their error would only hide that cause.
+      let cause = disagreement(scope)
+      let isItsResult = !cause.isEmpty && error.message.contains("null")
+      attempt.fail(for: (isItsResult ? "belay could not check this" : error.message) + cause)
     } catch let error as OutputError {
       attempt.fail(for: error.message)
     } catch {

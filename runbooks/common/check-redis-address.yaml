@@ -18,7 +18,7 @@ steps:
         [ "$used" -ef ${node.config_file} ] || fail "its unit starts Redis with $used, but config_file in the inventory is" ${node.config_file}
       done
       is_own() { [ -z "$host" ] || [ "$host" = ${node.address} ] || getent ahosts "$host" | grep -qwF -- ${node.address}; }
-      for key in replica-announce-ip slave-announce-ip cluster-announce-ip 'sentinel\s+announce-ip'; do
+      for key in replica-announce-ip slave-announce-ip cluster-announce-ip cluster-announce-client-ipv4 'sentinel\s+announce-ip'; do
         host=$(setting ${file} "$key") || exit
         is_own || fail "it would announce itself as $host, but its address is" ${node.address}". Correct $${key#*+} in" ${file}
       done
@@ -37,7 +37,7 @@ steps:
       [ -n "$has_own" ] || ! is_here ${node.address} || fail "it would listen only on $hosts. Add" ${node.address} "to bind in" ${file}
       port=$(setting ${node.config_file} port) || exit
       [ "$${port:-6379}" = ${node.port} ] || fail "it would listen at port $${port:-6379}, but its port in the inventory is" ${node.port}". Correct port in" ${node.config_file}
-      for key in replica-announce-port slave-announce-port cluster-announce-port; do
+      for key in replica-announce-port slave-announce-port cluster-announce-port cluster-announce-client-port; do
         port=$(setting ${file} "$key") || exit
         case $port in '' | 0 | ${node.port}) ;; *) fail "it would announce port $port, but its port is" ${node.port}". Correct $key in" ${file} ;; esac
       done

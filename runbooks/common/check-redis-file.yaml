@@ -24,6 +24,7 @@ steps:
       for module in $(lines loadmodule | tr -d "\"'" | awk '$2 ~ /\// { print $2 }'); do
         as_server test -r "$module" || fail "it would not start: it cannot read the module $module. Install it, or delete its loadmodule line"
       done
+      [ -z "$file" ] || [ -z "$(lines user)" ] || fail "it would not start with both an aclfile and user lines. Delete those lines from" ${node.config_file}
       if [ -z "$file" ]; then saved=$(lines user) || exit; else saved=$(as_server cat -- "$file") || fail "it would not start: it cannot read its aclfile"; fi
       trial=$(as_server mktemp -d) && cd / || exit
       ask_trial() { as_server env REDISCLI_AUTH="$trial" timeout 5 ${node.product}-cli -e -s "$trial/socket" --user belay-trial "$@" 2>/dev/null; }    # any password

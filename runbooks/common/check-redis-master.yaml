@@ -29,6 +29,20 @@ steps:
     within: 20s
     every: 1s
 
+  clock:                                    # only a master lets keys expire
+    diagnose: Its clock is not ahead
+    needs: []
+    at: ${node}
+    each: { next: "${to}" }
+    run: |
+      seconds() {                           # PLACE. INFO tells the time since Redis 6.2
+        said=$(at "$1" info server) && said=$(field server_time_usec "$said") || exit
+        if [ -n "$said" ]; then echo "$${said%??????}"; else said=$(at "$1" time) && echo "$said" | head -n 1; fi
+      }
+      its=$(seconds ${next.address}:${next.port}) && own=$(seconds ${node.address}:${node.port}) && echo $((its - own))
+    expect: tonumber <= 2
+    otherwise: '"The clock of \($each.name) is \(.) s ahead. As the master, it would delete keys before their time. Correct the clocks"'
+
   disk:
     diagnose: It has room for a snapshot, or takes writes without one
     at: ${to}

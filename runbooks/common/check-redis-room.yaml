@@ -21,6 +21,14 @@ steps:
     out:
       memory: '[$before.members[] | select(.id == $steps.master.id)][0].memory // 0'
       limit: '[$before.members[] | select(.id == $steps.master.id)][0].maxmemory // 0'
+      series: '[$before.members[] | select(.id == $steps.master.id)][0].series // []'
+
+  version:
+    diagnose: Its version can load the data of the master
+    at: ${node}
+    run: next_version
+    expect: '[scan("[0-9]+") | tonumber][:2] >= $steps.source.series'
+    otherwise: '"It has version \(.), and its master has \($steps.source.series | join(".")). Upgrade it first"'
 
   memory:                                   # as a master, it would drop keys or refuse writes
     diagnose: The maxmemory of ${node} is enough for the data
@@ -36,15 +44,18 @@ steps:
       needs=$(setting ${node.config_file} 'min-[a-z]+-to-write') && log=$(setting ${node.config_file} appendonly) &&
         policy=$(setting ${node.config_file} maxmemory-policy) && limit=$(memory_limit) || exit
       [ "$limit" != 0 ] || policy=
-      points=$(values ${node.config_file} save) || exit
+      points=$(values ${node.config_file} save) && events=$(setting ${node.config_file} notify-keyspace-events) || exit
+      echo "events=$events"
       case $points in *'""' | *"''") echo saves=no ;; esac
       printf 'needs=%s\nlog=%s\npolicy=%s\n' "$${needs:-0}" "$${log:-no}" "$${policy:-noeviction}"
     parse: keys
     out:
       worse: |
+        def flags: . // "" | sub("A"; "g$lshzxetd") | explode;
         . as $own | [$before.members[] | select(.id == $steps.master.id)][0].shard as $shard | [$before.members[] | select(.shard == $shard and .as_master != null) | .as_master + {persistent}]
         | [select(. != []) | (select(all(.needs != ($own.needs | tonumber))) | "min-replicas-to-write"), (select(all(.aof) and $own.log != "yes") | "appendonly"),
            (select(all(.persistent) and any(.aof | not) and $own.log != "yes" and $own.saves == "no") | "save"),
+           (select(all((.events | flags) - ($own.events | flags) != [])) | "notify-keyspace-events"),
            (select(all((.policy // "noeviction") != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
 
   alike:
@@ -58,9 +69,9 @@ steps:
     at: ${node}
     run: |
       log=$(setting ${node.config_file} appendonly) && load=$(setting ${node.config_file} repl-diskless-load) &&
-        free=$(df -B1 --output=avail -- ${node.data_dir}) || exit
+        free=$(free_bytes ${node.data_dir}) || exit
       case $log,$${load:-disabled} in yes,*) copies=2 ;; *,disabled) copies=1 ;; *) copies=0 ;; esac
-      printf '{"copies": %s, "free": %s}\n' $copies "$${free##*[!0-9]}"
+      printf '{"copies": %s, "free": %s}\n' $copies "$free"
     parse: json
     expect: .free >= .copies * $steps.source.memory
     otherwise: '"Its disk has \(.free) bytes free, and may need \(.copies * $steps.source.memory). Make room in \($inputs.node.data_dir)"'

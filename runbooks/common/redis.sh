@@ -32,6 +32,13 @@ at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
 is_running() {              # a server that loads or has lost its master may refuse PING
   said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }
+next_version() {            # of the program that its unit starts
+  unit=$(systemctl show -P ExecStart ${here.service}) || exit
+  program=$(printf '%s\n' "$unit" | sed -nE 's/^[{] path=([^ ]*\/(redis|valkey)-server) .*/\1/p')
+  [ -n "$program" ] || program=${here.product}-server
+  said=$("$program" --version) || exit
+  printf '%s\n' "$said" | sed -n 's/.* v=\([0-9.]*\) .*/\1/p' | grep . || fail "$program does not tell its version"
+}
 field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
 unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
   file=$(setting "$1" aclfile) && saved=$(values "$${file:-/dev/null}" user && values "$1" user) || exit
@@ -72,6 +79,10 @@ unsaved() (                 # INFO: the users and settings that a restart would 
     [ -e "$file" ] && values ${here.config_file} loadmodule | grep -qF -- "$file" || echo "loadmodule=$file"
   done
   [ "$(field aof_enabled "$1")" != 1 ] || [ "$(setting ${here.config_file} appendonly)" = yes ] || echo appendonly
+  case $users in *'user default on nopass'*)    # in protected mode, it would refuse each client of another machine
+    now=$(redis config get protected-mode) || exit
+    case $now,$(setting ${here.config_file} protected-mode) in *no, | *no,yes) echo protected-mode ;; esac
+  esac
   unsaved_role "$1" || exit
   now=$(redis config get min-replicas-to-write) || exit
   now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
@@ -79,7 +90,7 @@ unsaved() (                 # INFO: the users and settings that a restart would 
   now=$(redis config get notify-keyspace-events) || exit
   now=$(echo "$now" | sed '1d; s/A/g$lshzxet/')
   [ -z "$now" ] || [ -z "$(echo "$now" | tr -d "$(setting ${here.config_file} notify-keyspace-events | sed 's/A/g$lshzxetd/')")" ] || echo notify-keyspace-events
-  case $(field aof_enabled "$1"),$(field master_link_status "$1") in 0, | 0,up)    # it would keep nothing on its disk
+  case $(field master_link_status "$1") in '' | up)    # backups copy the snapshot, also beside an append-only file
     now=$(redis config get save) && next=$(values ${here.config_file} save) || exit
     case $now,$next in *[0-9],*'""' | *[0-9],*"''") echo save ;; esac
   esac
@@ -92,11 +103,15 @@ memory_limit() {            # after the next start, in bytes
   echo "$${limit:-0}" | awk '{ unit = tolower($1); sub(/^[0-9]+/, "", unit)
     printf "%.0f\n", $1 * (unit ~ /b$/ ? 1024 : 1000) ^ (unit == "" ? 0 : index("kmg", substr(unit, 1, 1))) }'
 }
+free_bytes() {              # DIRECTORY. Redis writes each file under a new name, so without inodes it has no room
+  free=$(stat -fc '%a %S %c %d' -- "$1") && set -- $free || exit
+  if [ "$3" = 0 ] || [ "$4" -gt 4 ]; then echo $(($1 * $2)); else echo 0; fi
+}
 has_room() {                # prints whether its disk would take a file with all its data
   directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
   [ -d "$directory" ] || directory=${here.data_dir}
-  free=$(df -B1 --output=avail -- "$directory") || exit
-  if [ "$${free##*[!0-9]}" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
+  free=$(free_bytes "$directory") || exit
+  if [ "$free" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
 }
 can_save() {                # a master that cannot save refuses writes
   info=$(redis info persistence) || exit

@@ -64,12 +64,12 @@ steps:
       shard: .shard
       moving: .moving
       marks: .marks
-      slots: 'if .master_link_down_since_seconds == "-1" and .db0 == null then 0 else .slots | tonumber end'
+      slots: 'if .master_link_down_since_seconds == "-1" and (keys | all(test("^db[0-9]+$") | not)) then 0 else .slots | tonumber end'
       master: .role == "master"
       offset: (.slave_repl_offset // .master_repl_offset) | tonumber
       histories: '[.master_replid, .master_replid2 | select(test("[^0]"))]'
       until: .second_repl_offset | tonumber
-      restarted: .master_link_down_since_seconds == "-1" and .db0 != null
+      restarted: .master_link_down_since_seconds == "-1" and (keys | any(test("^db[0-9]+$")))
       skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'

@@ -39,6 +39,18 @@ steps:
     otherwise: '"\($inputs.from.name) and \($inputs.to.name) belong to the same shard"'
     out: { owned: '[$inputs.from.member.shard_slots | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0' }
 
+  versions:                                 # the keys travel in the format of the first master
+    diagnose: No node of the second shard is older than the first master
+    expect: |
+      [$before.members[] | select(.id == $inputs.from.member.shard)][0].series as $source
+      | $before.members | all(.shard != $inputs.to.member.shard or .series >= $source)
+    otherwise: '"The shard of \($inputs.to.name) has an older version than that of \($inputs.from.name), and could not read its keys. Upgrade it first"'
+
+  databases:                                # the checks below see only database 0
+    diagnose: Both shards use one database
+    expect: $before.members | all(.other_databases != true or (.shard | IN($inputs.from.member.shard, $inputs.to.member.shard) | not))
+    otherwise: '"belay does not support cluster-databases here: it could not measure the keys outside of database 0. Use valkey-cli --cluster reshard"'
+
   enough:                                   # redis-cli would move fewer, and report success
     diagnose: The first shard has that many slots
     expect: $steps.shards.owned >= $inputs.slots
@@ -197,7 +209,7 @@ steps:
   disk:                                     # twice, because Redis writes a new file beside the old one
     diagnose: The disks of the second shard have room for the keys
     at: members
-    run: lines=$(redis config get dir) && df -B1 --output=avail -- "$(echo "$lines" | sed 1d)" | tr -dc 0-9
+    run: lines=$(redis config get dir) && free_bytes "$(echo "$lines" | sed 1d)"
     expect: |
       ($before.members | all(.name != $here.name or .shard != $inputs.to.member.shard))
       or ($steps.saving.nodes | any(.node == $here.name and (.aof | not) and .points == []))
@@ -247,9 +259,12 @@ steps:
     at: ${to}
     # belay: allow text-may-run because the values are a number and an address from the observation
     run: |
-      secret=$(password) || exit
+      owned() { at ${steps.masters.to} cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
+      secret=$(password) && before=$(owned) && more=${slots} || exit
+      # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) && exit
+        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) &&
+        [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"

@@ -47,10 +47,10 @@ before_run: |
     [ -n "$file" ] || file=nodes.conf
     # The paths of its process, because its unit may make a directory read-only.
     case $file in /*) place=root ;; *) place=cwd ;; esac
-    user=$(stat -c %U "/proc/$process") && cd "/proc/$process/$place/$(dirname -- "$file")" && free=$(stat -f -c %a .) || exit
+    user=$(stat -c %U "/proc/$process") && cd "/proc/$process/$place/$(dirname -- "$file")" && free=$(free_bytes .) || exit
     name=./$(basename -- "$file")
-    [ "$free" -gt 4 ] && setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w . -a '(' -w "$name" -o ! -e "$name" ')' ||
-      fail "it cannot write $file, and would exit after the change. Give the file and its directory to $user, or make room"
+    [ "$free" -gt 16384 ] && setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w . -a '(' -w "$name" -o ! -e "$name" ')' ||
+      fail "it cannot write $file, and would exit after the change. Give the file and its directory to $user, or free space and inodes"
   )
   data_files() {              # in the working directory. Another server may have its files there too
     for one in cluster-config-file=nodes.conf dbfilename=dump.rdb appenddirname=appendonlydir appendfilename=appendonly.aof; do
@@ -154,10 +154,12 @@ observe:
         echo unsaved:$lost
         if is_paused; then echo paused:yes; fi
         lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
-          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period 2>&1) ||
+          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
+        host=$(printf '%s\n' "$lines" | sed -n '/^cluster-announce-hostname$/ { n; p; }')
+        [ -z "$host" ] || timeout 2 getent ahosts "$host" | grep -qwF -- ${here.address} || echo foreign_name:yes
       parse: keys
     nodes:
       run: redis cluster nodes
@@ -172,7 +174,9 @@ observe:
     | ($info.maxmemory // "0" | tonumber) as $limit
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
     | ($info.maxmemory_policy // "" | (startswith("allkeys") and ($info | keys | any(test("^db[0-9]")))) or (startswith("volatile")
-        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
+        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]"))))) | . and $info["import-mode"] != "yes") as $evicts
+    | ($info.foreign_name != null and $info["cluster-preferred-endpoint-type"] == "hostname"
+        and ($nodes | any(.id != $self.id and .hostname == $info["cluster-announce-hostname"] and (.name | endswith(":\($node.port)"))))) as $misnamed
     | ($info["min-replicas-to-write"] // "0" | tonumber) as $needed
     | (if $info.loading == "1" then "it loads its data"
        elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
@@ -196,6 +200,7 @@ observe:
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
             then "clients cannot find it: it has no cluster-announce-hostname"
+            elif $misnamed and ($self | owned != "") then "clients may not find it: another node has the same cluster-announce-hostname"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and ($masters | any(.id != $self.id and .hostname == ""))
             then "it cannot send clients to a master that has no cluster-announce-hostname"
             elif ($info.master_last_io_seconds_ago // 0 | tonumber) > ($info["repl-ping-replica-period"] // 10 | tonumber) * 2 + 10
@@ -211,10 +216,13 @@ observe:
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" then "has no cluster-announce-hostname"
+            elif $misnamed then "has the cluster-announce-hostname of another node"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          has_keys: ($info.db0 != null), has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
+          misnamed: $misnamed, has_keys: ($info | keys | any(test("^db[0-9]+$"))), other_databases: ($info | keys | any(test("^db[1-9]"))),
+          has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
+          series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
           memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
           counts: (if $info.role != "master" or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
@@ -248,10 +256,11 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  versions: { on: [start, transfer-leadership], use: common/check-redis-version, except: redis-cluster/rolling-upgrade }
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }
 
@@ -299,6 +308,11 @@ guards:                       # `stop` includes `restart`
       $target.member as $old | $old.leads != true or $old.reluctant != true
       or ([$cluster.members[] | select(.healthy and .reluctant != true and (.joining or .shard == $old.shard))] | length) != 1
     because: ${target} has cluster-replica-no-failover, so no replica would replace the next master. Set it to no there
+  own_hostname:               # a copied setting has no effect on a replica
+    on: transfer-leadership
+    require: $target.member.leads != true or ($cluster.members | all(.misnamed != true or .shard != $target.member.shard or .name == $target.name))
+    because: a replica has the cluster-announce-hostname of another node, so clients would not find it as the master. Correct it there
+    evidence: '[$cluster.members[] | select(.misnamed == true).name] | join(", ")'
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

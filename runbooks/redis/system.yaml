@@ -373,7 +373,7 @@ observe:
       parse: keys
     settings:
       run: |
-        for name in save repl-ping-replica-period replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events; do
+        for name in save repl-ping-replica-period replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events import-mode; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
         done
@@ -422,7 +422,7 @@ observe:
     | ($info.maxmemory // "0" | tonumber) as $limit
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
     | ($info.maxmemory_policy // "" | (startswith("allkeys") and ($info | keys | any(test("^db[0-9]")))) or (startswith("volatile")
-        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]")))))) as $evicts
+        and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]"))))) | . and $settings["import-mode"] != "yes") as $evicts
     | ($info.aof_last_write_status == "err"
         or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")) as $unsaved
     | (if $info.loading == "1" then "it loads its data"
@@ -450,6 +450,7 @@ observe:
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
           counts: (if $master != $self or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
             | select((.lag | tonumber) <= ($settings["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
+          series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
           rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
@@ -502,10 +503,11 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: redis/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
+  versions: { on: [start, transfer-leadership], use: common/check-redis-version, except: redis/rolling-upgrade }
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
   sentinel_login: { on: [stop, remove], use: redis/check-sentinels }
   sentinel_stops:             # the exceptions leave the sentinel running, or remove it

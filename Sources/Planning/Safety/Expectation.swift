@@ -115,8 +115,9 @@ package struct Expectation: Sendable {
       before.leader != nil && now.leader == nil && now.members.allSatisfy { $0.health != .unknown }
     // The failure of another member is only a task for the operator: the run has not caused it, and clients go on.
     let needed = failed(in: now).filter { member in
-      member.health == .unhealthy
-        && (member.record["leads"] == true || effects.contains { $0.node == member.node })
+      // A server that crashes after each start is unknown, not unhealthy.
+      member.record["leads"] == true
+        || member.health == .unhealthy && effects.contains { $0.node == member.node }
     }
     return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(failure)
       + now.outages(since: before)

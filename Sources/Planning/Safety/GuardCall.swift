@@ -59,7 +59,7 @@ extension Plan {
   )] {
     var seen: Set<[String]> = []
     // These judge the new node and not the cluster. A dead member may be removed for good before that node joins.
-    let forNewNodes = guards.filter { $0.effects.allSatisfy(\.addsAMember) }
+    let forNewNodes = guards.filter { $0.effects.allSatisfy { $0.addsAMember || $0 == .start } }
     return steps.flatMap { step in
       let declared = step.effect.flatMap {
         $0.lateOther == nil && !getsOtherData($0.node, before: step.id) ? $0 : nil
@@ -74,6 +74,18 @@ extension Plan {
       return (others + (joins ?? []))
         .filter { seen.insert([$0.declared.name, $0.effect.node.rawValue]).inserted }.map { (step.id, $0) }
     }
+  }
+
+  /// The removal that follows this stop of a healthy member. Its guards must judge before the stop, because they let a
+  /// member that is down leave.
+  package func removal(after effect: PlannedEffect, of step: PlannedStep, on membership: Membership)
+    -> PlannedEffect?
+  {
+    guard effect.kind == .stop, membership.member(of: effect.node)?.health == .healthy else { return nil }
+    let next = steps.drop { $0.id != step.id }.dropFirst().compactMap(\.effect).first {
+      $0.node == effect.node
+    }
+    return next?.kind == .remove ? next : nil
   }
 
   /// The start of a member that the act's `effect` does not name. An effect names only one node.

@@ -1132,3 +1132,125 @@ case_stopped_node_that_runs_again_before_its_removal() {
   says 'n7 runs again'
   eventually 60 prints 7 member_count
 }
+
+case_spare_without_keyspace_events() {
+  start 1
+  local node
+  write_data
+  for node in $(members); do redis "$node" config set notify-keyspace-events Ex; on "$node" 'echo notify-keyspace-events Ex >> /etc/redis/redis.conf'; done
+  belay 4 replace-node n4 --with n7 --yes
+  says 'Give it the notify-keyspace-events of its master'
+  # The guard of the removal must judge before the run has stopped the old replica.
+  sed -i '0,/vars: {/ s//&may_differ: notify-keyspace-events/' "$BELAY_INVENTORY"
+  belay 5 replace-node n4 --with n7 --yes
+  says 'each other replica would have another'
+  prints slave role n4
+  is_whole 6
+}
+
+case_snapshots_beside_an_append_only_file() {
+  start 0
+  redis n6 config set save "'900 1'"
+  on n6 "echo 'save \"\"' >> /etc/redis/redis.conf"
+  belay 4 restart-node n6 --yes
+  says 'would lose users or settings'
+}
+
+case_replica_of_a_newer_version() {
+  start 1
+  write_data
+  drop_in n4 newer ExecStart= 'ExecStart=/opt/belay-lab/valkey/bin/valkey-server /etc/redis/redis.conf --daemonize no' Type=simple NoExecPaths= ExecPaths=
+  on n4 'systemctl restart redis-server'
+  eventually 60 eval 'redis n4 info replication | grep -q link_status:up'
+  belay 4 plan move-leader n1 --to n4
+  says 'and n1 has 7.0, so it could not load a full copy'
+  redis n4 cluster failover
+  eventually 30 prints slave role n1
+  eventually 30 eval 'redis n1 info replication | grep -q link_status:up'
+  belay 4 plan restart-node n1
+  says 'so it could not load a full copy. Upgrade it first'
+  belay 4 plan add-node n7 --set beside=n4
+  says 'Upgrade it first'
+  belay 4 plan reshard n4 n2 --set slots=5000
+  says 'has an older version'
+  data_is_whole
+}
+
+case_reshard_with_valkey() {
+  STANDIN_PROFILE=valkey start 0
+  local node
+  valkey() { on "$1" "VALKEYCLI_AUTH=lab REDISCLI_AUTH=lab timeout 60 valkey-cli -e -c ${*:2}"; }
+  belay 0 reshard n1 n2 --set slots=2 --yes
+  for node in $(members); do valkey "$node" acl setuser default "'-cluster|setslot'"; done
+  belay 4,6 reshard n1 n2 --set slots=5 --yes
+  says NOPERM
+  for node in $(members); do on "$node" 'echo cluster-databases 16 >> /etc/valkey/valkey.conf && systemctl restart valkey-server'; done
+  eventually 60 valkey n1 -n 1 set b 1
+  eventually 90 "$program" status
+  belay 4 reshard n1 n2 --set slots=5 --yes
+  says 'does not support cluster-databases'
+}
+
+case_disk_without_inodes() {
+  start 0
+  on n2 'systemctl stop redis-server && cp -a /var/lib/redis /srv/old && mount -t tmpfs -o nr_inodes=100 full /var/lib/redis &&
+    cp -a /srv/old/. /var/lib/redis && systemctl start redis-server'
+  eventually 90 "$program" status
+  on n2 'seq -f /var/lib/redis/empty%g 100 | xargs touch 2>/dev/null || true'
+  belay 4 move-leader n3 --to n6 --yes
+  says 'free space and inodes'
+}
+
+case_replica_with_the_hostname_of_its_master() {
+  start 0
+  local node
+  for node in $(members); do
+    on "$node" "echo $(address "$node") host-$node >> /etc/hosts"
+    redis "$node" config set cluster-announce-hostname "host-${node/n4/n1}" cluster-preferred-endpoint-type hostname
+  done
+  eventually 30 eval 'redis n4 cluster nodes | grep -v myself | grep -q host-n1'
+  belay 4 move-leader n1 --yes
+  says 'a replica has the cluster-announce-hostname of another node'
+  redis n4 cluster failover
+  eventually 30 prints master role n4
+  belay 4 status
+  says 'n4: clients may not find it'
+}
+
+case_settings_that_only_valkey_has() {
+  STANDIN_PROFILE=valkey start 0
+  valkey() { on "$1" "VALKEYCLI_AUTH=lab REDISCLI_AUTH=lab timeout 60 valkey-cli -e -c ${*:2}"; }
+  on n4 "echo cluster-announce-client-ipv4 $(address n1) >> /etc/valkey/valkey.conf"
+  belay 4 plan restart-node n4
+  says 'Correct cluster-announce-client-ipv4'
+  valkey n1 setrange b 20000000 x
+  valkey n1 config set import-mode yes maxmemory-policy allkeys-lru maxmemory 7mb
+  ! valkey n1 set '{b}more' 1 || fail 'it takes writes'
+  belay 4 status
+  says 'it has reached maxmemory'
+}
+
+case_replica_whose_clock_is_ahead() {
+  start 0
+  belay 0 plan move-leader n1 --to n4
+  drop_in n4 clock "Environment=LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1):libc.so.6 FAKETIME=+10m FAKETIME_DONT_FAKE_MONOTONIC=1"
+  on n4 'systemctl restart redis-server'
+  eventually 90 "$program" status
+  belay 4 move-leader n1 --to n4 --yes
+  says 'would delete keys before their time'
+}
+
+case_files_that_would_break_a_restart() {
+  start 0
+  local node
+  on n5 'echo "user default on >lab ~* &* +@all" | tee /etc/redis/users.acl >> /etc/redis/redis.conf && echo aclfile /etc/redis/users.acl >> /etc/redis/redis.conf'
+  belay 4 plan restart-node n5
+  says 'both an aclfile and user lines'
+  on n5 "sed -i '/^aclfile/d; /^user /d' /etc/redis/redis.conf"
+  for node in $(members); do
+    on "$node" "sed -i -E '/^(requirepass|masterauth|protected-mode)/d' /etc/redis/redis.conf"
+    redis "$node" "config set protected-mode no masterauth '' requirepass ''"
+  done
+  belay 4 plan restart-node n4
+  says 'protected-mode'
+}
