@@ -50,7 +50,7 @@ extension Cluster {
       // Without the system, the members are those of the inventory.
       let system = session.library.loadSystem(system.value).value.map { $0.speaking(dialect?.value) ?? $0 }
       let observer = try system.map { try self.observer(of: $0, through: transport) }
-      let seen = await observer?.observe()
+      let seen = await observer?.observeCompared()
       let lock = ClusterLock(self, seen: seen?.membership, through: transport)
       return try await body(
         ClusterAccess(lock: lock, observation: seen, observer: observer, transport: transport))

@@ -46,7 +46,7 @@ extension Cluster {
   fileprivate func watch(_ arguments: Arguments, _ session: Session) async throws {
     try await withAccess(arguments, session) { access in
       while let observer = access.observer {
-        let seen = await observer.observe()
+        let seen = await observer.observeCompared()
         let lock = await ClusterLock(self, seen: seen.membership, through: access.transport).read()
         let notes = [("lock", lock.summary)] + unfinishedRuns(on: self)
         let lines = StatusText(self, seen, paint: Paint(isOn: false)).text(notes).split(separator: "\n")

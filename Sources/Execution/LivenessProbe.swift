@@ -96,9 +96,13 @@ struct LivenessProbe: Sendable {
   /// The last lines that the database has logged on a node; nil if belay cannot read them.
   func lastLog(on node: NodeName) async -> String? {
     guard let unit = service(on: node) else { return nil }
+    // A stack trace of Go or Java would push the cause out of view.
+    let frames =
+      #"^[[:space:]]*(at .*[)]|goroutine .*|created by .*|[^ ]+[.](go|s):[0-9]+.*|[^ ]+[(].*[)])?$"#
     // With --since, the option --lines of systemd 252 gives the first lines.
     let command =
-      "journalctl --quiet --no-pager --output=cat --since=-5min --unit=\(shellQuoted(unit)) | tail -n 10"
+      "journalctl --quiet --no-pager --output=cat --since=-5min --unit=\(shellQuoted(unit)) "
+      + "| grep -avE \(shellQuoted(frames)) | tail -n 10"
     let result = try? await transport.run(CommandRequest(node: node, command: command, timeout: .seconds(8)))
     guard let result, result.problem == nil, !result.stdout.bytes.isEmpty else { return nil }
     return "the log of \(unit) on \(node) ends with:\n" + lastLines(of: result.stdout.text, count: 10)

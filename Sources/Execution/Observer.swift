@@ -89,13 +89,23 @@ package struct Observer: Sendable {
     return observation
   }
 
+  /// Observes again while different revisions cannot be compared. A question may write to the log while belay still
+  /// logs in to another member, and then their indexes differ.
+  package func observeCompared() async -> Observation {
+    var observation = await observe()
+    for _ in 0..<3 where observation.membership?.mayHaveDiverged == true && !Task.isCancelled {
+      observation = await observe()
+    }
+    return observation
+  }
+
   /// Observes again while the members disagree or have no leader, as during an election: they learn of a membership
   /// change one after the other. A question to a healthy member may also fail for a moment.
   package func observeSettled(within limit: Duration = .seconds(8)) async -> Observation {
     // Asking a node that is off takes longer than an election, so the timeout starts after the first observation.
     var deadline: ContinuousClock.Instant?
     while true {
-      let observation = await observe()
+      let observation = await observeCompared()
       let isSettled =
         observation.membership.map {
           ($0.leader != nil || !system.voting.hasLeader) && $0.partlyChecked.isEmpty

@@ -143,6 +143,17 @@ case_service_that_stops_with_it() {
   on "$node" 'systemctl is-active pooler'
 }
 
+case_masked_unit_of_a_running_member() {
+  start 0
+  local node before
+  node=$(follower)
+  before=$(on "$node" "systemctl show -P InvocationID $service")
+  on "$node" "rm -f /etc/systemd/system/$service.service && systemctl mask $service"
+  belay 4 "$restart" "$node" --yes
+  says 'has masked'
+  prints "$before" on "$node" "systemctl show -P InvocationID $service"
+}
+
 case_spare_without_its_disk() {
   start 1
   on "${spares[0]}" "printf '/dev/absent %s ext4 nofail 0 0\n' /var/lib /data >> /etc/fstab"

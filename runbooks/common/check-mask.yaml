@@ -1,7 +1,7 @@
 runbook: common/check-mask
-summary: Check that systemd would start the database on a new node. A replacement must know that before the old member leaves.
+summary: Check that systemd would start the database on a node. belay must know that before it stops or replaces a member.
 inputs:
-  node: { type: node, help: the node that joins }
+  node: { type: node, help: the node that joins or starts }
   unit: { type: string, help: its systemd unit }
 
 steps:

@@ -21,17 +21,21 @@ steps:
         openssl crl2pkcs7 -nocrl -certfile ${old} | openssl pkcs7 -print_certs -noout | tr -d ' ' | tr = '~'
     out:
       chain: '[scan("subject~(.*)\\s+issuer~(.*)") | select(.[0] != .[1])[0]][1:]'    # without the root
-      names: '[scan("(?:DNS|IP Address|URI):([^,\\s]+)")[0], (scan("CN=[^,\\n]+") | select($inputs.login))] - ($inputs.drop | split(","))'
+      names: |                              # with their kind: DNS:127.0.0.1 does not match that address
+        [scan("(?:DNS|IP Address|URI):[^,\\s]+"), (scan("CN=[^,\\n]+") | select($inputs.login))]
+        | map(select(sub("^(DNS|IP Address|URI):"; "") | IN($inputs.drop | splits(",")) | not))
       purposes: '[scan("\\nSSL (client|server) : Yes")[0] + "Auth"] - ($inputs.drop | split(","))'
 
   kept:
     diagnose: The new certificate has them too
     at: controller
     run: openssl x509 -noout -subject -nameopt RFC2253 -ext subjectAltName -in ${new}
-    expect: $steps.used.names - [scan(":([^,\\s]+)")[0], scan("CN=[^,\\n]+")] == []
+    expect: $steps.used.names - [scan("(?:DNS|IP Address|URI):[^,\\s]+"), scan("CN=[^,\\n]+")] == []
     otherwise: |
-      ($steps.used.names - [scan(":([^,\\s]+)")[0], scan("CN=[^,\\n]+")] | join(",")) as $names
-      | "The new certificate of \($inputs.node.name) lacks \($names). If no client uses that, add it to --set drop_names=NAMES"
+      ($steps.used.names - [scan("(?:DNS|IP Address|URI):[^,\\s]+"), scan("CN=[^,\\n]+")]) as $missing
+      | ($missing | map(sub("^(DNS|IP Address|URI):"; "")) | join(",")) as $names
+      | (if test("DNS:[0-9.]+(,|\\s|$)") then " An address needs IP: in place of DNS:." else "" end) as $hint
+      | "The new certificate of \($inputs.node.name) lacks \($names).\($hint) If no client uses that, add it to --set drop_names=NAMES"
 
   usable:                                   # a member is also a client of the others
     diagnose: It may be used for the same purposes

@@ -2,12 +2,13 @@ runbook: etcd/check-hash
 summary: Check that the members have the same data. The guard `same_data` compares only revisions, and only at the same log index.
 inputs:
   node: { type: node, default: none, help: the member that leaves }
+  served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
   # belay: allow lost-answer because the last step needs the hash of each healthy voter
   revisions:
     diagnose: Read the revision of each member
-    when: $before.voters | any(.healthy and .name == ($inputs.node.name // .name))
+    when: $inputs.served and ($before.voters | any(.healthy and .name == ($inputs.node.name // .name)))
     at: healthy
     max_failures: 100%
     run: etcdctl --endpoints=${here.client_url} endpoint status -w fields
@@ -16,7 +17,7 @@ steps:
 
   common:
     diagnose: Find a revision that all of them have
-    out: { several: '[$before.voters[] | select(.healthy).name] | length > 1 and any(. == ($inputs.node.name // .))', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
+    out: { several: '[$before.voters[] | select(.healthy).name] | $inputs.served and length > 1 and any(. == ($inputs.node.name // .))', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
 
   # belay: allow lost-answer because the last step needs the hash of each healthy voter
   hashes:
@@ -41,3 +42,18 @@ steps:
       if [$steps.hashes.nodes[]?] | group_by(.since) | any(map(.hash) | unique | length > 1)
       then "The members have different data: \([$steps.hashes.nodes[] | "\(.node) has the hash \(.hash)"] | join(", ")). Compare them with etcdctl first"
       else "belay could not compare the data of the members with etcdctl endpoint hashkv. It needs the role root, and an answer from each one. After a compaction, try again" end
+
+  newest:
+    diagnose: Find the highest revision
+    out: { revision: '[$steps.revisions.nodes[]?.number] | max // 0', node: '[$steps.revisions.nodes[]?] | max_by(.number).node // ""' }
+
+  reached:                                  # equal hashes say nothing about later revisions. A read waits for all committed writes
+    diagnose: Each member has reached it
+    when: $steps.common.several == true
+    at: healthy
+    run: |
+      case $(etcdctl --endpoints=${here.client_url} endpoint status) in *', false, true, '*) exit 0 ;; esac
+      said=$(etcdctl --endpoints=${here.client_url} get --keys-only belay -w fields) || exit
+      own=$(printf '%s\n' "$said" | grep '^"Revision"' | cut -d ' ' -f 3)
+      [ "$own" -ge ${steps.newest.revision} ] ||
+        fail "the members have different data:" ${steps.newest.node} "has revision" ${steps.newest.revision}", and this one has $own. Compare them with etcdctl first"

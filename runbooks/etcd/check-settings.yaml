@@ -10,8 +10,10 @@ steps:
     each: { peer: healthy }
     run: |
       all=$(settings) && theirs=$(metrics ${peer.client_url}) || exit
-      own=$(quota_of "$all") || exit
-      wanted=$(printf '%s\n' "$theirs" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }')
+      quota_in() { printf '%s\n' "$1" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }'; }
+      own=$(quota_of "$all") && wanted=$(quota_in "$theirs") || exit
+      # Before its promotion it runs, and knows better than its files.
+      if systemctl is-active --quiet etcd && real=$(quota_in "$(metrics 2>/dev/null)") && [ -n "$real" ]; then own=$real; fi
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
         fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
@@ -29,8 +31,8 @@ steps:
             name = value = $i; sub(/=.*/, "", name); gsub(/-/, "_", name)
             values[toupper(name)] = sub(/^[^=]*=/, "", value) ? value : "true" } }
           END { for (name in values) if (values[name] != "" && name "=" values[name] !~ /(V2|_AUTH|_TLS)=false$|(RETENTION=0|HEARTBEAT_INTERVAL=100|ELECTION_TIMEOUT=1000)$/ &&
-            name !~ /^(NAME$|INITIAL_CLUSTER|DISCOVERY|LOG|DEBUG|QUOTA|FORCE|UNSUPPORTED|CONFIG)|_(URLS|DIR)$|PASS|SECRET/)
-              print "ETCD_" name (name ~ /_FILE$/ ? "" : "=" values[name]) }' | sort
+            (name ~ /METRICS_URLS$/ || name !~ /^(NAME$|INITIAL_CLUSTER|DISCOVERY|LOG|DEBUG|QUOTA|FORCE|UNSUPPORTED|CONFIG)|_(URLS|DIR)$|PASS|SECRET/))
+              print "ETCD_" name (name ~ /_(FILE|URLS)$/ ? "" : "=" values[name]) }' | sort
     out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | split("\n") | map(select(split("=")[0] | IN($free[]) | not)) | join(" ")' }
 
   same:                                     # as the leader, it decides for all members, for example how much history they keep

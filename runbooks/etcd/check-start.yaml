@@ -19,6 +19,7 @@ steps:
       has data.dir || case $data in *.etcd) ;; *) fail "no setting names its data, so it would start empty. Set ETCD_DATA_DIR=$data" ;; esac
       ls "$${log:-$data/member/wal}"/*.wal >/dev/null 2>&1 ||
         fail "belay finds no data in $${log:-$data}, and without it etcd could start a cluster of its own. Mount its disk, correct its settings, or replace the node"
+      check_runs_from "$data"
       # It reads the files from its last snapshot on. Their names are NUMBER-INDEX.wal and TERM-INDEX.snap.
       files=$(ls "$${log:-$data/member/wal}") && snapshots=$(ls "$data/member/snap") || exit
       snapshot=$(echo "$snapshots" | sed -nE 's/^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/\1/p' | tail -n 1) next=
@@ -44,6 +45,14 @@ steps:
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
     out: { quota: .quota | tonumber, size: .size | tonumber }
+
+  same_cluster:                             # etcdctl snapshot restore makes the data of a new cluster
+    diagnose: Its data belongs to this cluster
+    when: $before.id != null
+    at: ${node}
+    run: cluster_of_data
+    expect: IN("", $before.id)
+    otherwise: '"It has the data of another cluster, perhaps a restored snapshot, and would serve alone. Put its own data back, or replace the node"'
 
   # belay: allow lost-answer because the next step needs an answer from one member
   sizes:

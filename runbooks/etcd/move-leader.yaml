@@ -13,7 +13,8 @@ steps:
       name: '[$before.voters[] | select(.healthy and .name != $inputs.node.name and .name == ($inputs.to.name // .name))][0].name'
     expect: $before.voters | any(.healthy and .name != $inputs.node.name and .name == ($inputs.to.name // .name))
     otherwise: |
-      if $inputs.to == null then "no healthy voter can take over from \($inputs.node.name)"
+      if $before.leader == null then "the cluster has no leader. If members are only stopped, run systemctl start --no-block etcd on each"
+      elif $inputs.to == null then "no healthy voter can take over from \($inputs.node.name)"
       elif $inputs.to.name == $inputs.node.name then "\($inputs.to.name) is the leader already"
       else "\($inputs.to.name) is not a healthy voter" end
 

@@ -34,10 +34,13 @@ steps:
         fail "it has started without its data, so the new cluster would be empty. Mount its disk, keep another member, or restore a snapshot"
       link=$(find ${keep.data_dir}/member -type l -print -quit) || exit
       [ -z "$link" ] || fail "$link is a link, so belay could not keep a copy of the data. Move the data there first"
+      disk=$(find ${keep.data_dir}/member -type d -exec mountpoint -q {} ';' -print -quit) || exit
+      [ -z "$disk" ] || fail "$disk is a mount point, so a rollback could not put the old data back there. Move its files to the disk of" ${keep.data_dir}", and take it out of /etc/fstab"
       check_env_file
       all=$(settings) || exit
       data=$(path_of data.dir "$all" | tail -n 1)
       [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}
+      check_runs_from ${keep.data_dir}
       case $(etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null) in
         *alarm:CORRUPT*) fail "it has the alarm CORRUPT, so the new cluster would take no writes. Restore a snapshot" ;;
         *'"IsLearner" : true'*) fail "it is a learner, and etcd cannot start a cluster from one. Keep a voter, or restore a snapshot" ;;

@@ -22,7 +22,7 @@ steps:
     expect: |                               # an alarm stays until the operator disarms it
       ([$before.members[] | select(.healthy | not).name] - [$inputs.node.name]) as $down
       | $cluster.leader != null and ($cluster.members | all(.healthy and .why == null or (.name | IN($down[]))))
-      and ($cluster.problems | all(contains("an alarm blocks writes")) and (. == [] or ($before.members | any((.alarms // "") != ""))))
+      and ($cluster.problems | all(contains("an alarm")) and (. == [] or ($before.members | any(.trouble != null))))
       and [$before.members[].id] - [$cluster.members[].id] == []
     otherwise: '[([$before.members[].name] - [$cluster.members[].name])[] | "\(.) is no longer a member"] + [$cluster.members[] | select(.healthy | not) | "\(.name) is \(.health): \(.why // "no answer")"] + $cluster.problems | join("; ")'
     within: ${patience}

@@ -22,7 +22,9 @@ steps:
   used:
     diagnose: etcd uses ${path}.crt
     at: members
-    run: all=$(settings) && printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- ${path}.crt
+    run: |
+      all=$(settings) || exit
+      one_per_line "$all" | grep -v '^ *#' | grep -F -- ${path}.crt || fail "etcd does not use" ${path}.crt "there. Name its files with --set path=PATH"
     out: { for_peers: 'test("(?i)peer") or (test("(?i)(etcd_|--)cert.file") | not)' }   # in a YAML file, the line does not tell
 
   before:                                   # the HTTP API of etcd logs in to its own server with this certificate

@@ -36,6 +36,13 @@ before_run: |
       [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force|CONFIG_FILE)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":"); print }' "$file" || return
     done
   }
+  variables() {               # FILES of variables. A flag or the line of a unit has no effect there, unless it continues a value
+    lines=$(for file; do
+      [ ! -e "$file" ] || awk 'open || /^[ \t]*(export +)?[A-Za-z_][A-Za-z0-9_]* *=/ && !/^[ \t]*(Environment *=|etcd_)/ {
+        print; quotes = (open ? quotes : 0) + gsub(/["\047]/, ""); open = quotes % 2 || /\\$/ }' "$file" || exit
+    done) || return
+    printf '%s\n' "$lines" | contents /dev/stdin
+  }
   start_script() {            # prints each text file that the command of the unit names
     command=$(systemctl show -P ExecStart etcd) || return
     for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./-]+' | cut -c 2- | sort -u); do
@@ -49,7 +56,8 @@ before_run: |
     script=$([ -z "$own" ] || start_script) || return
     first=$(printf '%s\n' "$unit" | tr '#' _
       printf '%s\n' "$script" | grep -E '^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)'
-      contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+      contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped &&
+        variables $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
     ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
     printf '%s\n' "$first"
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
@@ -61,7 +69,10 @@ before_run: |
     # YAML has many words for true, and a unit may use a variable.
     if printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/cluster( *[=:] *(false|f|0|no?|off)\b|=( |\$))//Ig" | grep -qi force.new.cluster; then echo true; else echo false; fi
   }
-  one_per_line() { printf '%s\n' "$1" | sed -E '/^[^#]*$/ s/ (--|ETCD_)/\n\1/g'; }   # SETTINGS
+  one_per_line() {            # SETTINGS. Of a variable, only the last value has an effect
+    printf '%s\n' "$1" | sed -E 's/^Environment=ETCD_/ETCD_/; /^[^#]*$/ s/ (--|ETCD_)/\n\1/g' |
+      awk -F = '{ lines[NR] = $0 } /^ETCD_[A-Z_]+=/ { delete lines[last[$1] + 0]; last[$1] = NR } END { for (i = 1; i <= NR; i++) if (i in lines) print lines[i] }'
+  }
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
@@ -165,6 +176,12 @@ before_run: |
     [ -n "$used" ] || fail "belay finds no etcd process there; it needs to be root"
     fail "etcd keeps its data in $${used%/member/snap/db}, not in" ${here.data_dir}": correct data_dir in the inventory"
   }
+  check_runs_from() {         # DIRECTORY. The settings and the inventory may both name a copy that was made for a move
+    for file in $(find /proc/[0-9]*/fd -lname '*/snap/db' -o -lname '*/snap/db (deleted)' 2>/dev/null); do
+      grep -qsE '/etcd[.]service(/|$)' "$${file%/fd/*}/cgroup" && used=$(readlink "$file") || continue
+      [ "$file" -ef "$1/member/snap/db" ] || fail "etcd runs with $used, and would start from other data in $1. Correct its settings and the inventory, or move the data while it is stopped"
+    done
+  }
   cluster_of_data() (         # prints nothing without a log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
     set -- ${here.data_dir}/member/wal/*.wal
     [ -e "$1" ] || exit 0
@@ -230,7 +247,7 @@ observe:
     facts:                  # the member's own state, the leader and the cluster's alarms
       run: |
         reaches() {                 # prints the IDs of the members that this one has a connection to, or can connect to
-          if all=$(metrics 2>/dev/null); then printf '%s\n' "$all" | sed -n 's/^etcd_network_active_peers{.*Remote="\([0-9a-f]*\)".*} [1-9].*/\1/p'; return; fi
+          if [ -n "$numbers" ]; then printf '%s\n' "$numbers" | sed -n 's/^etcd_network_active_peers{.*Remote="\([0-9a-f]*\)".*} [1-9].*/\1/p'; return; fi
           type nc >/dev/null || fail "belay needs curl or nc there, to check the connections between the members"
           all=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s member list) || exit
           printf '%s\n' "$all" | sed -nE 's|^([0-9a-f]+), .*, [a-z]+://([^,]+):([0-9]+)[^ ]* [^ ]*, [a-z]+$|\1 \2 \3|p' | tr -d '[]' |
@@ -241,7 +258,9 @@ observe:
         ! grep -qsE ": 0+:$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || echo '"Listens" : everywhere'
         # If belay cannot read the settings, etcd/check-settings refuses a new member.
         one_per_line "$(settings 2>/dev/null)" | sed -nE 's/^[^#]*listen.client.urls[=:" ]+([^ "]+).*/"Listeners" : \1/Ip' | tail -n 1
-        case $s in *'"IsLearner" : true'*) metrics >/dev/null 2>&1 || exit 0 ;; esac
+        numbers=$(metrics 2>/dev/null) || numbers=
+        printf '%s\n' "$numbers" | sed -n 's/^etcd_server_quota_backend_bytes /"Quota" : /p'
+        case $s in *'"IsLearner" : true'*) [ -n "$numbers" ] || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
     list:                   # URLs of one member are joined by commas. A learner refuses, and etcdctl would retry until it times out
@@ -286,10 +305,14 @@ observe:
         down: $down,
         leader: [$members[]? | .id | select(. == $leader)][0],
         members: $members,
-        own: {version: $facts.Version, alarms: $alarms, full: [$alarms | scan("memberID:([0-9]+) +alarm:NOSPACE")[0] | hex], trouble: (if $alarms == "" then null else "an alarm blocks writes: \($alarms)" end),
+        own: {version: $facts.Version, alarms: $alarms, full: [$alarms | scan("memberID:([0-9]+) +alarm:NOSPACE")[0] | hex],
+              trouble: (if $alarms != "" then "an alarm blocks writes: \($alarms)"
+                elif $facts.Quota // "-1" | tonumber | . > 0 and . <= ($facts.DBSize | tonumber)
+                then "its data has reached its quota, so the next write raises an alarm. Compact and defragment it, or raise the quota" else null end),
               listens_everywhere: ($facts.Listens == "everywhere"),
               listeners: [$facts.Listeners // "" | scan("[a-z]+://[^,']+") | sub("(?<scheme>https?)://localhost:"; "\(.scheme)://127.0.0.1:") | split("//\($node.address):") | join("//OWN:")],
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
+              revision: ($facts.Revision | if . == null then null else tonumber end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}
       }
   lists_dead: true          # only `member remove` takes a member from the list
@@ -307,7 +330,7 @@ guard_runbooks:
   next_start: { on: start, use: etcd/check-start }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask, except: [etcd/add-pod, etcd/replace-pod] }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
   http_api: { on: add-learner, use: etcd/check-http }
   spare_settings: { on: add-learner, use: etcd/check-settings, except: [etcd/add-node, etcd/replace-node, etcd/add-pod, etcd/replace-pod] }   # add-node has this step
@@ -325,10 +348,12 @@ guards:
         or ($before.members | all(.name != $target.name)) and ([$cluster.members[].full[]?] | unique) == [$target.member.id])
     because: an alarm blocks writes. Fix its cause, and run `etcdctl alarm disarm`
     evidence: '[$cluster.members[].alarms | values] | max // ""'
-  same_data:
-    on: [stop, add-learner, add-voter, remove]
-    require: $target.member.learner == true or $cluster.diverged == []
-    because: the members have different data, and belay cannot tell whose is right. Compare them. Then replace the wrong ones with this guard overridden
+  same_data:                  # a member that has just joined with wrong data must be able to leave again
+    on: [stop, add-learner, add-voter, promote, remove]
+    require: |
+      $cluster.diverged == [] or ($effect | IN("stop", "remove", "restart"))
+        and ($target.member.learner == true or ($before.members | all(.name != $target.name)))
+    because: the members have different data, and belay cannot tell whose is right. Compare them. Then replace the wrong ones with the guards same_data and same_hash overridden
     evidence: $cluster.diverged | join(", ")
   all_connected:
     on: [add-learner, add-voter]

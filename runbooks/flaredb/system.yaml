@@ -161,7 +161,7 @@ guard_runbooks:
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   connected: { on: stop, use: flaredb/check-paths }
 
 # A store without regions has no data to lose. A store that exists only in the plan has no regions.

@@ -391,7 +391,7 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   next_start: { on: start, use: galera/check-start, except: galera/recover }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   clients: { on: start, use: galera/check-clients }
   new_settings: { on: start, use: galera/check-changes }
 

@@ -156,7 +156,7 @@ guard_runbooks:
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   no_single: { on: [add-learner, add-voter], use: ledger/check-single }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

@@ -173,7 +173,7 @@ guard_runbooks:
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   seeds: { on: remove, use: stemedb/check-seeds }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 

@@ -393,7 +393,7 @@ guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   election: { on: [stop, join, remove], use: zookeeper/check-election }
 
 guards:

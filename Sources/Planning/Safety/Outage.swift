@@ -9,6 +9,14 @@ extension Member {
   fileprivate var isUsable: Bool { health == .healthy || record["usable"] == .bool(true) }
   /// A summary of its data at its log index.
   fileprivate var content: String? { record["content"]?.stringValue }
+
+  /// Whether it has applied more of the log than the other member, and still has a lower revision.
+  fileprivate func lacksWrites(of other: Member) -> Bool {
+    guard let index, let earlier = other.index, let own = record["revision"]?.numberValue,
+      let theirs = other.record["revision"]?.numberValue
+    else { return false }
+    return index > earlier && own < theirs
+  }
   /// Where it sends clients for each part of the data.
   fileprivate var routes: String? { record["routes"]?.stringValue }
   fileprivate var trouble: Outage? {
@@ -26,13 +34,22 @@ extension Membership {
     return outagesBySubject.filter { !known.contains($0.subject) }.map(\.text)
   }
 
-  /// What each member holds, if members at the same log index hold different data.
+  /// What each member holds, if the same log has given members different data.
   var diverged: [String] {
     let comparable = members.filter { $0.health == .healthy && $0.index != nil && $0.content != nil }
     return comparable.filter { one in
-      comparable.contains { $0.index == one.index && $0.content != one.content }
+      comparable.contains {
+        $0.index == one.index && $0.content != one.content || one.lacksWrites(of: $0)
+          || $0.lacksWrites(of: one)
+      }
     }
     .map { "\($0.label) has \($0.content ?? "")" }
+  }
+
+  /// Whether the revisions differ, and the indexes do not tell if new writes are the cause.
+  package var mayHaveDiverged: Bool {
+    let revisions = members.filter { $0.health == .healthy }.compactMap { $0.record["revision"]?.numberValue }
+    return Set(revisions).count > 1 && diverged.isEmpty
   }
 
   /// Whether this member serves, but reports a trouble or a lost link that it did not have before.

@@ -808,6 +808,8 @@ case_members_restored_from_different_snapshots() {
   says 'n3 has revision 21'
   belay 4 run etcd/snapshot --yes
   says 'whose data to save'
+  belay 4 remove-node n3 --yes --override same_data --because 'a busy cluster hides it'
+  says 'n3 has revision 21, and this one has 1'
   takes_writes
   belay 4 remove-node n3 --yes --override same_data --because 'a busy cluster hides it'
   says 'n3 has the hash'
@@ -1740,9 +1742,29 @@ case_late_undo_on_a_spare_with_a_new_job() {
   belay 6 rollback last --yes
   fault n4 start-host
   new_job n4 https "https://$(address n4):2380" n4
+  belay 0 rollback last --plan
+  says 'n4 serves another cluster now'
   belay 6 rollback last --yes
   etcd n4 put own 1
   says 'n4 serves another cluster now'
+  # belay's questions use TLS, so they fail from now on.
+  new_job n4 http "https://$(address n4):2380" n4
+  belay 6 rollback last --yes
+  on n4 "ETCDCTL_API=3 etcdctl --endpoints=http://$(address n4):2379 put own 2"
+  says 'n4 is no longer a member, but may still serve'
+}
+
+case_resumed_join_of_a_spare_with_a_new_job() {
+  start 1
+  killed_after 'ok  *start ' add-node n4 --yes --set patience=20s
+  new_job n4 https "https://$(address n4):2380" n4
+  etcd n4 put own 1
+  belay 5,6,7 resume last
+  prints 1 etcd n4 get own --print-value-only
+  says 'n4 serves another cluster now'
+  belay 6 rollback last --yes
+  prints 1 etcd n4 get own --print-value-only
+  etcd n1 put probe 1
 }
 
 case_spare_that_changes_before_a_resume() {
@@ -1785,4 +1807,126 @@ case_trial_with_a_linked_file() {
   on n4 'touch /etc/default/etcd && mv /etc/default/etcd /etc/etcd.conf && ln -s /etc/etcd.conf /etc/default/etcd'
   belay 4 run etcd/try-spare n4 --yes
   on n4 'test -L /etc/default/etcd && ! grep trial /etc/etcd.conf'
+}
+
+case_settings_that_name_an_old_copy() {
+  start 0
+  on n1 'mkdir -p /srv/etcd && cp -a /var/lib/etcd/default /srv/etcd/ && echo ETCD_DATA_DIR=/srv/etcd/default >> /etc/default/etcd'
+  sed -i '/^ *n1: /s|vars: {|&data_dir: /srv/etcd/default, |' "$BELAY_INVENTORY"
+  write_data
+  belay 4 restart-node n1 --yes
+  says 'would start from other data in /srv/etcd/default'
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would start from other data in /srv/etcd/default'
+  prints 20 etcd n1 get data/20 --print-value-only --consistency=s
+}
+
+case_quota_in_a_line_that_etcd_ignores() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on "$node" 'echo ETCD_QUOTA_BACKEND_BYTES=8589934592 >> /etc/default/etcd && systemctl restart etcd'; done
+  on n4 'echo Environment=ETCD_QUOTA_BACKEND_BYTES=8589934592 >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'with a smaller quota'
+  on n4 'sed -i s/^Environment=/OLD_/ /etc/default/etcd'
+  belay 4,5 add-node n4 --yes
+  says 'with a smaller quota'
+  prints 3 voters
+}
+
+case_quota_as_a_flag_among_the_variables() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    drop_in "$node" quota Environment=ETCD_QUOTA_BACKEND_BYTES=3000000
+    on "$node" 'echo ETCD_QUOTA_BACKEND_BYTES=200000000 >> /etc/default/etcd && systemctl restart etcd'
+  done
+  for node in 1 2 3 4 5; do head -c 900000 /dev/zero | tr '\0' x | etcd n1 put "large/$node"; done
+  on n2 'sed -i s/^ETCD_QUOTA_BACKEND_BYTES=.*/--quota-backend-bytes=400000000/ /etc/default/etcd'
+  belay 4 restart-node n2 --yes
+  says 'would start with a quota of 3000000'
+  # No alarm is raised before the next write.
+  on n2 'systemctl restart etcd'
+  eventually 30 prints 3 member_count
+  belay 4 status
+  says 'n2: its data has reached its quota'
+  on n2 'sed -i s/^--quota-backend-bytes/ETCD_QUOTA_BACKEND_BYTES/ /etc/default/etcd'
+  belay 0 restart-node n2 --yes
+  belay 0 status
+  etcd n2 put probe 1
+}
+
+case_address_as_a_dns_name_in_a_new_certificate() {
+  start 0
+  local node
+  mkdir certs
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -addext "subjectAltName=IP:$(address $node),DNS:127.0.0.1" -keyout certs/$node.key -out certs/$node.crt
+  done
+  belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set new_authority=true
+  says 'lacks 127.0.0.1. An address needs IP:'
+}
+
+case_restored_snapshot_on_one_member() {
+  start 0
+  etcd n3 snapshot save /tmp/saved.db
+  on n3 'cd /var/lib/etcd && mv default old && ETCDCTL_API=3 etcdctl snapshot restore /tmp/saved.db --data-dir default && chown -R etcd: default'
+  belay 4 restart-node n3 --yes
+  says 'would start from other data'
+  on n3 'systemctl stop etcd'
+  belay 4 restart-node n3 --yes
+  says 'the data of another cluster'
+}
+
+case_certificate_in_an_overridden_line() {
+  start 0
+  local node
+  mkdir certs
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -addext "subjectAltName=IP:$(address $node),IP:127.0.0.1" -keyout certs/$node.key -out certs/$node.crt
+  done
+  belay 0 plan etcd/rotate-certs --set "certs=$PWD/certs" --set new_authority=true
+  on n2 'cd /etc/etcd/pki && cp -p server.crt renewed.crt && printf "ETCD_%s_FILE=/etc/etcd/pki/renewed.crt\n" CERT PEER_CERT >> /etc/default/etcd'
+  belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set new_authority=true
+  says 'etcd does not use /etc/etcd/pki/server.crt'
+}
+
+case_new_member_after_a_forced_start_by_hand() {
+  start 0
+  local node
+  write_data
+  for node in n1 n2 n3; do on "$node" 'systemctl kill -s STOP etcd'; done
+  for node in n1 n2 n3; do on "$node" 'systemctl kill -s KILL etcd; systemctl stop etcd'; done
+  for node in n2 n3; do on "$node" 'systemctl disable etcd; rm -r /var/lib/etcd/default/member'; inventory_says "$node" spare; done
+  on n1 'echo ETCD_FORCE_NEW_CLUSTER=true >> /etc/default/etcd && systemctl start etcd && sed -i /FORCE/d /etc/default/etcd'
+  for node in 1 2 3; do eventually 60 etcd n1 put "after/$node" 1; done
+  belay 5 add-node n2 --yes
+  says 'data'
+  prints 1 voters
+  # Once more, with a guard that misses the difference before the promotion.
+  sed -i 's/add-voter, promote, remove]$/add-voter, remove]/' runbooks/etcd/system.yaml
+  belay 5 add-node n2 --yes
+  says 'FAILED same_data'
+  prints 1 voters
+  data_is_whole
+}
+
+case_metrics_port_and_a_disk_for_the_log() {
+  start 1
+  local node log=/var/lib/etcd/default/member/wal
+  for node in n1 n2 n3; do on "$node" 'echo ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381 >> /etc/default/etcd'; done
+  belay 4 plan add-node n4
+  says 'has ETCD_LISTEN_METRICS_URLS'
+  on n4 'echo ETCD_LISTEN_METRICS_URLS=http://127.0.0.1:2381 >> /etc/default/etcd'
+  belay 0 plan add-node n4
+  on n1 "systemctl stop etcd && cp -a $log /srv/log && mount --bind /srv/log $log && systemctl start etcd"
+  for node in n2 n3; do on "$node" 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'; done
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says "$log is a mount point"
 }
