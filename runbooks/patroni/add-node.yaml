@@ -39,16 +39,7 @@ steps:
     use: patroni/check-copy
     needs: [vacant]
     with: { node: "${node}" }
-    out: { version: $steps.size.version, tablespaces: $steps.size.tablespaces }
-
-  tablespaces:                              # remove-node sets only the data directory aside
-    diagnose: The directories of the tablespaces are empty there
-    at: ${node}
-    run: |
-      echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
-        files=$([ ! -e "$place" ] || ls -A -- "$place") || exit
-        [ -z "$files" ] || { echo "there is data in the tablespace $place: move it away first" >&2; exit 1; }
-      done
+    out: { version: $steps.size.version }
 
   version:
     diagnose: It has the same version of PostgreSQL

@@ -100,13 +100,49 @@ steps:
       can_make waldir "$next"
     out: { directory: . }
 
-  spaces:
-    diagnose: It could make the directories for the tablespaces
+  spaces:                                   # remove-node sets only the data directory aside, and Patroni deletes only those that it links to
+    diagnose: It could make empty directories for the tablespaces
     at: ${node}
     run: |
       cd / && echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
-        case $place in /*) can_make tablespace "$place" || exit ;; esac
+        case $place in /*) can_make tablespace "$place" || exit ;; *) continue ;; esac
+        for link in ${node.data_dir}/pg_tblspc/*; do [ ! "$link" -ef "$place" ] || continue 2; done
+        files=$([ ! -e "$place" ] || ls -A -- "$place") || exit
+        [ -z "$files" ] || fail "the copy would fail, because there is data in the tablespace $place. Move it away first"
       done
+
+  altered:                                  # the copy includes postgresql.auto.conf, which wins over Patroni's settings
+    diagnose: Read the files and libraries that ALTER SYSTEM names on each member that may give the copy
+    at: [leader, "healthy - ${node}"]
+    run: |
+      sql -c "select name || ' ' || trim(part, ' \"') from pg_file_settings, unnest(string_to_array(setting, ',')) part
+        where sourcefile like '%/postgresql.auto.conf' and (name = 'shared_preload_libraries' or part ~ '^\W*/' and strpos(part, current_setting('data_directory') || '/') = 0
+          and (name ~ '^(hba_file|ident_file|unix_socket_directories)$' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool))"
+    out: { lines: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
+
+  named:
+    diagnose: List them
+    out: { lines: '[$steps.altered.nodes[]?.lines[]] | unique | join("\n")' }
+
+  libraries:
+    diagnose: Read where ${node} has its libraries
+    when: $steps.named.lines != ""
+    at: ${node}
+    run: ${node.bin_dir}/pg_config --pkglibdir
+    out: { directory: . }
+
+  has_them:
+    diagnose: ${node} has them too
+    when: $steps.named.lines != ""
+    at: ${node}
+    run: |
+      libraries=${steps.libraries.directory} && cd / || exit
+      while read -r setting file; do
+        case $file in /*) ;; *) file=$libraries/$${file#\$libdir/} ;; esac
+        can_read "$file" || can_read "$file.so" ||
+          fail "the copy would bring $setting from ALTER SYSTEM, and PostgreSQL would not start without $file. Provide that, or move the setting into Patroni's configuration"
+      done
+    stdin: "${steps.named.lines}\n"
 
   room:
     diagnose: Each of its disks has room for its part of the data

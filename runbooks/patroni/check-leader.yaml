@@ -20,6 +20,12 @@ steps:
       "Replicas would follow each other in a circle. Change a tag replicatefrom, or choose one of them with --to: "
       + ([$before.members[] | select(.tags.replicatefrom != null) | "\(.name) follows \(.tags.replicatefrom)"] | join(", "))
 
+  login:                                    # the request deletes a key that does not exist, so Patroni writes nothing
+    diagnose: Patroni accepts requests of belay
+    at: ${node}
+    run: |
+      said=$(rest --max-time 8 ${node.api}/config --request PATCH --data '{"belay_trial": null}' 2>&1) || fail "$said. Check curl_config in the inventory"
+
   restart: { use: patroni/check-postgres, with: { node: "${node}" } }   # a switchover restarts it
 
   own_address: { use: patroni/check-address, with: { node: "${node}" } }
@@ -121,7 +127,7 @@ steps:
           union all select case when named[1] ~ '^/' then '' else substring(rules from '.*/') end || named[1] from current_setting('hba_file') rules,
             regexp_matches(regexp_replace(pg_read_file(rules), '#.*', '', 'gn'), '(?:[[:space:],]@|^include[a-z_]* +)([^[:space:],]+)', 'gn') named
           union all select unnest(array[sourcefile, 'postgresql.auto.conf']) from pg_file_settings
-          where pg_is_in_recovery() and sourcefile <> current_setting('config_file'))) file   -- a promotion may reload them
+          where sourcefile <> current_setting('config_file'))) file   -- belay reloads the old leader, and a promotion may reload the next one
         where (pg_stat_file(file, true)).change > pg_conf_load_time()"
     expect: . == ""
     otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in, or which settings hold. Reload PostgreSQL there"'

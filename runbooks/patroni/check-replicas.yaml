@@ -2,6 +2,8 @@ runbook: patroni/check-replicas
 summary: Check that another replica really receives the writes. belay runs it before a replica stops or leaves, also in a rollback.
 inputs:
   node: { type: node, help: the member that stops or leaves }
+  effect: { type: string, default: stop, help: what happens to it }
+  served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
   caught_up:                                # a replica that hangs still says that it streams
@@ -27,3 +29,17 @@ steps:
       | "With remote_apply, commits would wait for \(join(", ")), which does not apply the newest writes. End its long queries, or give it the tag nosync"
     within: 15s
     every: 1s
+
+  promotions:                               # the guard `keep_an_heir` sees only what Patroni reports
+    diagnose: Read what would keep each replica from leading
+    when: ($inputs.effect | IN("remove", "wipe")) and $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy and .barred == null))
+    at: healthy
+    run: said=$(check_promotion 2>&1) || echo "$${said:-belay could not check its promotion}"
+    out: { problem: ., is_heir: $here.member | .leads != true and .barred == null }
+
+  heir:
+    diagnose: Another replica could take over
+    expect: |
+      [$steps.promotions.nodes[]?] | any(.node == $inputs.node.name and .problem != "")
+      or (map(select(.is_heir and .node != $inputs.node.name)) | . == [] or any(.problem == ""))
+    otherwise: '"No other replica could take over. \([$steps.promotions.nodes[] | select(.is_heir and .problem != "") | "\(.node): \(.problem)"] | join("; "))"'

@@ -30,6 +30,15 @@ steps:
       [ -z "$data" ] || [ "$(realpath -m -- "$data")" = "$(realpath -m -- ${node.data_dir})" ] ||
         fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
 
+  program:
+    diagnose: Patroni would find the version of PostgreSQL that its data needs
+    at: ${node}
+    run: |
+      all=$(configuration) && programs=$(configured postgresql.bin_dir "$all") && cd / || exit
+      [ -n "$programs" ] && [ -e ${node.data_dir}/PG_VERSION ] || exit 0
+      needed=$(as_postgres cat ${node.data_dir}/PG_VERSION) || exit
+      case $(as_postgres "$programs/postgres" -V 2>&1) in *") $needed"[!0-9]*) ;; *) fail "it would not start: $programs has no PostgreSQL $needed. Correct postgresql.bin_dir" ;; esac
+
   address: { use: patroni/check-address, with: { node: "${node}" } }
 
   own_writes:                               # Patroni would rewind it to the point where the next leader took over

@@ -39,6 +39,15 @@ steps:
     out: { patroni: .patroni, other: .other | tonumber }
     timeout: 10s
 
+  promotion:
+    diagnose: Each replica could take over
+    needs: []
+    at: healthy
+    empty: ok
+    run: said=$(check_promotion 2>&1) || echo "$${said:-belay could not check its promotion}"
+    out: { problem: 'if $here.member | .leads or .barred != null then "" else . end' }
+    timeout: 30s
+
   slots:
     diagnose: Measure how much WAL the replication slots keep
     needs: []
@@ -137,11 +146,15 @@ findings:
     means: Patroni is paused, so it will not replace a dead leader
     evidence: $it.names
     mend: patronictl -c ${it.file} resume
+  cannot_lead:
+    when: '[$steps.promotion.nodes[]? | select(.ok and .problem != "")]'
+    means: ${it.node} could not take over from the leader
+    evidence: $it.problem
   standby_names:
     severity: warning
     when: '[$cluster.members[] | select(.manual_standbys)]'
     means: ${it.name} has a synchronous_standby_names that Patroni does not manage, so writes wait if that replica fails
-    evidence: '"synchronous_mode is off"'
+    evidence: 'if $it.synchronous_mode then "ALTER SYSTEM wins over synchronous_mode" else "synchronous_mode is off" end'
     mend: Unless you want that, run ALTER SYSTEM RESET synchronous_standby_names on ${it.name}, and reload it
   not_streaming:
     severity: critical

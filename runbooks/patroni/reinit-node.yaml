@@ -29,10 +29,16 @@ steps:
         [ ! -d "$place" ] || foreign=$(find "$place" -mindepth 1 -maxdepth 1 -type d ! -user postgres -print -quit) || exit
         [ -z "$${foreign:-}" ] || fail "Patroni could not delete $foreign, and the copy needs an empty directory. Move that away"
       done
+      for place in "$data"/pg_tblspc/*/; do
+        [ ! -d "$place" ] || other=$(find "$place" -mindepth 1 -maxdepth 1 ! -name PG_${node.version}_'*' -printf %f -quit) || exit
+        [ -z "$${other:-}" ] || fail "Patroni would also delete $(realpath -- "$place")/$other, which is not a part of its tablespace. Move that away"
+      done
       [ -L "$data/pg_wal" ] || exit 0
       log=$(realpath -m -- "$data/pg_wal") || exit
       ! mountpoint -q "$log" && as_postgres test -w "$${log%/*}/" ||
         fail "Patroni would empty $log, but could not delete it, and would stop there. Move the log into a directory whose parent belongs to postgres"
+      other=$(LC_ALL=C find "$log" -mindepth 1 -maxdepth 1 -regextype posix-extended ! -regex '.*/([0-9A-F]{8}([0-9A-F]{16})?([.].*)?|archive_status|summaries|xlogtemp.*|RECOVERY.*)' -print -quit) || exit
+      [ -z "$other" ] || fail "Patroni would also delete $other, which is not a part of its log. Move that away"
       next=$(log_dir) || exit
       [ -n "$next" ] || fail "the copy would put its log beside the data, and not in $log. Set waldir under postgresql.basebackup, and reload Patroni"
 
@@ -54,6 +60,29 @@ steps:
     otherwise: |
       [$steps.keys.nodes[] | select(.node == $inputs.node.name).sums[]] as $own | [$steps.keys.nodes[] | select(.gives) | ($own - .sums)[]][0]
       | "The copy would delete its own TLS key \(sub("^\\S+ +[.]/"; "")). Move its key and certificate out of the data directory, and put them back afterwards"
+
+  altered:                                  # from the file, because a server that is down does not tell its settings. A value may be a password
+    diagnose: Read what ALTER SYSTEM has set on each
+    at: ["${node}", leader, "healthy - ${node}"]
+    run: |
+      [ -e ${here.data_dir}/postgresql.auto.conf ] || exit 0
+      lines=$(cd / && as_postgres cat ${here.data_dir}/postgresql.auto.conf) || exit
+      printf '%s\n' "$lines" | grep '^[a-zA-Z]' | while IFS=' =' read -r name value; do echo "$name $(printf %s "$value" | cksum)"; done
+    out: { lines: split("\n"), gives: $here.member | .leads or .tags.clonefrom == true }
+
+  lost:                                     # Patroni sets those for the replication itself
+    diagnose: Compare them
+    out:
+      names: |
+        [$steps.altered.nodes[] | select(.node == $inputs.node.name).lines[]] as $own
+        | [$steps.altered.nodes[] | select(.gives) | ($own - .lines)[] | split(" ")[0] | select(test("^(primary_|synchronous_standby_names|recovery_target)") | not)]
+        - ($inputs.node.may_differ | [splits("[, ]")]) | unique
+
+  own_settings:
+    diagnose: The copy would not replace a setting of ${node}
+    expect: $steps.lost.names == []
+    otherwise: |
+      "The copy would replace what ALTER SYSTEM has set there: \($steps.lost.names | join(", ")). Move that into Patroni's configuration, or name it in the variable may_differ of the inventory"
 
   intact:                                   # Patroni prefers a replica with the tag clonefrom
     diagnose: They have the files of all tables

@@ -20,7 +20,7 @@ node:                         # defaults for every node; the inventory can overr
   may_differ: ""              # settings in which the next leader may differ from the old one, with commas between them
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
-data_programs: [rest, can_make]
+data_programs: [rest, fail, can_make, can_read]
 include: [common/machine.sh]
 before_run: |
   rest() {                    # curl's own --fail hides what Patroni says
@@ -84,6 +84,7 @@ before_run: |
     for _ in $(seq 20); do [ -e "$place" ] || place=$(dirname -- "$place"); done
     as_postgres test -w "$place" || fail "the copy would fail, because it cannot make its $1 in $place. Create $2 for the user postgres"
   )
+  can_read() { as_postgres test -r "$1"; }
   last_copy() { find ${here.data_dir}/ -maxdepth 1 -name backup_label.old -printf '%TF %TT'; }   # pg_rewind and each base backup leave this file
   check_tls() {               # after a reload with a bad key, `ssl` is on, and the server has no TLS
     uses=$(sql -c 'show ssl') || exit
@@ -92,21 +93,20 @@ before_run: |
     ${here.bin_dir}/pg_isready -q -h "$host" -p ${here.port} -d sslmode=require ||
       fail "it has ssl = on, but offers no TLS. Correct its key and certificate, and reload PostgreSQL"
   }
-  # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops or reloads.
+  # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops.
   make_synchronous() {        # MEMBER, on the leader
-    # `back` takes the values out of the file again. They stay in effect until the next reload.
+    # The values stay in the file until the act ends, so that a reload cannot end the wait. Then `back` takes them out.
     back=$(sql -c "select coalesce((select format('alter system set %s = %L;', name, setting) from pg_file_settings where name = own.name
       and sourcefile like '%/postgresql.auto.conf' order by seqno desc limit 1), 'alter system reset ' || name || ';') from pg_settings own
       where (name, setting) in (('synchronous_standby_names', ''), ('synchronous_commit', 'local'), ('synchronous_commit', 'off'))
         or name = 'synchronous_commit' and source ~ 'user|database|client'") || exit    # such a value hides that of the server
     [ -n "$back" ] || return 0
-    # An idle session reads the file only at its next command. So synchronous_commit stays there, until the server is back.
-    take_back() {             # the restart after a crash keeps the values, and that of a switchover does not
-      status=$?
+    take_back() {
       for _ in $(seq 120); do
         echo "$back select pg_reload_conf()" | sql -v ON_ERROR_STOP=1 >/dev/null 2>&1 && return
-        case $status,$back in [1-9]* | *_commit*) sleep 1 ;; *) return ;; esac
+        sleep 1
       done
+      case $back in *_names*) (cd / && as_postgres sed -i '/^synchronous_standby_names/d' ${here.data_dir}/postgresql.auto.conf) ;; esac
       echo "When PostgreSQL is back on this node, run there:" $back "select pg_reload_conf()" >&2
     }
     trap take_back EXIT; trap 'exit 1' HUP INT TERM
@@ -116,7 +116,7 @@ before_run: |
     for _ in $(seq 25); do
       # After a checkpoint, every session obeys the settings.
       [ "$(sql -c "select count(*) > 0 from pg_stat_replication where sync_state in ('sync', 'quorum')")" != t ] ||
-        { { echo 'checkpoint;'; echo "$back" | grep _names; } | sql -v ON_ERROR_STOP=1; return; }
+        { sql -c checkpoint; return; }
       sleep 0.2
     done
     fail "the next leader does not receive the newest writes from this leader, and they would be lost. Repair it, or choose another one with --to"
@@ -372,6 +372,8 @@ observe:
           union all select 'held=' || case when pg_is_in_recovery() then pg_is_wal_replay_paused() or $is_held else false end
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
+          union all select 'altered_standby_names=' || (count(*) > 0 and not pg_is_in_recovery()) from pg_file_settings
+            where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
             left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
             where array_to_string(setconfig, ' ') ~* 'synchronous_commit=(local|off|false|no|0)'
@@ -466,7 +468,7 @@ observe:
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           ahead: $ahead,
           local_commits: ($postgres.local_commits // ""),
-          manual_standbys: ($postgres.has_standby_names == "true" and ($synchronous_mode | not)),
+          manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),   # ALTER SYSTEM wins over Patroni
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
           scheduled: (.cluster.scheduled_switchover != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
@@ -587,7 +589,7 @@ guards:                       # `stop` includes `restart`
   standby_names:              # also `join`, because its undo is a removal
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | all(.manual_standbys != true)
-    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Use Patroni's synchronous_mode
+    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Remove it, also with ALTER SYSTEM RESET, and use Patroni's synchronous_mode
     evidence: '[$cluster.members[] | select(.manual_standbys).name] | join(", ")'
   unlogged_tables:
     on: transfer-leadership

@@ -192,10 +192,12 @@ case_refusal_is_shown_once() {
     on "$node" "sed -i '/^restapi:/a\  authentication: { username: admin, password: lab }' $config; systemctl reload patroni"
   done
   sleep 4
+  belay 4 move-leader "$first" --yes
+  says 'Check curl_config'
   SECONDS=0
-  belay 5 move-leader "$first" --yes
+  belay 5 move-leader "$first" --yes --override next_leader --because test
   says 'no auth header received'
-  [ $SECONDS -lt 20 ] || fail 'belay repeated the request'
+  [ $SECONDS -lt 40 ] || fail 'belay repeated the request'
   prints "$first" leader
 }
 
@@ -368,7 +370,7 @@ case "\$*" in */switchover*) touch /tmp/asked; for _ in \$(seq 300); do [ -e /tm
 exec /usr/bin/curl "\$@"
 SCRIPT
   "$program" move-leader --to "$2" --yes >moved 2>&1 &
-  (eventually 60 on "$1" 'test -e /tmp/asked') || fail "$(cat moved)"
+  (eventually 180 on "$1" 'test -e /tmp/asked') || fail "$(cat moved)"
 }
 
 case_connection_breaks_during_the_switchover() {
@@ -377,6 +379,7 @@ case_connection_breaks_during_the_switchover() {
   first=$(leader) node=$(follower)
   sql "$first" 'create table acknowledged (id int)'
   begin_switchover "$first" "$node"
+  sql "$first" 'select pg_reload_conf()'
   hold_back "$node"
   local count=0
   if on "$first" "timeout 5 runuser -u postgres -- psql -Xc 'insert into acknowledged values (1)'"; then count=1; fi
@@ -2123,4 +2126,65 @@ case_disk_inside_of_the_data() {
   belay 4 remove-node "$node" --yes
   says 'a disk is mounted at'
   prints 3 member_count
+}
+
+case_standby_names_that_win_over_patroni() {
+  start 0
+  local node
+  node=$(follower)
+  sql "$(leader)" "alter system set synchronous_standby_names = '$node'"
+  configure '{"synchronous_mode": true}'
+  sql "$(leader)" 'select pg_reload_conf()'
+  belay 4 remove-node "$node" --yes
+  says 'ALTER SYSTEM RESET'
+  takes_writes
+}
+
+case_copy_that_deletes_or_brings_too_much() {
+  start 0
+  local node old each
+  old=$(leader) node=$(follower)
+  reinit() { belay "$1" reinit-node "$node" --yes --set patience=2m --confirm "discard the data on $node"; }
+  for each in $(members); do on "$each" 'install -d -o postgres /srv /srv/space'; done
+  sql "$old" "create tablespace space location '/srv/space'"
+  sql "$old" 'create table archive tablespace space as select generate_series(1, 1000)'
+  eventually 20 prints 1000 sql "$node" 'select count(*) from archive'
+  on "$node" 'install -o postgres /etc/hosts /srv/space/dump.sql'
+  reinit 4
+  says 'would also delete /srv/space/dump.sql'
+  on "$node" "rm /srv/space/dump.sql && cp -a /srv/space /srv/larger && ln -sfn /srv/larger $(sql "$node" 'show data_directory')/pg_tblspc/*"
+  reinit 4
+  says 'data in the tablespace /srv/space'
+  on "$node" 'rm -r /srv/space/*'
+  sql "$node" "alter system set work_mem = '1MB'"
+  reinit 4
+  says 'has set there: work_mem'
+  sql "$node" 'alter system reset work_mem'
+  on "$old" 'install -d -o postgres /srv/sockets'
+  sql "$old" "alter system set unix_socket_directories = '/var/run/postgresql', '/srv/sockets'"
+  reinit 4
+  says 'would not start without /srv/sockets'
+  on "$node" 'install -d -o postgres /srv/sockets'
+  reinit 0
+  prints 1000 sql "$node" 'select count(*) from archive'
+}
+
+case_settings_that_are_not_in_use_yet() {
+  start 0
+  local old node other
+  old=$(leader) node=$(follower) other=$(followers | tail -n 1)
+  sql "$old" 'alter system set default_transaction_read_only = on'
+  belay 4 move-leader --yes
+  says 'postgresql.auto.conf has changed'
+  takes_writes
+  on "$node" "cp $config /root/old && sed -i s,postgresql/15/bin,postgresql/16/bin, $config"
+  belay 4 restart-node "$node" --yes --set patience=20s
+  says 'has no PostgreSQL 15'
+  on "$node" "cat /root/old > $config && sed -i '/^postgresql:/a\  pre_promote: /usr/local/bin/fence.sh' $config"
+  belay 4 remove-node "$other" --yes
+  says 'No other replica could take over'
+  belay 0,4 diagnose lab
+  says "$node could not take over"
+  belay 0 remove-node "$node" --yes
+  prints 2 member_count
 }
