@@ -15,6 +15,29 @@ steps:
     at: ${node}
     run: check_copy_script
 
+  reach:                                    # the others relay for a member that runs. Its join without a link would stop all writes
+    diagnose: Try to connect to each healthy member
+    at: ${node}
+    each: { peer: healthy }
+    empty: ok
+    run: if connects ${peer.address} ${peer.group_port}; then echo open; else echo closed; fi
+    out: { closed: 'if . == "closed" and $each.name != $here.name then $each.name else null end' }
+
+  # belay: allow lost-answer because a member that has failed since must not keep this one from starting
+  serving:
+    diagnose: Read which members still serve
+    when: '[$steps.reach.nodes[]?.closed | values] != []'
+    at: healthy
+    max_failures: 100%
+    run: galera
+    parse: keys
+    out: { serves: .WSREP_CLUSTER_STATUS == "Primary" }
+
+  linked:
+    diagnose: It reaches each one that does
+    expect: '[$steps.serving.nodes[]? | select(.serves).node | IN($steps.reach.nodes[].closed)] | any | not'
+    otherwise: '"\($inputs.node.name) cannot connect to \([$steps.reach.nodes[].closed | values] | join(", ")), so its start could stop all writes. Repair the network first"'
+
   certificates:                             # a member shows the one that it has loaded, and only a new connection checks it
     diagnose: No other member shows an expired certificate
     at: ${node}

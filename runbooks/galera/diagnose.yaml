@@ -29,6 +29,15 @@ steps:
       mount: max_by(.used | tonumber).mount
     timeout: 10s
 
+  tables:
+    diagnose: Each member can open its tables
+    needs: []
+    at: healthy
+    empty: ok
+    run: unreadable
+    out: { damaged: split("\n") }
+    timeout: 10m
+
 findings:
   nobody_serves:
     severity: critical
@@ -41,6 +50,11 @@ findings:
     when: '[$cluster.members[] | select(.health == "unhealthy")]'
     means: ${it.name} does not serve
     evidence: $it.why
+  damaged_tables:
+    severity: critical
+    when: '[$steps.tables.nodes[]? | select(.ok and .damaged != [])]'
+    means: ${it.node} cannot open some tables. A full copy from it would spread the damage. If another member has them, remove this one and add it again
+    evidence: $it.damaged[:10] | join(", ")
   single_failure:                           # after a crash, the others need more than half of the weight
     when: |
       [$cluster.members | select(length > 1 and all(.weight != null)) | (map(.weight) | add) as $sum | .[] | select(.weight * 2 >= $sum)]

@@ -197,10 +197,7 @@ steps:
   tables:                                   # a crash may damage a file, and a full copy would spread the damage
     diagnose: Read which tables each node cannot open
     at: ${nodes}
-    run: |
-      known=$(ask_stopped "$known_tables") || exit
-      [ "$known" != unknown ] || { echo unknown; exit; }
-      without_files ${here.data_dir} "$known" && ask_stopped "$damaged_tables"
+    run: unreadable_if_stopped
     out: { damaged: split("\n") }
     timeout: 30m
 

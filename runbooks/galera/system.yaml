@@ -71,6 +71,14 @@ before_run: |
     cd "$1" && printf '%s\n' "$2" | cut -d '#' -f 1 | sort -u |
       runuser -u mysql -- sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
   )
+  unreadable() {              # the tables that it cannot open
+    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && sql -NBe "$damaged_tables"
+  }
+  unreadable_if_stopped() {   # the same for a server that is stopped, or "unknown"
+    known=$(ask_stopped "$known_tables") || return
+    [ "$known" != unknown ] || { echo unknown; return; }
+    without_files ${here.data_dir} "$known" && ask_stopped "$damaged_tables"
+  }
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
     answer=$(if_running) || return
     case $answer in *STATE_COMMENT=Inconsistent*) echo "the others have voted it out"; return ;; esac
@@ -232,9 +240,7 @@ before_run: |
     for file in "$name" "$${name%.*}"-*."$${name##*.}"; do [ ! -e "$file" ] || sed -n 4p -- "$file" || exit; done
   )
   unusable() {                # the tables that it cannot open, and the plugins that it lacks
-    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" || return
-    sql -NBe "$damaged_tables;
-      select concat('the plugin ', name) from (select binary lower(name) name from mysql.plugin union select binary lower(plugin) from mysql.user) used
+    unreadable && sql -NBe "select concat('the plugin ', name) from (select binary lower(name) name from mysql.plugin union select binary lower(plugin) from mysql.user) used
       where name <> '' and name not in (select binary lower(plugin_name) from information_schema.plugins where plugin_status = 'ACTIVE')"
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
@@ -392,6 +398,8 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
+  intact_donors: { on: [add-learner, add-voter, start], use: galera/check-tables, except: galera/recover }
+  intact_rest: { on: remove, use: galera/check-tables }
   clients: { on: start, use: galera/check-clients }
   new_settings: { on: start, use: galera/check-changes }
 

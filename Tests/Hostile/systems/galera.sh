@@ -1631,3 +1631,42 @@ case_lost_node_returns_before_the_new_start() {
   says 'n3 is back'
   prints '' running
 }
+
+case_donor_with_a_damaged_table() {
+  start 1
+  as_root n1 'create table lab.archive (id int primary key); insert into lab.archive select seq from lab.seq_1_to_1000'
+  on n1 'systemctl stop mariadb && rm /var/lib/mysql/lab/archive.ibd && systemctl start mariadb'
+  eventually 30 prints Synced wsrep n1 local_state_comment
+  belay 4 diagnose lab
+  says 'n1 cannot open some tables'
+  belay 4 replace-node n2 --with n4 --yes
+  says 'could bring that damage to n4'
+  belay 4 remove-node n2 --yes
+  says 'n2 has a good copy'
+  belay 4 restart-node n3 --yes
+  says 'could bring that damage to n3'
+  on n3 'systemctl stop mariadb'
+  belay 4 restart-node n3 --yes
+  says 'could bring that damage to n3'
+  on n3 'systemctl start mariadb'
+  eventually 30 prints Synced wsrep n3 local_state_comment
+  belay 0 remove-node n1 --yes
+  inventory_says n1 spare
+  belay 0 add-node n4 --yes
+  prints 1000 sql n4 'select count(*) from archive'
+}
+
+case_restart_without_a_link_and_a_spare_with_logs() {
+  start 1
+  on n4 "install -d -o mysql /srv/logs && touch /srv/logs/bin.000001 && printf '[mysqld]\nlog_bin=/srv/logs/bin.log\n' >> $config"
+  belay 4 add-node n4 --yes
+  says 'would delete the binary logs /srv/logs/bin.*'
+  fault n3 drop-from n1
+  sleep 10
+  belay 4 restart-node n3 --yes --set patience=30s
+  says 'its start could stop all writes'
+  prints 3 member_count
+  on n3 'systemctl stop mariadb'
+  belay 4 restart-node n3 --yes --set patience=30s
+  says 'n3 cannot connect to n1'
+}

@@ -1,0 +1,46 @@
+runbook: galera/check-tables
+summary: Check that no table loses a good copy. Galera calls a member synced that cannot open a table, and lets it give a full copy.
+inputs:
+  node: { type: node, help: the node that starts or leaves }
+  effect: { type: string, help: what happens to it }
+  served: { type: bool, default: true, help: false if a failed run has just added it }
+
+steps:
+  risk:                                     # for the undo of a stop, belay has asked before that stop
+    diagnose: Decide whether ${node} gives up a copy or may get one
+    out:
+      gives_up: $inputs.served and ($inputs.effect | IN("stop", "restart", "remove")) and ($before.members | any(.name == $inputs.node.name and .healthy))
+      gets: $inputs.effect != "remove" and ($before.members | all(.name != $inputs.node.name))
+
+  members:
+    diagnose: Read which tables each member cannot open
+    when: $steps.risk.gives_up or $steps.risk.gets
+    at: healthy
+    empty: ok
+    run: unreadable
+    out: { tables: split("\n") | map(sub("/"; ".")) }
+    timeout: 10m
+
+  stopped:
+    diagnose: Read which tables ${node} cannot open
+    when: $steps.risk.gets and ($inputs.effect | startswith("add-") | not) and [$steps.members.nodes[]?.tables[]] != []
+    at: ${node}
+    run: data=$(has_data) && { [ "$data" = no ] || unreadable_if_stopped; } && echo "$data"
+    out: { has_data: 'split("\n")[-1] == "yes"', tables: 'split("\n")[:-1] | map(sub("/"; "."))' }
+    timeout: 30m
+
+  compare:
+    diagnose: Compare them
+    out:
+      damage: |
+        [$steps.members.nodes[]?] as $all
+        | (if $steps.risk.gives_up then [$all[] | select(.node == $inputs.node.name)]
+           elif $steps.stopped.has_data == true then $all + [$steps.stopped] else $all end) as $good
+        | [$all[] | .node as $name | [.tables - $good[].tables | .[]] | unique | select(. != []) | "\($name) cannot open \(.[:5] | join(", "))"]
+
+  intact:
+    diagnose: No damaged table would replace or outlive a good one
+    expect: $steps.compare.damage == []
+    otherwise: |
+      "\($steps.compare.damage | join("; ")), and " + if $inputs.effect == "remove" then "\($inputs.node.name) has a good copy"
+      else "a full copy could bring that damage to \($inputs.node.name)" end + ". Repair or remove the damaged member first"
