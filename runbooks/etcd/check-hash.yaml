@@ -1,14 +1,21 @@
 runbook: etcd/check-hash
 summary: Check that the members have the same data. The guard `same_data` compares only revisions, and only at the same log index.
 inputs:
-  node: { type: node, default: none, help: the member that leaves }
+  node: { type: node, default: none, help: the member that joins or leaves }
   served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
+  scope:                                    # a dead member, a learner and the new member of a failed run must be able to leave
+    diagnose: Decide whether the data must be compared
+    out:
+      compares: |
+        [$before.voters[] | select(.healthy).name] as $voters | $inputs.node.name as $name
+        | ($voters | length > 1) and ($name == null or ($before.members | all(.name != $name)) or $inputs.served and ($name | IN($voters[])))
+
   # belay: allow lost-answer because the last step needs the hash of each healthy voter
   revisions:
     diagnose: Read the revision of each member
-    when: $inputs.served and ($before.voters | any(.healthy and .name == ($inputs.node.name // .name)))
+    when: $steps.scope.compares
     at: healthy
     max_failures: 100%
     run: etcdctl --endpoints=${here.client_url} endpoint status -w fields
@@ -17,12 +24,12 @@ steps:
 
   common:
     diagnose: Find a revision that all of them have
-    out: { several: '[$before.voters[] | select(.healthy).name] | $inputs.served and length > 1 and any(. == ($inputs.node.name // .))', revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
+    out: { revision: '[$steps.revisions.nodes[]?.number] | min // 0' }
 
   # belay: allow lost-answer because the last step needs the hash of each healthy voter
   hashes:
     diagnose: Hash their data up to there
-    when: $steps.common.several == true
+    when: $steps.scope.compares
     at: healthy
     max_failures: 100%
     run: |                                  # a learner refuses, and etcdctl would retry until it times out
@@ -34,7 +41,7 @@ steps:
 
   same:
     diagnose: The hashes are equal
-    when: $steps.common.several == true
+    when: $steps.scope.compares
     expect: |
       ([$steps.hashes.nodes[]?.hash] | unique | length == 1)
       and [$before.voters[] | select(.healthy).name] - [$steps.hashes.nodes[].node] == []
@@ -49,7 +56,7 @@ steps:
 
   reached:                                  # equal hashes say nothing about later revisions. A read waits for all committed writes
     diagnose: Each member has reached it
-    when: $steps.common.several == true
+    when: $steps.scope.compares
     at: healthy
     run: |
       case $(etcdctl --endpoints=${here.client_url} endpoint status) in *', false, true, '*) exit 0 ;; esac

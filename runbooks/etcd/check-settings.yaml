@@ -13,7 +13,9 @@ steps:
       quota_in() { printf '%s\n' "$1" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }'; }
       own=$(quota_of "$all") && wanted=$(quota_in "$theirs") || exit
       # Before its promotion it runs, and knows better than its files.
-      if systemctl is-active --quiet etcd && real=$(quota_in "$(metrics 2>/dev/null)") && [ -n "$real" ]; then own=$real; fi
+      if systemctl is-active --quiet etcd; then
+        own=$(metrics) && own=$(quota_in "$own") && [ -n "$own" ] || fail "it runs, but does not tell its quota"
+      fi
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
         fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}

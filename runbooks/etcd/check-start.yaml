@@ -2,6 +2,7 @@ runbook: etcd/check-start
 summary: Check that a member would join its cluster again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, default: start, help: what happens to it }
 
 steps:
   check:
@@ -40,18 +41,31 @@ steps:
           path_of priv-key "$all"; path_of pub-key "$all"); do
         as_server test -r "$file" || fail "it would not start: the user $user cannot read $file"
       done
-      size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && printf 'size=%s\nquota=%s\n' "$size" "$quota"
+      size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && cluster=$(cluster_of_log "$${log:-$data/member/wal}") || exit
+      [ -n "$cluster" ] || fail "belay cannot read the first file of its log in $${log:-$data/member/wal}, so it may not start. Replace the node"
+      printf 'size=%s\nquota=%s\ncluster=%s\n' "$size" "$quota" "$cluster"
     parse: keys
     expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
     otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
-    out: { quota: .quota | tonumber, size: .size | tonumber }
+    out: { quota: .quota | tonumber, size: .size | tonumber, cluster: .cluster }
+
+  reach:                                    # a new rule of a firewall spares the connections that are open
+    diagnose: It could connect to each healthy member again
+    when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    each: { peer: healthy }
+    run: check_link ${peer.name} ${peer.member.peer_url}
+
+  reached:
+    diagnose: Each healthy member could connect to it again
+    when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: healthy
+    run: check_link ${node.name} ${node.member.peer_url}
 
   same_cluster:                             # etcdctl snapshot restore makes the data of a new cluster
     diagnose: Its data belongs to this cluster
     when: $before.id != null
-    at: ${node}
-    run: cluster_of_data
-    expect: IN("", $before.id)
+    expect: $steps.check.cluster == $before.id
     otherwise: '"It has the data of another cluster, perhaps a restored snapshot, and would serve alone. Put its own data back, or replace the node"'
 
   # belay: allow lost-answer because the next step needs an answer from one member

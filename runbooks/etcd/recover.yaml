@@ -120,7 +120,7 @@ steps:
   identity:
     diagnose: Read the ID of the cluster
     at: ${keep}
-    run: cluster_of_data
+    run: cluster_of_log ${here.data_dir}/member/wal
     out: { cluster: . }
 
   same_cluster:                             # an act, so that it can wait for a machine that is off

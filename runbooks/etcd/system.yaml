@@ -17,7 +17,8 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-data_programs: [fail, no_pod, check_cluster, check_data_of, hash_at, end_alarm_of]
+include: [common/network.sh]
+data_programs: [fail, check_link, no_pod, check_cluster, check_data_of, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -182,8 +183,8 @@ before_run: |
       [ "$file" -ef "$1/member/snap/db" ] || fail "etcd runs with $used, and would start from other data in $1. Correct its settings and the inventory, or move the data while it is stopped"
     done
   }
-  cluster_of_data() (         # prints nothing without a log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
-    set -- ${here.data_dir}/member/wal/*.wal
+  cluster_of_log() (          # DIRECTORY: prints nothing without a whole log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
+    set -- "$1"/*.wal
     [ -e "$1" ] || exit 0
     bytes=$(od -An -v -tx1 -N80 -- "$1") || exit
     number='(( [89a-f].)* [0-7].)' id=0 bits=0
@@ -193,7 +194,7 @@ before_run: |
     [ "$id" = 0 ] || printf '%u\n' "$id"
   )
   check_data_of() {           # ID
-    own=$(cluster_of_data) || exit
+    own=$(cluster_of_log ${here.data_dir}/member/wal) || exit
     [ "$${own:-$1}" = "$1" ] || fail ${here.data_dir} "has the data of another cluster. If nobody needs it, move it away. Otherwise settle all acts on this node"
   }
   check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start
@@ -208,6 +209,10 @@ before_run: |
       esac
     done
     fail "belay could not ask etcd there, and it may serve another cluster. If it is the old member, stop it. $(printf '%s\n' "$said" | tail -n 1)"
+  }
+  check_link() {              # NAME URLS of a peer
+    for place in $(echo "$2" | sed -E 's,[a-z]+://,,g' | tr , ' '); do ! connects "$${place%:*}" "$${place##*:}" || return 0; done
+    fail "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall"
   }
   check_stopped() {           # etcd may also run outside of its unit
     ! systemctl is-active --quiet etcd || fail "etcd runs there. Stop it first"
@@ -335,7 +340,7 @@ guard_runbooks:
   http_api: { on: add-learner, use: etcd/check-http }
   spare_settings: { on: add-learner, use: etcd/check-settings, except: [etcd/add-node, etcd/replace-node, etcd/add-pod, etcd/replace-pod] }   # add-node has this step
   same_settings: { on: [promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
-  same_hash: { on: remove, use: etcd/check-hash }
+  same_hash: { on: [add-learner, remove], use: etcd/check-hash }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }

@@ -105,9 +105,13 @@ before_run: |
     nodes=$(redis cluster nodes) && secret=$(password) || exit
     others=$(echo "$nodes" | awk '$3 !~ /myself/ {
       for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) print s, $1 } }')
-    counts=$(echo "$others" | awk 'NF { print "cluster countkeysinslot", $1 }' | client 120 ${here.user} "$secret" ${here.address}:${here.port}) || exit
-    [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
-    printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0'
+    databases=$(redis info keyspace) && found= || exit
+    for database in $(echo "$databases" | sed -n 's/^db\([0-9]*\):.*/\1/p'); do    # Valkey has several, and counts in one
+      counts=$(echo "$others" | awk 'NF { print "cluster countkeysinslot", $1 }' | client 120 ${here.user} "$secret" ${here.address}:${here.port} -n "$database") || exit
+      [ "$(echo "$counts" | grep -cx '[0-9][0-9]*')" = "$(echo "$others" | grep -c .)" ] || fail "it did not count the keys of each slot"
+      found=$(echo "$found"; printf '%s\n' "$counts" - "$others" | awk '$0 == "-" { slots = 1; next } !slots { count[++i] = $1; next } count[++j] > 0')
+    done
+    echo "$found" | awk NF | sort -un
   }
   mark_moves() (              # reads SLOT,FROM,TO of each half-moved slot
     for move in $(cat); do

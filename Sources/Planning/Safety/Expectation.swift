@@ -115,7 +115,7 @@ package struct Expectation: Sendable {
       before.leader != nil && now.leader == nil && now.members.allSatisfy { $0.health != .unknown }
     // The failure of another member is only a task for the operator: the run has not caused it, and clients go on.
     let needed = failed(in: now).filter { member in
-      // A server that crashes after each start is unknown, not unhealthy.
+      // A leader counts even if its health is unknown: a server that crashes after each start gives no answer.
       member.record["leads"] == true
         || member.health == .unhealthy && effects.contains { $0.node == member.node }
     }

@@ -790,7 +790,7 @@ case_renewed_certificate_that_the_members_refuse() {
 }
 
 case_members_restored_from_different_snapshots() {
-  start 0
+  start 1
   local node all
   all=$(for node in n1 n2 n3; do echo "$node=https://$(address $node):2380"; done | paste -sd ,)
   for node in n1 n2; do etcd $node snapshot save /root/own.db; done
@@ -812,6 +812,8 @@ case_members_restored_from_different_snapshots() {
   says 'n3 has revision 21, and this one has 1'
   takes_writes
   belay 4 remove-node n3 --yes --override same_data --because 'a busy cluster hides it'
+  says 'n3 has the hash'
+  belay 5 add-node n4 --yes --override same_data --because 'a busy cluster hides it'
   says 'n3 has the hash'
 }
 
@@ -1880,6 +1882,9 @@ case_restored_snapshot_on_one_member() {
   on n3 'systemctl stop etcd'
   belay 4 restart-node n3 --yes
   says 'the data of another cluster'
+  on n3 'cd /var/lib/etcd/default/member/wal && shred -n 0 -z -s 80 ./*.wal'
+  belay 4 restart-node n3 --yes
+  says 'cannot read the first file of its log'
 }
 
 case_certificate_in_an_overridden_line() {
@@ -1929,4 +1934,14 @@ case_metrics_port_and_a_disk_for_the_log() {
   recover_all
   belay 4 "${words[@]}" --yes
   says "$log is a mount point"
+}
+
+case_firewall_that_spares_open_connections() {
+  start 0
+  on n3 'iptables -A INPUT -p tcp --dport 2380 --syn ! -i lo -j DROP'
+  belay 4 restart-node n3 --yes
+  says 'cannot open a new connection to n3'
+  on n3 'iptables -F INPUT'
+  belay 0 restart-node n3 --yes
+  prints 3 member_count
 }

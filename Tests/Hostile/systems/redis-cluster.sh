@@ -1189,6 +1189,11 @@ case_reshard_with_valkey() {
   eventually 90 "$program" status
   belay 4 reshard n1 n2 --set slots=5 --yes
   says 'does not support cluster-databases'
+  for node in $(members); do valkey "$node" acl setuser default +@all; done
+  valkey n1 cluster setslot 15495 importing "$(valkey n3 cluster myid)"
+  on n1 'printf "asking\nset a 1\ncluster setslot 15495 stable\n" | REDISCLI_AUTH=lab valkey-cli -n 1'
+  belay 4 diagnose lab
+  says 'n1 has keys that clients do not see'
 }
 
 case_disk_without_inodes() {
