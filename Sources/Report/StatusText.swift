@@ -99,7 +99,8 @@ package struct StatusText {
   private func remark(on member: Member) -> String {
     if member.health != .healthy, let node = member.node { return problem(of: node) }
     if member.health == .healthy, let why = member.why { return "could not check \(why)" }
-    let version = [member.record["version"]?.stringValue, member.closed].compactMap(\.self)
+    let copy = observation.membership?.brokenCopy(on: member).map { "its copy of \($0) does not work" }
+    let version = [member.record["version"]?.stringValue, member.closed, copy].compactMap(\.self)
       .joined(separator: ", ")
     guard let index = member.index, let newest = observation.membership?.leader?.index, newest > index else {
       return version

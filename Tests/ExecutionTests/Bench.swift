@@ -200,7 +200,7 @@ struct Bench {
   /// Runs the plan from its beginning with a new journal.
   func start(
     _ transport: FakeTransport, plan made: Plan? = nil, storage: any JournalStorage = DiskStorage(),
-    rehearsal: Rehearsal? = nil, begun: @Sendable (Runner) -> Void = { _ in },
+    rehearsal: Rehearsal? = nil, phrases: [String] = [], begun: @Sendable (Runner) -> Void = { _ in },
     approve: @escaping ApprovalDesk = { _, _ in .unanswered }
   ) async throws -> ExitCode {
     let plan = try made ?? plan()
@@ -212,6 +212,7 @@ struct Bench {
     let runner = Runner(
       world: try world(transport, rehearsal: rehearsal, approve: approve), machine: RunMachine(plan: plan),
       journal: journal)
+    await runner.confirm(phrases, by: "tester")
     begun(runner)
     return try await runner.run()
   }

@@ -68,6 +68,16 @@ import Testing
     #expect(bench.acts(on: "n2") == [])
   }
 
+  @Test("a phrase holds for a part of its data, and for no other data", arguments: ["b", "c"])
+  func restOfTheData(name: String) async throws {
+    let bench = try Bench(Self.stop.replacing("stop: n2", with: "remove: n2"))
+    try show("[{'name':'b','members':['n2'],'needs':0},{'name':'a','members':['n2'],'needs':0}]", on: bench)
+    let plan = try await bench.survey(bench.transport())
+    try show("[{'name':'\(name)','members':['n2'],'needs':0}]", on: bench)
+    _ = try await bench.start(bench.transport(), plan: plan, phrases: plan.dangerPhrases)
+    #expect(bench.acts(on: "n2").contains("stop") == (name == "b"))
+  }
+
   @Test(arguments: [(whole, true), (short, false), ("null", false)])
   func queriesSeeTheirHealth(groups: String, isHealthy: Bool) async throws {
     let bench = try Bench(

@@ -64,6 +64,24 @@ import Testing
         == (differences.isEmpty ? .restored : .differs(differences)))
   }
 
+  @Test(
+    "guarantee 6: a copy that broke is a difference, although its group has a quorum",
+    arguments: [
+      (false, false, Restoration.restored), (true, true, .restored), (true, false, .restored),
+      (false, true, .differs(["the copy of stream events on n3 does not work"])),
+    ])
+  private func copies(before: Bool, after: Bool, judged: Restoration) throws {
+    func cluster(isDown: Bool) -> Observation {
+      var seen = Self.cluster(.answers(true, [:]))
+      seen.membership?.groups = MemberGroups(listed: [
+        ["name": "stream events", "members": ["n1", "n2", "n3"], "down": isDown ? ["n3"] : []]
+      ])
+      return seen
+    }
+    #expect(
+      try RestorationJudge(nil).judge(cluster(isDown: after), against: cluster(isDown: before)) == judged)
+  }
+
   /// One node of three answers, as when the quorum is lost. No membership is agreed on.
   private static func remains(_ report: NodeReport.Answer, down: String? = nil) -> Observation {
     agree([NodeReport(node: NodeName("n1"), answer: report, down: down)])

@@ -25,35 +25,24 @@ steps:
       queues=$(settings | sed -n 's/^raft[.]data_dir *= *//p' | tail -n 1 | grep . || place QUORUM_DIR '') streams=$(place STREAM_DIR '')
       { [ -z "$queues" ] || has_files "$queues"; } && { [ -z "$streams" ] || has_files "$streams" || ! has_files ${node.data_dir}/mnesia/${node.rabbit_name}/stream; } ||
         { echo "it would not find its queues or streams in" $queues $streams". Correct QUORUM_DIR and STREAM_DIR, or raft.data_dir" >&2; exit 1; }
-      data=$(place MNESIA_DIR "$(place MNESIA_BASE '')")
-      if [ -z "$data" ]; then is_member; elif [ -n "$(find -H "$data" -maxdepth 2 -name schema.DAT -o -name coordination 2>/dev/null)" ]; then echo yes; fi
+      data=$(place MNESIA_DIR "$(place MNESIA_BASE ${node.data_dir}/mnesia)"/${node.rabbit_name})
+      [ ! -s "$data/schema.DAT" ] && ! has_files "$data/coordination" || echo yes
     expect: . == "yes"
     otherwise: '"\($inputs.node.name) has no data where it would look, so it could start a cluster of its own. Mount its disk, correct MNESIA_BASE, or replace it"'
 
-  side:                                     # the others forget a partition when this node stops
-    diagnose: If it is down, it has not stopped during a partition
-    when: $before.members | any(.healthy) and all(.name != $inputs.node.name or (.answered | not))
+  side: { use: rabbitmq/check-side, with: { node: "${node}" } }
+
+  streams:                                  # a new rule of a firewall spares the connections that are open
+    diagnose: The others could connect to its copies of streams again
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and (.kinds | index("stream"))))
     at: ${node}
     run: |
-      settings >/dev/null || exit
-      level=$(settings | sed -nE 's/^log[.](default|file)[.]level *= *//p' | grep -m 1 -vE '^(info|debug)') &&
-        fail "with the log level $level, belay cannot check that. A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
-      log=$(place LOG_BASE /var/log/rabbitmq)/${node.rabbit_name}.log
-      log=$(settings | sed -n 's/^log\.file *= *\(\/.*\)/\1/p' | grep . || echo "$log")
-      { if [ -s "$log" ] || [ -s "$log.1" ] || [ -s "$log.1.gz" ]; then zcat -f -- "$log.1.gz" "$log.1" "$log" 2>/dev/null
-        else journalctl --quiet --no-pager --output=cat --lines=5000 --unit=${node.service}; fi; } |
-        awk '{ gsub(/\033[^m]*m|\047/, "") }
-          /running_partitioned_network/ { found = "partition" } /rabbit on node .* up$/ { found = "no"; alone = 0 }
-          /Starting RabbitMQ [0-9]/ { paused = 0; alone = 1 } /Server startup complete/ && alone { found = "partition" }
-          /Cluster minority/ { split("", lost); paused = 1 }
-          /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
-          /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
-          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
-    expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
-      split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != []
-    otherwise: |
-      if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
-      else "\($inputs.node.name) has stopped during a partition, or after all members that run now" end + ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand"
+      systemctl is-active --quiet ${node.service} || exit 0
+      rabbit '{Low, High} = application:get_env(osiris, port_range, {6000, 6500}), [_, Host] = string:split(atom_to_list(node()), "@"),
+        Listen = fun Try(Port) when Port > High -> throw("it has no free port for the copies of streams");
+          Try(Port) -> case gen_tcp:listen(Port, [{reuseaddr, true}]) of {ok, Socket} -> {Port, Socket}; _ -> Try(Port + 1) end end,
+        {Open, Listener} = Listen(Low), Cut = [N || N <- nodes(), {error, _} <- [rpc:call(N, gen_tcp, connect, [Host, Open, [], 3000], 5000)]], gen_tcp:close(Listener),
+        Cut == [] orelse throw([atom_to_list(hd(Cut)), " cannot connect to its port ", integer_to_list(Open), ", so its copies of streams would stop. Check the firewall"]), ok'
 
   files:                                    # with the parser of the running server. A node that is stopped already loses nothing by a try
     diagnose: RabbitMQ accepts the files that have changed since its start

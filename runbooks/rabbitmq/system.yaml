@@ -142,8 +142,9 @@ before_run: |
   }
   rabbit() {                  # runs Erlang code, which gets the other arguments as _1 and _2. It gives `ok`, or throws a sentence
     code=$1; shift
-    said=$(rabbitmqctl -q eval "$reading $changing try $code catch throw:Text -> io:put_chars([Text, 10]), failed end." "$@" 2>&1)
-    [ "$(echo "$said" | tail -n 1)" != ok ] || { echo "$said" | sed -n '/^not needed: /p'; return; }
+    # A warning of RabbitMQ may come after the result.
+    said=$(rabbitmqctl -q eval "$reading $changing try $code catch throw:Text -> io:put_chars([Text, 10]), failed end." "$@" 2>&1) &&
+      [ "$(echo "$said" | grep -x -e ok -e failed)" = ok ] && { echo "$said" | sed -n '/^not needed: /p'; return; }
     echo "$said" | grep -vx -e failed -e '' | head -n 3 >&2
     return 1
   }
@@ -153,7 +154,7 @@ before_run: |
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
-  settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config
+  settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config and of Erlang's arguments
     contents() (
       [ $((depth += 1)) -lt 9 ] || { echo "$1 includes itself" >&2; exit 1; }
       for file; do
@@ -175,7 +176,9 @@ before_run: |
     main=$(place CONFIG_FILE /etc/rabbitmq/rabbitmq) more=$(place CONFIG_FILES /etc/rabbitmq/conf.d)
     contents "$${main%.conf}.conf" $more $more/*.conf || return
     erlang=$(contents "$(place ADVANCED_CONFIG_FILE /etc/rabbitmq/advanced.config)" "$${main%.conf*}.config") || return
-    printf '%s\n' "$erlang" | sed '/^%/d; s/^/erlang: /'
+    arguments=$(printf '%s\n' "$unit" "$script" | sed '/^#/d' | tr '\n' ' ')    # as in SERVER_START_ARGS, they win over each file
+    ! printf '%s\n' "$arguments" | grep -qE "[ \"']-(config|args_file) " || { echo "belay does not read the file after -config or -args_file. Move its settings into advanced.config" >&2; return 1; }
+    { printf '%s\n' "$erlang"; printf '%s\n' "$arguments" | grep -oE -e "-(rabbit[a-z_]*|ra|osiris) +[a-z_]+ +[^ ]+"; } | sed '/^%/d; s/^/erlang: /'
   }
   memory_limit() {            # [SHARE]: after its next start, in bytes. Without a setting: that share of its memory, or nothing
     all=$(settings) && total=$(awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo) || exit
@@ -299,6 +302,10 @@ observe:
                 Process <- [case amqqueue:get_pid(Q) of {Id, _} -> whereis(Id); Pid -> Pid end],
                 [{_, Waiting}, {_, Stack}] <- [catch process_info(Process, [message_queue_len, current_stacktrace])],
                 Waiting > 0, not lists:keymember(rabbit_mirror_queue_sync, 1, Stack)], 50))]]
+              ++ [Name(Q) || {value, Q} <- [lists:search(fun(Q) -> {timeout, {element(1, amqqueue:get_pid(Q)), node()}}
+                  == (catch ra:local_query({element(1, amqqueue:get_pid(Q)), node()}, fun erlang:is_map/1, 4000)) end,
+                lists:sublist([Q || {Q, quorum, _, []} <- Found, amqqueue:qnode(Q) /= node(),
+                  {_, Waiting} <- [catch process_info(whereis(element(1, amqqueue:get_pid(Q))), message_queue_len)], is_integer(Waiting), Waiting > 0], 50))]]
               ++ [<<"message store for ", H/binary>> || {value, H} <- [lists:search(fun(H) ->
                 case catch sys:statistics(rabbit_vhost_msg_store:vhost_store_pid(H, msg_store_persistent), get, 5000) of
                   {_, {timeout, _}} -> true; _ -> false end end, rabbit_vhost:list_names())]],
@@ -391,6 +398,7 @@ guard_runbooks:
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }
   links: { on: [stop, remove], use: rabbitmq/check-links }
+  own_side: { on: remove, use: rabbitmq/check-side }
   voters: { on: [stop, remove], use: rabbitmq/check-voters }
   mirror_batch: { on: [stop, remove, join], use: rabbitmq/check-mirrors }
 

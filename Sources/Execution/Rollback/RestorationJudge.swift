@@ -4,7 +4,7 @@ package import Planning
 
 /// Compares the cluster after a rollback with the one before the run. It must have the same members, with the same ids
 /// and votes. Members that were healthy must be healthy, and members that answered must answer. The system's `compare:`
-/// must give the same result, and there must be no new outage.
+/// must give the same result, and there must be no new outage or broken copy.
 package struct RestorationJudge: Sendable {
   /// Runs on one member. Without `compare:` it is `.state`, which is null if the view has none.
   private let query: Query
@@ -42,6 +42,7 @@ package struct RestorationJudge: Sendable {
     }
     if old.leader != nil, new.leader == nil { differences.append("the cluster has no leader") }
     if differences.isEmpty { differences = new.outages(since: old) }
+    if differences.isEmpty { differences = new.brokenCopies(since: old) }
     return differences.isEmpty ? .restored : .differs(differences)
   }
 

@@ -131,7 +131,10 @@ extension Plan {
       membership.member(of: effect.node) == nil
       && steps.contains { $0.effect?.kind.addsAMember == true && $0.effect?.node == effect.node }
     guard !hasNeverJoined, let loss = membership.groups?.loss(by: effect, on: membership) else { return nil }
-    let isConfirmed = dangerPhrases.contains(loss.phrase)
+    let planned = before?.membership.flatMap { $0.groups?.loss(by: effect, on: $0) }
+    let isConfirmed =
+      dangerPhrases.contains(loss.phrase)
+      || planned.map { dangerPhrases.contains($0.phrase) && $0.includes(loss) } == true
     return DeclaredVerdict(
       guardName: MemberGroups.dataGuardName, decision: isConfirmed ? .warn : .refuse,
       reason: "\(effect.node) has the only available copy of \(loss.names)", evidence: [])

@@ -106,6 +106,14 @@ extension MemberGroups {
   struct Loss {
     var phrase: String
     var names: String
+    /// Nil if belay knows only some of the names.
+    var allNames: Set<String>?
+
+    /// An act that has failed halfway has given up a part of the data already.
+    func includes(_ rest: Loss) -> Bool {
+      guard let allNames, let left = rest.allNames else { return false }
+      return left.isSubset(of: allNames)
+    }
   }
 
   func loss(by effect: PlannedEffect, on membership: Membership) -> Loss? {
@@ -124,7 +132,8 @@ extension MemberGroups {
     func more(than shown: Int) -> String { count > shown ? " and \(count - shown) more" : "" }
     return Loss(
       phrase: "discard \(first)\(more(than: 1)) on \(effect.node)",
-      names: names.joined(separator: ", ") + more(than: names.count))
+      names: names.joined(separator: ", ") + more(than: names.count),
+      allNames: count == names.count ? Set(names) : nil)
   }
 
   /// Every group of the member must keep its quorum without it. Nil if the effect takes no copy away.
@@ -177,6 +186,23 @@ extension MemberGroups {
           "count": .integer(group.count),
         ]
       })
+  }
+}
+
+extension Membership {
+  /// The first group whose copy on this member does not work, although the member is healthy.
+  package func brokenCopy(on member: Member) -> String? {
+    member.health == .healthy ? groups?.list?.first { $0.copies.down.contains(member.id) }?.label : nil
+  }
+
+  /// The copies that broke on members that had no broken one. Their groups may still have a quorum.
+  package func brokenCopies(since before: Membership) -> [String] {
+    members.compactMap { member in
+      guard let old = before.members.first(where: { $0.id == member.id }), old.health == .healthy,
+        before.brokenCopy(on: old) == nil
+      else { return nil }
+      return brokenCopy(on: member).map { "the copy of \($0) on \(member.label) does not work" }
+    }
   }
 }
 

@@ -465,6 +465,10 @@ case_included_definitions_and_a_queue_that_is_polled() {
   on n2 "cd /etc/rabbitmq && echo 'load_definitions = /etc/rabbitmq/old.json' > site.conf && echo 'include site.conf' >> rabbitmq.conf"
   belay 4 restart-node n2 --yes
   says 'With load_definitions'
+  on n1 "echo \"SERVER_START_ARGS='-rabbit load_definitions \\\"/etc/old.json\\\"'\" >> /etc/rabbitmq/rabbitmq-env.conf"
+  belay 4 restart-node n1 --yes
+  says 'With load_definitions in'
+  on n1 'sed -i /START_ARGS/d /etc/rabbitmq/rabbitmq-env.conf'
   on n4 "echo 'cluster_partition_handling = pause_if_all_down' >> /etc/rabbitmq/rabbitmq.conf"
   belay 4 add-node n4 --yes
   says 'does not support pause_if_all_down'
@@ -832,6 +836,15 @@ case_partition_that_has_healed() {
   on n3 "systemctl stop $service"
   belay 4 restart-node n3 --yes
   says 'has stopped during a partition'
+  belay 4 remove-node n3 --yes
+  says 'that the others do not know'
+  # The log has rotated, and then it goes to the console while an old file stays.
+  on n3 'cd /var/log/rabbitmq && mv rabbit@n3.log rabbit@n3.log.0 && echo "[info] later" > rabbit@n3.log && chown rabbitmq rabbit@n3.log'
+  belay 4 restart-node n3 --yes
+  says 'n3 has stopped during a partition, or'
+  on n3 'cd /var/log/rabbitmq && mv rabbit@n3.log.0 rabbitmq-server.log && touch -d yesterday rabbit@n3.log'
+  belay 4 restart-node n3 --yes
+  says 'n3 has stopped during a partition, or'
   on n3 "systemctl start $service"
   on n1 "systemctl stop $service && mkdir /root/logs && mv /var/log/rabbitmq/*.log /root/logs"
   belay 4 restart-node n1 --yes
@@ -1091,4 +1104,28 @@ case_old_node_fails_during_its_replacement() {
   belay 0 replace-node n3 --with n4 --yes
   wait $watcher
   on n1 "$ctl list_queues name members" | grep '^events.*rabbit@n4'
+}
+
+case_firewall_before_the_copies_of_streams() {
+  start 0
+  write_data
+  for node in n1 n2 n3; do on $node 'iptables -A INPUT -p tcp --syn --dport 6000:6500 -j DROP'; done
+  belay 4 restart-node n3 --yes
+  says 'its copies of streams would stop'
+  belay 6 restart-node n3 --yes --set patience=40s --override next_start --because test
+  says 'the copy of stream events on n3 does not work'
+  belay 0 status
+  says 'its copy of stream events does not work'
+}
+
+case_empty_directory_and_a_follower_that_hangs() {
+  start 0
+  on n2 "$ctl eval \"sys:suspend('%2F_orders').\""
+  client n1 "publish('orders', 1)"
+  belay 4 status
+  says 'queue orders does not answer'
+  on n2 "$ctl eval \"sys:resume('%2F_orders').\""
+  on n3 "systemctl stop $service && mkdir /root/data && mv /var/lib/rabbitmq/mnesia/rabbit@n3/* /root/data"
+  belay 4 restart-node n3 --yes
+  says 'n3 has no data where it would look'
 }

@@ -1,0 +1,46 @@
+runbook: rabbitmq/check-side
+summary: Check that a stopped node has no messages from its side of a partition. The others forget a partition when this node stops.
+inputs:
+  node: { type: node, help: the member that starts or leaves }
+  effect: { type: string, default: start, help: what happens to it }
+
+steps:
+  side:
+    diagnose: If it is down, it has not stopped during a partition
+    when: |
+      ($before.members | any(.healthy) and all(.name != $inputs.node.name or (.answered | not)))
+      and ($inputs.effect != "remove" or ($before.nodes | any(.name == $inputs.node.name and .state == "down")))
+    at: ${node}
+    run: |
+      settings >/dev/null && all=$(settings) || { echo "unknown: belay cannot read its settings"; exit; }
+      value() { printf '%s\n' "$all" | sed -nE "s/^$1 *= *//p"; }
+      level=$(value 'log[.](default|file)[.]level' | grep -m 1 -vE '^(info|debug)') && { echo "unknown: it has the log level $level"; exit; }
+      base=$(value 'log[.]dir' | tail -n 1 | grep . || place LOG_BASE /var/log/rabbitmq)
+      log=$(value 'log[.]file' | tail -n 1 | grep . || echo ${node.rabbit_name}.log)
+      case $log in /*) ;; *) log=$base/$log ;; esac
+      # RabbitMQ writes this file when a node comes or goes. An older log is from other settings.
+      changed=$(stat -c %Y ${node.data_dir}/mnesia/${node.rabbit_name}/nodes_running_at_shutdown 2>/dev/null)
+      rotated() {                           # FILE: prints it after its older parts, if they are recent enough
+        parts=$(find "$${1%/*}/" -maxdepth 1 -name "$${1##*/}*" -size +0 -printf '%Ts %p\n' 2>/dev/null | sort -k 1,1n -k 2,2Vr)
+        last=$(echo "$parts" | tail -n 1 | cut -d ' ' -f 1)
+        [ -n "$last" ] && [ "$last" -ge $(($${changed:-0} - 5)) ] || return
+        echo "$parts" | tail -n 20 | while read -r _ part; do zcat -f -- "$part"; done
+      }
+      # Debian's script writes the console into a file.
+      { rotated "$log" || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
+        awk '{ gsub(/\033[^m]*m|\047/, "") }
+          /running_partitioned_network/ { found = "partition" } /rabbit on node .* up$/ { found = "no"; alone = 0 }
+          /Starting RabbitMQ [0-9]/ { paused = 0; alone = 1 } /Server startup complete/ && alone { found = "partition" }
+          /Cluster minority/ { split("", lost); paused = 1 }
+          /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
+          /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
+          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
+    expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
+      if . == "" or startswith("unknown") then $inputs.effect == "remove"    # a broken node must stay removable, and keeps its data
+      else split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [] end
+    otherwise: |
+      if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
+      elif startswith("unknown") then "belay could not check whether \($inputs.node.name) has stopped during a partition: \(ltrimstr("unknown: "))"
+      else "\($inputs.node.name) has stopped during a partition, or after all members that run now" end
+      + if $inputs.effect == "remove" then ". It may have queues and messages that the others do not know. To go on without them, override this guard: its data stays on its disk"
+        else ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand" end
