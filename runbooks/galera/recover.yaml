@@ -186,8 +186,8 @@ steps:
     diagnose: None of them has served since belay read its state
     at: ${nodes}
     run: |
-      stamp=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${here.service}) && stamp=$${stamp#n/a} && alone=$(run_without_galera) || exit
-      date -d "$${stamp:-@0}" '+served: %s' && echo "alone: $alone"
+      served=$(last_served) && alone=$(run_without_galera) || exit
+      echo "served: $served" && echo "alone: $alone"
     parse: keys
     expect: |
       ($steps.check_data.nodes[] | select(.node == $here.name)) as $then
@@ -207,6 +207,7 @@ steps:
       name: |
         $steps.position.nodes | max_by(.node as $name | [.position, ($steps.tables.nodes[] | select(.node == $name) | -(.damaged | length)),
           ($steps.check_data.nodes[] | select(.node == $name).half_done | not)]) | .node
+      seen: '[$steps.check_data.nodes[] | "\(.node):\(.time):\(.ran_alone)"] | join(",")'
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
@@ -384,7 +385,7 @@ steps:
     # belay: allow text-may-run because the function gets no value
     run: |
       [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it runs already"; exit; }
-      check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      check_idle ${here.name} ${steps.first.seen} && check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
       systemctl enable --now ${here.service} && exit
       case $donors in '' | *,) exit 1 ;; esac
       fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor"

@@ -106,12 +106,28 @@ before_run: |
       stops=$(journalctl -q --since "@$written" -o short-unix UNIT="$(systemctl show -P Id ${here.service})" JOB_RESULT=done) || return
       ended=$${stops%%.*}
     fi
-    find -H ${here.data_dir} -name '*.ibd' ! -name 'wsrep_cluster*' -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
+    # galera_recovery writes ibdata1 too. Only a server that took clients leaves ib_buffer_pool, or ibtmp1 after a crash.
+    find -H ${here.data_dir} \( -name '*.ibd' -o -name '*.frm' -o -name '*.M[AY]D' -o -name ib_buffer_pool -o -name ibtmp1 \) ! -name 'wsrep_cluster*' \
+      -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
+  last_served() { stamp=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
+  check_idle() (              # NAME NAME:TIME:RAN_ALONE,… A recovery may have paused since that time
+    [ -e ${here.data_dir}/grastate.dat ] && is_stopped || exit 0
+    seen=$(echo "$2" | tr , '\n' | grep "^$1:") && served=$(last_served) && alone=$(run_without_galera) || exit
+    case $seen,$alone in *:false,*'has run without Galera'*) false ;; esac && [ "$served" -le "$(echo "$seen" | cut -d : -f 2)" ] ||
+      fail "MariaDB has served there meanwhile, and may have rows of its own. Move its data away, keep it, and resume"
+  )
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'
   }
+  seeds() {                   # the same with their ports
+    list=$(setting 'wsrep[_-]cluster[_-]address') && own=$(setting 'wsrep[_-]node[_-]address') || return
+    usual=$({ provider_option base_port; echo "$own" | sed -nE 's/^[^:]+:([0-9]+)$/\1/p'; echo 4567; } | head -n 1)
+    for seed in $(printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/,/ /g'); do case $seed in *:*) echo "$seed" ;; *) echo "$seed:$usual" ;; esac; done
+  }
+  answers() { ! mariadb-admin --no-defaults --connect-timeout=3 --protocol=tcp -h "$1" -P "$2" -u belay ping 2>&1 | grep -qE "Can't connect|not found"; }   # a bare connection counts towards max_connect_errors
+  drops() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2" 2>/dev/null; [ $? = 124 ]; }   # HOST PORT
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
   read_only() {               # prints yes or no for the next start
     options=$(my_print_defaults --mysqld) || return
@@ -167,6 +183,11 @@ before_run: |
     for place in $closed; do
       [ ! -e "$place/db.opt" ] || fail "it would start without the database $${place#./}. Give that directory to the user $user"
     done
+    file=$(setting init.file) && places=$(setting tmpdir) || exit
+    [ -z "$file" ] || runuser -u "$${user:-root}" -- test -r "$file" || fail "MariaDB would not start: it cannot read its init_file $file"
+    for place in $(echo "$places" | tr : ' '); do
+      runuser -u "$${user:-root}" -- test -w "$place" || fail "MariaDB would not start: it cannot write in its tmpdir $place"
+    done
     cache=$(provider_option gcache.dir) && name=$(provider_option gcache.name) || exit
     case $name in /*) cache=$name ;; *) cache=$${cache:-.}/$${name:-galera.cache} ;; esac
     log=$(my_print_defaults --mysqld | grep -E '^--(skip.|disable.)?log.bin(=|$)' | tail -n 1 | sed -n 's/^--log.bin=//p')
@@ -180,6 +201,8 @@ before_run: |
   check_settings() {
     said=$(try_settings) ||
       fail "MariaDB would not start. Correct its settings: $(printf '%s\n' "$said" | sed -nE 's/=.*/=…/; /Aborting/d; s/^.*\[ERROR\] //p' | tail -n 3)"
+    short=$(printf '%s\n' "$said" | sed -nE "s/.*option prefix '([^']*)'.*full name '([^']*)'.*/\1 (\2)/p" | grep -vE '(size|myisam.recover.options)[)]' | sort -u)
+    [ -z "$short" ] || fail "belay cannot judge a setting with a short name. Write the full one:" $short
     options=$(my_print_defaults --mysqld) || exit
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
@@ -272,6 +295,7 @@ observe:
         printf '%s\n' "$answer"
         hosts=$(peers) || exit
         echo PEERS=$hosts $(for host in $hosts; do resolve "$host"; done)
+        echo SEEDS=$(for seed in $(seeds); do echo "$seed"; resolve "$${seed%:*}" | sed "s/\$/:$${seed##*:}/"; done)
         # Galera relays between two members that have no link, until the third one stops. An open port is no link: the handshake may fail.
         value() { printf '%s\n' "$answer" | sed -n "s/^$1=//p"; }
         links=$(ss -Htnpi state established "( sport = :"${here.group_port}" or dport = :"${here.group_port}" or dport = :"${here.arbitrator_port}" )") || exit
@@ -361,7 +385,7 @@ observe:
           weight: (.["pc.weight"] | tonumber), cluster_weight: (.WSREP_CLUSTER_WEIGHT | tonumber), listed: $list,
           ignores_quorum: ([.["pc.ignore_sb", "pc.ignore_quorum"]] | any(on)),
           unsaved: (.UNSAVED // "" | split(" ")),
-          peers: (.PEERS | split(" ") | unique),
+          peers: (.PEERS | split(" ") | unique), seeds: (.SEEDS // "" | split(" ") | unique), group_port: "\($node.group_port)",
           replica_threads: (.FEED_THREADS // "0" | tonumber),
           replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0" or (.SLAVE_CONNECTIONS // "0") != "0"),
           local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
@@ -399,6 +423,7 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   intact_donors: { on: [add-learner, add-voter, start], use: galera/check-tables, except: galera/recover }
+  open_port: { on: [stop, remove], use: galera/check-port }
   intact_rest: { on: remove, use: galera/check-tables }
   clients: { on: start, use: galera/check-clients }
   new_settings: { on: start, use: galera/check-changes }
@@ -430,9 +455,9 @@ guards:                       # `stop` includes `restart`
     on: stop
     require: |
       $target.member | . == null or .joining or (.health == "unhealthy" and .peers == null)
-      or (.peers as $peers | $cluster.members | any(.healthy and .name != $target.name and (.id | IN($peers[]?))))
-    because: wsrep_cluster_address in the configuration of ${target} names no other healthy member, so it could not join again
-    evidence: '"it names \($target.member.peers // ["unknown addresses"] | join(", "))"'
+      or (.seeds as $seeds | $cluster.members | any(.healthy and .name != $target.name and ("\(.id):\(.group_port // $target.group_port)" | IN($seeds[]?))))
+    because: to join again, ${target} needs the address and port of another healthy member in its wsrep_cluster_address
+    evidence: '$target.member | if .seeds == null then "belay could not check that: \(.why)" else "it names \(.seeds | join(", "))" end'
   saved_role:
     on: stop
     require: $target.member.unsaved // [] | all(IN("read_only", "tx_read_only", "event_scheduler") | not)

@@ -7,23 +7,24 @@ inputs:
 steps:
   list:
     diagnose: List the addresses
-    out: { addresses: '[$before.members[] | select(.healthy and .arbitrator != true) | .id] + [$inputs.more[].address] | unique | join(",")' }
+    out: { addresses: '[$before.members[] | select(.healthy and .arbitrator != true) | "\(.id):\(.group_port // $inputs.node.group_port)"] + [$inputs.more[] | "\(.address):\(.group_port)"] | unique | join(",")' }
 
   write:                                    # the old line stays as a comment, for the undo
     act: Add them to wsrep_cluster_address
     at: ${node}
     # belay: allow text-may-run because the value holds only addresses
     run: |
-      known=$(peers) || exit
+      known=$(seeds) || exit
       new=
       for peer in $(echo ${steps.list.addresses} | tr , ' '); do
-        case " $known " in *" $peer "*) ;; *) new=$new,$peer ;; esac
+        echo "$known" | grep -qxF "$peer" || new=$new,$peer
       done
+      [ ${node.group_port} != 4567 ] || new=$(echo "$new" | sed 's/:4567\b//g')
       [ -n "$new" ] || { echo "not needed: it has these addresses"; exit; }
       line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=.*gcomm://'
       grep -rlZ --include='*.cnf' "$line" ${here.config_dir} |
         xargs -0r sed -i --follow-symlinks "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
-      now=$(peers) || exit
+      now=$(seeds) || exit
       [ "$now" != "$known" ] || fail "No .cnf file below" ${here.config_dir} "sets wsrep_cluster_address. Set config_dir in the inventory"
     idempotent: true
     rollback:

@@ -620,14 +620,16 @@ case_member_starts_without_galera() {
 
 case_history_after_a_reboot() {
   start 0
+  on n2 'systemctl stop mariadb && cp -p /var/lib/mysql/grastate.dat /root/'
+  on n2 "sed -i -E 's/^(uuid: *)......../\112345678/' /var/lib/mysql/grastate.dat"
+  belay 4 restart-node n2 --yes
+  says 'from the cluster 12345678'
+  on n2 'cp -p /root/grastate.dat /var/lib/mysql/'
   on n2 "systemctl disable --now mariadb && cp $config /root/kept && printf '[mysqld]\nwsrep_on=OFF\n' >> $config && sleep 1 && systemctl start mariadb"
   # systemd forgets a unit that is stopped and disabled, as it does at a reboot.
   on n2 "systemctl stop mariadb && cp /root/kept $config && systemctl daemon-reload"
   belay 4 restart-node n2 --yes
   says 'has run without Galera'
-  on n2 "sed -i -E 's/^(uuid: *)......../\112345678/' /var/lib/mysql/grastate.dat"
-  belay 4 restart-node n2 --yes
-  says 'from the cluster 12345678'
   on n3 "printf '[mysqld]\nwsrep_provider_options=pc.ignore_sb=true\n' >> $config; systemctl stop mariadb"
   on n1 'systemctl stop mariadb'
   on n2 "sed -i '/^uuid/s/[1-9a-f]/0/2g' /var/lib/mysql/grastate.dat"
@@ -1661,6 +1663,9 @@ case_restart_without_a_link_and_a_spare_with_logs() {
   on n4 "install -d -o mysql /srv/logs && touch /srv/logs/bin.000001 && printf '[mysqld]\nlog_bin=/srv/logs/bin.log\n' >> $config"
   belay 4 add-node n4 --yes
   says 'would delete the binary logs /srv/logs/bin.*'
+  on n4 'rm /srv/logs/* && iptables -A INPUT -p tcp --dport 4444 -j DROP'
+  belay 4 add-node n4 --yes
+  says 'no answer from port 4444 of n4'
   fault n3 drop-from n1
   sleep 10
   belay 4 restart-node n3 --yes --set patience=30s
@@ -1669,4 +1674,63 @@ case_restart_without_a_link_and_a_spare_with_logs() {
   on n3 'systemctl stop mariadb'
   belay 4 restart-node n3 --yes --set patience=30s
   says 'n3 cannot connect to n1'
+}
+
+case_node_serves_alone_after_the_first_one_has_started() {
+  start 0
+  local own=/etc/mysql/mariadb.conf.d/99-own.cnf
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; [ $node != n2 ] || write_data n1; done
+  on n2 "printf '[mysqld]\nwsrep_new_cluster\n' > $own"
+  recover_all
+  belay 7 "${words[@]}" --yes
+  on n2 "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && systemctl start mariadb"
+  sql n2 'insert into writes values (5002)'
+  on n2 "systemctl stop mariadb && rm $own"
+  belay 7 resume last
+  says 'has served there meanwhile'
+  on n2 'mv /var/lib/mysql /root/ && install -d -o mysql /var/lib/mysql'
+  belay 0 resume last
+  data_is_whole
+}
+
+case_run_without_galera_that_writes_only_the_system_tablespace() {
+  start 0
+  as_root n1 'set global innodb_file_per_table = 0; create table lab.shared (id int primary key); set global innodb_file_per_table = 1'
+  on n3 'systemctl stop mariadb; sleep 6; systemd-run -u alone mariadbd --user=mysql --wsrep-on=OFF --innodb-stats-persistent=0'
+  eventually 60 sql n3 'insert into shared values (3)'
+  on n3 'systemctl stop alone'
+  belay 4 restart-node n3 --yes
+  says 'has changed after Galera stopped'
+}
+
+case_closed_ports_and_short_names() {
+  start 0
+  local own=/etc/mysql/mariadb.conf.d/99-own.cnf
+  for node in n1 n2; do on $node 'iptables -A INPUT -p tcp --dport 3306 ! -i lo -j REJECT'; done
+  belay 4 remove-node n3 --yes
+  says 'Only n3 accepts connections'
+  for node in n1 n2; do on $node 'iptables -F INPUT'; done
+  on n3 "systemctl stop mariadb && printf '[mysqld]\nskip-grant\n' > $own"
+  belay 4 restart-node n3 --yes --set patience=30s
+  says 'skip-grant (skip_grant_tables)'
+  on n3 "printf '[mysqld]\ninit_file=/srv/gone.sql\n' > $own"
+  belay 4 restart-node n3 --yes --set patience=30s
+  says 'cannot read its init_file'
+}
+
+case_another_port_between_the_members() {
+  start 1
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  for node in n1 n2 n3 n4; do
+    on $node "printf '[mysqld]\nwsrep_provider_options=gmcast.listen_addr=tcp://0.0.0.0:5567\n' >> $config &&
+      sed -i 's|gcomm://.*|gcomm://$(address n1):5567|' $config"
+    sed -i "/^ *$node: /s|vars: {|vars: {group_port: 5567, |" "$BELAY_INVENTORY"
+  done
+  on n1 galera_new_cluster
+  for node in n2 n3; do on $node 'systemctl start mariadb'; done
+  eventually 30 prints 3 member_count
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  belay 0 restart-node n1 --yes --set patience=90s
+  prints 4 member_count
 }

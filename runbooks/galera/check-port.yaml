@@ -1,0 +1,21 @@
+runbook: galera/check-port
+summary: Check that clients could reach another member. belay itself asks through the socket, which no firewall closes.
+inputs:
+  node: { type: node, help: the member that stops or leaves }
+  served: { type: bool, default: true, help: false if a failed run has just added it }
+
+steps:
+  # belay: allow lost-answer because one answer is enough
+  ports:
+    diagnose: Try the port for clients of each member from the others
+    when: $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: healthy
+    each: { peer: healthy }
+    max_failures: 100%
+    run: if [ ${peer.name} != ${here.name} ] && answers ${peer.address} ${peer.port}; then echo open; fi
+    out: { open: 'if . == "open" then $each.name else null end' }
+
+  another:                                  # a firewall may keep the members from all these ports
+    diagnose: ${node} is not the only member whose port is open
+    expect: '[$steps.ports.nodes[]?.open | values] | unique != [$inputs.node.name]'
+    otherwise: '"Only \($inputs.node.name) accepts connections from other machines on its port for clients. Check the firewalls of the others"'
