@@ -45,7 +45,7 @@ steps:
     at: healthy
     empty: ok
     run: said=$(check_promotion 2>&1) || echo "$${said:-belay could not check its promotion}"
-    out: { problem: 'if $here.member | .leads or .barred != null then "" else . end' }
+    out: { obstacle: 'if $here.member | .leads or .barred != null then "" else . end' }
     timeout: 30s
 
   slots:
@@ -147,9 +147,9 @@ findings:
     evidence: $it.names
     mend: patronictl -c ${it.file} resume
   cannot_lead:
-    when: '[$steps.promotion.nodes[]? | select(.ok and .problem != "")]'
+    when: '[$steps.promotion.nodes[]? | select(.ok and .obstacle != "")]'
     means: ${it.node} could not take over from the leader
-    evidence: $it.problem
+    evidence: $it.obstacle
   standby_names:
     severity: warning
     when: '[$cluster.members[] | select(.manual_standbys)]'

@@ -750,7 +750,7 @@ case_link_breaks_before_the_replica_is_synchronous() {
   sql "$old" 'create table late ()'
   on "$old" 'cat > /usr/local/bin/psql && chmod +x /usr/local/bin/psql' <<END
 #!/bin/sh
-case "\$*" in *'alter system set %s'*) touch /tmp/cut; sleep 2; /usr/bin/psql -qc 'insert into late default values' ;; esac
+case "\$*" in *'alter system set %s'*) touch /tmp/cut; sleep 2; /usr/bin/psql -qc 'insert into public.late default values' ;; esac
 exec /usr/bin/psql "\$@"
 END
   on "$old" "timeout 100 sh -c 'until [ -e /tmp/cut ]; do sleep 0.2; done'
@@ -767,6 +767,7 @@ case_files_that_a_promotion_or_a_copy_would_read() {
   sql "$next" 'alter system set default_transaction_read_only = on'
   belay 4 move-leader --to "$next" --yes
   says 'postgresql.auto.conf has changed'
+  sql "$next" 'alter system reset default_transaction_read_only'
   belay 0 plan reinit-node "$next"
   on "$(leader)" "install -m 600 /dev/null $(sql "$(leader)" 'show data_directory')/notes"
   belay 4 reinit-node "$next" --yes --confirm "discard the data on $next"
@@ -2185,6 +2186,8 @@ case_settings_that_are_not_in_use_yet() {
   says 'No other replica could take over'
   belay 0,4 diagnose lab
   says "$node could not take over"
+  says fence.sh
+  never_says "$other could not"
   belay 0 remove-node "$node" --yes
   prints 2 member_count
 }
