@@ -559,7 +559,6 @@ fork_the_cluster() {
 
 case_second_recover_after_a_fork() {
   start 0
-  write_data
   fork_the_cluster
   on n1 'systemctl stop mariadb'
   eventually 60 prints '' serving

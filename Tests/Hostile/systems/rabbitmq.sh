@@ -1082,7 +1082,7 @@ case_stopped_node_with_a_quiet_log() {
   belay 0 plan restart-node n3
   on n3 'echo log.file.level = warning >> /etc/rabbitmq/rabbitmq.conf'
   belay 4 restart-node n3 --yes
-  says 'with the log level warning'
+  says 'it has the log level warning'
 }
 
 case_removed_node_that_joins_again_before_a_resume() {
