@@ -45,9 +45,14 @@ steps:
       [ -n "$cluster" ] || fail "belay cannot read the first file of its log in $${log:-$data/member/wal}, so it may not start. Replace the node"
       printf 'size=%s\nquota=%s\ncluster=%s\n' "$size" "$quota" "$cluster"
     parse: keys
-    expect: map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE")))
-    otherwise: '"It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES"'
-    out: { quota: .quota | tonumber, size: .size | tonumber, cluster: .cluster }
+    expect: |                               # etcdctl snapshot restore makes the data of a new cluster
+      .cluster == ($before.id // .cluster)
+      and (map_values(tonumber) | .quota < 0 or .quota > .size or ($before.members | any(.alarms // "" | contains("NOSPACE"))))
+    otherwise: |
+      if .cluster != ($before.id // .cluster)
+      then "It has the data of another cluster, perhaps a restored snapshot, and would serve alone. Put its own data back, or replace the node"
+      else "It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES" end
+    out: { quota: .quota | tonumber, size: .size | tonumber }
 
   reach:                                    # a new rule of a firewall spares the connections that are open
     diagnose: It could connect to each healthy member again
@@ -61,12 +66,6 @@ steps:
     when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))
     at: healthy
     run: check_link ${node.name} ${node.member.peer_url}
-
-  same_cluster:                             # etcdctl snapshot restore makes the data of a new cluster
-    diagnose: Its data belongs to this cluster
-    when: $before.id != null
-    expect: $steps.check.cluster == $before.id
-    otherwise: '"It has the data of another cluster, perhaps a restored snapshot, and would serve alone. Put its own data back, or replace the node"'
 
   # belay: allow lost-answer because the next step needs an answer from one member
   sizes:
