@@ -67,19 +67,21 @@ import Testing
   @Test(
     "guarantee 6: a copy that broke is a difference, although its group has a quorum",
     arguments: [
-      (false, false, Restoration.restored), (true, true, .restored), (true, false, .restored),
-      (false, true, .differs(["the copy of stream events on n3 does not work"])),
+      (0, 0, Restoration.restored), (1, 1, .restored), (1, 0, .restored), (2, 1, .restored),
+      (0, 1, .differs(["the copy of stream events on n3 does not work"])),
+      (1, 2, .differs(["2 copies on n3 do not work, and 1 did not before"])),
     ])
-  private func copies(before: Bool, after: Bool, judged: Restoration) throws {
-    func cluster(isDown: Bool) -> Observation {
+  private func copies(before: Int, after: Int, judged: Restoration) throws {
+    func cluster(broken: Int) -> Observation {
       var seen = Self.cluster(.answers(true, [:]))
       seen.membership?.groups = MemberGroups(listed: [
-        ["name": "stream events", "members": ["n1", "n2", "n3"], "down": isDown ? ["n3"] : []]
+        ["name": "stream events", "members": ["n1", "n2", "n3"], "down": broken > 0 ? ["n3"] : []],
+        ["name": "stream orders", "members": ["n1", "n2", "n3"], "down": broken > 1 ? ["n3"] : []],
       ])
       return seen
     }
     #expect(
-      try RestorationJudge(nil).judge(cluster(isDown: after), against: cluster(isDown: before)) == judged)
+      try RestorationJudge(nil).judge(cluster(broken: after), against: cluster(broken: before)) == judged)
   }
 
   /// One node of three answers, as when the quorum is lost. No membership is agreed on.

@@ -70,7 +70,7 @@ steps:
       openssl s_client -connect ${peer.address}:${peer.store_port} -CAfile ${here.ca_file} -cert ${here.cert_file} \
         -key ${here.key_file} -verify_return_error -verify_ip ${peer.address} </dev/null 2>&1 |
         grep -E 'Verification|Verify return code|verify error|alert|refused|Could not|unable' | sort -u | tr '\n' ' '
-    out: { said: ., ok: 'test("Verif[^0]*: (OK|0 \\(ok\\))") and (test("error|alert|refused|Could not|unable") | not)' }
+    out: { said: . }
     timeout: 15s
 
 findings:

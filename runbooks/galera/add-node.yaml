@@ -130,7 +130,7 @@ steps:
     diagnose: Try the port for clients from a member
     at: any(healthy - ${node})
     each: { peer: [healthy, "${node}"] }
-    run: if connects ${peer.address} ${peer.port}; then echo open; else echo closed; fi
+    run: client_port ${peer.address} ${peer.port}
     out: { peer: $each.name, own: $each.name == $here.name, open: . == "open" }
 
   reachable:                                # a firewall may keep the members from all these ports

@@ -49,15 +49,14 @@ steps:
       host: '(capture("^(?<host>[0-9.]+)(:|$)").host | select(. != "0.0.0.0")) // $here.address'
       number: '(capture(":(?<number>[0-9]+)$").number // "4444") | tonumber'
 
-  # belay: allow lost-answer because a member that has failed since gives no copy
   firewall:                                 # nothing listens yet, so an open port refuses at once
     diagnose: Try that port from each member
     when: $steps.position.is_cached != true
     at: healthy - ${node}
     empty: ok
-    max_failures: 100%
+    unreachable: skip                       # a member that has failed since gives no copy
     # belay: allow text-may-run because the values are an address and a number
-    run: if drops ${steps.port.host} ${steps.port.number}; then echo dropped; fi
+    run: connects ${steps.port.host} ${steps.port.number} || [ -n "$why" ] || echo dropped
     out: { is_dropped: . == "dropped" }
 
   open:

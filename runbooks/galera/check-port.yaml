@@ -5,14 +5,13 @@ inputs:
   served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
-  # belay: allow lost-answer because one answer is enough
   ports:
     diagnose: Try the port for clients of each member from the others
     when: $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy))
     at: healthy
     each: { peer: healthy }
-    max_failures: 100%
-    run: if [ ${peer.name} != ${here.name} ] && answers ${peer.address} ${peer.port}; then echo open; fi
+    unreachable: skip                       # a member that has failed since must not keep this one from leaving
+    run: '[ ${peer.name} = ${here.name} ] || client_port ${peer.address} ${peer.port}'
     out: { open: 'if . == "open" then $each.name else null end' }
 
   another:                                  # a firewall may keep the members from all these ports

@@ -186,7 +186,7 @@ steps:
     diagnose: None of them has served since belay read its state
     at: ${nodes}
     run: |
-      served=$(last_served) && alone=$(run_without_galera) || exit
+      served=$(since ActiveEnter) && alone=$(run_without_galera) || exit
       echo "served: $served" && echo "alone: $alone"
     parse: keys
     expect: |

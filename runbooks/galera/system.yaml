@@ -85,8 +85,8 @@ before_run: |
     state=$(cat -- ${here.data_dir}/grastate.dat) && members=$(last_view) || return
     case $state in '# renewed by belay'*) ;; *00000000-0000-0000-0000-000000000000*) [ -n "$members" ] || echo "the others have voted it out, or a copy has failed" ;; esac
   }
+  since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
   run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
-    since() { stamp=$(TZ=UTC systemctl show -P "$1Timestamp" ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
     # A later attempt to start with Galera writes that file too. Then only the log and the last view can tell.
     log=$(setting log.error) || return
     { if [ -n "$log" ]; then (cd ${here.data_dir} && tail -n 20000 -- "$log"); else journalctl -q -o cat -n 20000 -u ${here.service}; fi; } 2>/dev/null |
@@ -110,10 +110,9 @@ before_run: |
     find -H ${here.data_dir} \( -name '*.ibd' -o -name '*.frm' -o -name '*.M[AY]D' -o -name ib_buffer_pool -o -name ibtmp1 \) ! -name 'wsrep_cluster*' \
       -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
-  last_served() { stamp=$(TZ=UTC systemctl show -P ActiveEnterTimestamp ${here.service}) && stamp=$${stamp#n/a} && date -d "$${stamp:-@0}" +%s; }
   check_idle() (              # NAME NAME:TIME:RAN_ALONE,… A recovery may have paused since that time
     [ -e ${here.data_dir}/grastate.dat ] && is_stopped || exit 0
-    seen=$(echo "$2" | tr , '\n' | grep "^$1:") && served=$(last_served) && alone=$(run_without_galera) || exit
+    seen=$(echo "$2" | tr , '\n' | grep "^$1:") && served=$(since ActiveEnter) && alone=$(run_without_galera) || exit
     case $seen,$alone in *:false,*'has run without Galera'*) false ;; esac && [ "$served" -le "$(echo "$seen" | cut -d : -f 2)" ] ||
       fail "MariaDB has served there meanwhile, and may have rows of its own. Move its data away, keep it, and resume"
   )
@@ -126,8 +125,14 @@ before_run: |
     usual=$({ provider_option base_port; echo "$own" | sed -nE 's/^[^:]+:([0-9]+)$/\1/p'; echo 4567; } | head -n 1)
     for seed in $(printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/,/ /g'); do case $seed in *:*) echo "$seed" ;; *) echo "$seed:$usual" ;; esac; done
   }
-  answers() { ! mariadb-admin --no-defaults --connect-timeout=3 --protocol=tcp -h "$1" -P "$2" -u belay ping 2>&1 | grep -qE "Can't connect|not found"; }   # a bare connection counts towards max_connect_errors
-  drops() { timeout 3 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$2" 2>/dev/null; [ $? = 124 ]; }   # HOST PORT
+  client_port() {             # HOST PORT. Prints open or closed. A bare connection counts towards max_connect_errors
+    said=$(mariadb-admin --no-defaults --connect-timeout=3 --protocol=tcp -h "$1" -P "$2" -u belay ping 2>&1)
+    case $?$said in
+      0* | *'error packet'* | *'TLS/SSL error'* | *'Plugin '*) echo open ;;
+      *"Can't connect"*) echo closed ;;
+      *) fail "belay could not check port $2 of $1: $said" ;;
+    esac
+  }
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
   read_only() {               # prints yes or no for the next start
     options=$(my_print_defaults --mysqld) || return

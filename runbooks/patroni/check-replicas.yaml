@@ -33,13 +33,12 @@ steps:
   promotions:                               # the guard `keep_an_heir` sees only what Patroni reports
     diagnose: Read what would keep each replica from leading
     when: ($inputs.effect | IN("remove", "wipe")) and $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy and .barred == null))
-    at: healthy
+    at: healthy - ${node}
+    empty: ok
     run: said=$(check_promotion 2>&1) || echo "$${said:-belay could not check its promotion}"
     out: { problem: ., is_heir: $here.member | .leads != true and .barred == null }
 
   heir:
     diagnose: Another replica could take over
-    expect: |
-      [$steps.promotions.nodes[]?] | any(.node == $inputs.node.name and .problem != "")
-      or (map(select(.is_heir and .node != $inputs.node.name)) | . == [] or any(.problem == ""))
+    expect: '[$steps.promotions.nodes[]? | select(.is_heir)] | . == [] or any(.problem == "")'
     otherwise: '"No other replica could take over. \([$steps.promotions.nodes[] | select(.is_heir and .problem != "") | "\(.node): \(.problem)"] | join("; "))"'

@@ -12,6 +12,7 @@ steps:
       and ($inputs.effect != "remove" or ($before.nodes | any(.name == $inputs.node.name and .state == "down")))
     at: ${node}
     run: |
+      [ "$(is_member)" != no ] || printf 'empty '
       settings >/dev/null && all=$(settings) || { echo "unknown: belay cannot read its settings"; exit; }
       value() { printf '%s\n' "$all" | sed -nE "s/^$1 *= *//p"; }
       level=$(value 'log[.](default|file)[.]level' | grep -m 1 -vE '^(info|debug)') && { echo "unknown: it has the log level $level"; exit; }
@@ -36,10 +37,9 @@ steps:
           /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
           /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
-      if . == "" or startswith("unknown") then $inputs.effect == "remove"    # a broken node must stay removable, and keeps its data
-      else split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [] end
+      startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [])
     otherwise: |
-      if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
+      sub("^empty ?"; "") | if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
       elif startswith("unknown") then "belay could not check whether \($inputs.node.name) has stopped during a partition: \(ltrimstr("unknown: "))"
       else "\($inputs.node.name) has stopped during a partition, or after all members that run now" end
       + if $inputs.effect == "remove" then ". It may have queues and messages that the others do not know. To go on without them, override this guard: its data stays on its disk"

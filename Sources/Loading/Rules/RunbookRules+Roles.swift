@@ -124,6 +124,24 @@ extension RunbookRules {
         "reserved-name", "an input of a diagnosis cannot be called \"\(input.name)\"", at: input.location,
         help: "this name is reserved in findings; choose another name")
     }
+    for (step, name) in reservedOutputs(runbook.steps) {
+      problems.error(
+        "reserved-name", "an output in a diagnosis cannot be called \"\(name)\"", at: step.location,
+        help: "belay sets this name for each step of a diagnosis; choose another name")
+    }
+  }
+}
+
+/// An output of a called runbook is reported at the call.
+private func reservedOutputs(_ steps: [Step]) -> [(step: Step, name: String)] {
+  steps.flatMap { step -> [(step: Step, name: String)] in
+    switch step.kind {
+    case .loop(let loop): reservedOutputs(loop.steps)
+    case .call(let call): reservedOutputs(call.runbook.steps).map { (step, $0.name) }
+    default:
+      step.out.map(\.name).filter(["ok", "problem", "denied", "node", "nodes", "each"].contains)
+        .map { (step, $0) }
+    }
   }
 }
 

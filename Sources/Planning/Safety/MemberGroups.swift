@@ -191,18 +191,25 @@ extension MemberGroups {
 
 extension Membership {
   /// The first group whose copy on this member does not work, although the member is healthy.
-  package func brokenCopy(on member: Member) -> String? {
-    member.health == .healthy ? groups?.list?.first { $0.copies.down.contains(member.id) }?.label : nil
-  }
+  package func brokenCopy(on member: Member) -> String? { brokenGroups(on: member).first?.label }
 
-  /// The copies that broke on members that had no broken one. Their groups may still have a quorum.
+  /// The members that have more broken copies than before. Their groups may still have a quorum.
   package func brokenCopies(since before: Membership) -> [String] {
     members.compactMap { member in
-      guard let old = before.members.first(where: { $0.id == member.id }), old.health == .healthy,
-        before.brokenCopy(on: old) == nil
+      guard let old = before.members.first(where: { $0.id == member.id }), old.health == .healthy
       else { return nil }
-      return brokenCopy(on: member).map { "the copy of \($0) on \(member.label) does not work" }
+      // Equal groups are combined under one name, so only their number tells.
+      let (then, now) = (before.brokenGroups(on: old), brokenGroups(on: member))
+      let (known, count) = (then.reduce(0) { $0 + $1.count }, now.reduce(0) { $0 + $1.count })
+      guard count > known, let first = now.first else { return nil }
+      return known == 0
+        ? "the copy of \(first.label) on \(member.label) does not work"
+        : "\(count) copies on \(member.label) do not work, and \(known) did not before"
     }
+  }
+
+  private func brokenGroups(on member: Member) -> [MemberGroups.Group] {
+    member.health == .healthy ? groups?.list?.filter { $0.copies.down.contains(member.id) } ?? [] : []
   }
 }
 

@@ -1708,6 +1708,10 @@ case_closed_ports_and_short_names() {
   for node in n1 n2; do on $node 'iptables -A INPUT -p tcp --dport 3306 ! -i lo -j REJECT'; done
   belay 4 remove-node n3 --yes
   says 'Only n3 accepts connections'
+  for node in n1 n2; do on $node 'mount --bind /bin/false /usr/bin/mariadb-admin'; done
+  belay 4 plan remove-node n3
+  says 'belay could not check port 3306'
+  for node in n1 n2; do on $node 'umount /usr/bin/mariadb-admin'; done
   for node in n1 n2; do on $node 'iptables -F INPUT'; done
   on n3 "systemctl stop mariadb && printf '[mysqld]\nskip-grant\n' > $own"
   belay 4 restart-node n3 --yes --set patience=30s

@@ -197,7 +197,7 @@ case_refusal_is_shown_once() {
   SECONDS=0
   belay 5 move-leader "$first" --yes --override next_leader --because test
   says 'no auth header received'
-  [ $SECONDS -lt 40 ] || fail 'belay repeated the request'
+  [ $SECONDS -lt 20 ] || fail 'belay repeated the request'
   prints "$first" leader
 }
 
@@ -2184,6 +2184,10 @@ case_settings_that_are_not_in_use_yet() {
   on "$node" "cat /root/old > $config && sed -i '/^postgresql:/a\  pre_promote: /usr/local/bin/fence.sh' $config"
   belay 4 remove-node "$other" --yes
   says 'No other replica could take over'
+  on "$other" "sed -i '/^postgresql:/a\  pre_promote: /usr/local/bin/fence.sh' $config"
+  belay 4 plan remove-node "$other"
+  says 'No other replica could take over'
+  on "$other" "sed -i /fence.sh/d $config"
   belay 0,4 diagnose lab
   says "$node could not take over"
   says fence.sh

@@ -1083,6 +1083,10 @@ case_stopped_node_with_a_quiet_log() {
   on n3 'echo log.file.level = warning >> /etc/rabbitmq/rabbitmq.conf'
   belay 4 restart-node n3 --yes
   says 'it has the log level warning'
+  belay 4 plan remove-node n3
+  says 'it has the log level warning'
+  on n3 'mv /var/lib/rabbitmq/mnesia /root/'
+  belay 0 plan remove-node n3
 }
 
 case_removed_node_that_joins_again_before_a_resume() {

@@ -8,7 +8,7 @@ steps:
     diagnose: There is room
     at: members
     run: df
-    out: { used: . }
+    out: { used: ., problem: . }
   clean:
     act: A diagnosis changes nothing
     at: members
