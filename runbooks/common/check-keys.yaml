@@ -12,7 +12,7 @@ steps:
       set -- $(unit_and_file)
       [ -e "$2" ] || exit 0                 # the guard `next_start` knows whether it needs one
       user=$(systemctl show -P User "$1") && since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp "$1") || exit
-      files=$(sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' "$2") || exit
+      files=$(sed -nE 's,^\s*([a-z.]+[.])?(ca|cert|key)_file *= *.(/[[:alnum:]_./-]+).*,\2 \3,p' -- "$2") || exit
       [ -n "$files" ] || exit 0
       certified=$(for file in $(echo "$files" | sed -n 's/^cert //p'); do openssl x509 -noout -pubkey -in "$file" 2>/dev/null; done)
       echo "$files" | while read -r kind file; do

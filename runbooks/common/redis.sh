@@ -1,7 +1,7 @@
 # For both Redis systems. Each one defines redis, unsaved_role and $login_files. Passwords stay on the node.
 values() {                  # FILE KEY: also from included files
   [ -r "$1" ] || case $1 in *'*'*) return 0 ;; *) fail "cannot read $1. Check its path in the inventory, or in the file that includes it" ;; esac
-  sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" "$1" | while read -r kind value; do
+  sed -nE "s/^\s*(include)\s+(.*\S)\s*$/i \2/Ip; t; s/^\s*$2\s+(.*\S)\s*$/v \1/Ip" -- "$1" | while read -r kind value; do
     if [ "$kind" = v ]; then printf '%s\n' "$value"; else set +f; for file in $(echo "$value" | tr -d "\"'"); do values "$file" "$2" || exit; done; fi
   done
 }

@@ -248,7 +248,7 @@ before_run: |
     [ "$(value new-cluster)" = FALSE ] || fail "it would start as a second cluster: it has --wsrep-new-cluster"
     [ "$(value sst-method)" != skip ] || fail "with wsrep_sst_method=skip, it could serve without the rows that it has missed"
     files=$(systemctl show -P EnvironmentFiles ${here.service}) && options=$(systemctl show-environment && systemctl show -p Environment -p ExecStart ${here.service} &&
-      for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || sed 's/^ *[#;].*//; $G' "$file" || exit; done) || exit
+      for file in $(printf '%s\n' "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || sed 's/^ *[#;].*//; $G' -- "$file" || exit; done) || exit
     case $options in *wsrep[_-]new[_-]cluster*) fail "it would start as a second cluster: its unit has --wsrep-new-cluster. See systemctl cat" ${here.service} ;; esac
     other=$(printf '%s\n' "$options" | sed -E 's,--defaults-file=/etc(/mysql)?/my[.]cnf ,,' | grep -oiE -e '--([a-z]+.)*wsrep.(on|provider|cluster.address|sst.method.{1,2}skip)([^a-z_-]|$)' -e '--(no-defaults|defaults.[a-z_-]+)')
     [ -z "$other" ] || fail "it could start as a second cluster: its unit or the environment of systemd has" $other". Move that into the configuration"

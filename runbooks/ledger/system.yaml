@@ -93,7 +93,7 @@ before_run: |
   }
   check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
     files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show-environment && systemctl show -P Environment ledger &&
-      for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' "$file" && echo; } || exit; done &&
+      for file in $(echo "$files" | sed 's/ (.*//'); do [ ! -e "$file" ] || { sed 's/^ *#.*//' -- "$file" && echo; } || exit; done &&
       systemctl show -P ExecStart ledger) || exit
     data=$(printf '%s\n' "$all" | sed -nE 's#.*(--data[= ]|LEDGER__DATA=)[^/]?(/[[:alnum:]_./@+-]+).*#\2#p' | tail -n 1)
     case $data,$all in ,*--data[=\ ]* | ,*LEDGER__DATA=*) fail "belay cannot tell which data it starts from. Give --data as a full path, without a variable" ;; esac

@@ -47,7 +47,7 @@ before_run: |
   is_held="exists (select from pg_stat_activity where backend_type = 'startup' and (wait_event_type in ('Lock', 'BufferPin') or wait_event ~ '^RecoveryConflict'))
     and exists (select from pg_settings where case when name ~ '^max_standby_.*_delay$' then setting::int not between 0 and 60000 end)"
   with_patroni() (            # ARGUMENTS…: runs the Python of Patroni
-    program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' "$program") && cd / || fail "belay finds no patronictl there"
+    program=$(command -v patronictl) && python=$(sed -n '1s/^#! *//p' -- "$program") && cd / || fail "belay finds no patronictl there"
     as_postgres $python "$@"
   )
   configuration() (           # SECTION.KEY=VALUE, as Patroni merges its file, the variables of its unit, and its copy of `patronictl edit-config`

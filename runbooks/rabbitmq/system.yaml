@@ -150,7 +150,7 @@ before_run: |
   }
   is_member() {               # also if its data is not where the inventory says
     file=/etc/rabbitmq/rabbitmq-env.conf other= found=
-    [ ! -e $file ] || other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' $file) || exit
+    [ ! -e $file ] || other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' -- $file) || exit
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
@@ -159,7 +159,7 @@ before_run: |
       [ $((depth += 1)) -lt 9 ] || { echo "$1 includes itself" >&2; exit 1; }
       for file; do
         [ -f "$file" ] || continue
-        lines=$(sed 's/\s/ /g; s/^ *//; s/ *$//' "$file") || exit
+        lines=$(sed 's/\s/ /g; s/^ *//; s/ *$//' -- "$file") || exit
         printf '%s\n' "$lines" | while read -r line; do
           case $line in 'include '*) (cd "$(dirname -- "$file")" && contents $${line#include}) || exit ;; *) printf '%s\n' "$line" ;; esac
         done || exit

@@ -23,7 +23,7 @@ steps:
     diagnose: ${keep} knows no other members than ${lost}
     at: ${keep}
     run: |
-      check_no_link && dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' ${keep.config_file} "$${dynamic:-/dev/null}"
+      check_no_link && dynamic=$(setting dynamicConfigFile) && grep -hE '^(server|group|weight)[.]' -- ${keep.config_file} "$${dynamic:-/dev/null}"
     parse: { lines: '^(?<kind>\w+)\.(?<id>\d+)=(?<value>.*)' }
     expect: all(.kind == "server") and [.[].id] - [$inputs.keep, $inputs.lost[] | "\(.server_id)"] == []   # others may have joined later
     otherwise: |

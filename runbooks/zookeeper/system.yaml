@@ -72,7 +72,7 @@ before_run: |
     logs=$${logs:-$snapshots}/version-2 snapshots=$snapshots/version-2
   }
   saved_members() {           # NUMBER=HOST of each server that its next start knows
-    dynamic=$(setting dynamicConfigFile) && ids=$(sed -n 's/^server[.]\([0-9]*=[^:]*\).*/\1/p' ${here.config_file} "$${dynamic:-/dev/null}") || exit
+    dynamic=$(setting dynamicConfigFile) && ids=$(sed -n 's/^server[.]\([0-9]*=[^:]*\).*/\1/p' -- ${here.config_file} "$${dynamic:-/dev/null}") || exit
     echo $ids
   }
   check_files() {             # those of the next start
@@ -80,9 +80,9 @@ before_run: |
     for file in $(printf '%s\n' "$command" | grep -oE ' /[^ ]+[.]cfg'); do
       [ "$file" -ef ${here.config_file} ] || fail "its unit starts ZooKeeper with $file, but config_file in the inventory is" ${here.config_file}
     done
-    found=$(grep -lsE '^\s*(oraclePath|group[.]|weight[.])' ${here.config_file} "$${dynamic:-/dev/null}")
+    found=$(grep -lsE '^\s*(oraclePath|group[.]|weight[.])' -- ${here.config_file} "$${dynamic:-/dev/null}")
     [ -z "$found" ] || fail "belay does not support oraclePath, group or weight in" $found
-    found=$(grep -hsE '^\s*(server[.]|dynamicConfigFile|standaloneEnabled|peerType)' ${here.config_file} "$${dynamic:-/dev/null}" | grep -vE '^[[:alnum:].]+=\S')
+    found=$(grep -hsE '^\s*(server[.]|dynamicConfigFile|standaloneEnabled|peerType)' -- ${here.config_file} "$${dynamic:-/dev/null}" | grep -vE '^[[:alnum:].]+=\S')
     [ -z "$found" ] || fail "belay reads and edits these lines only as KEY=VALUE, without blanks: $found"
   }
   other_data_dirs() { [ ! -e ${here.config_file} ] || setting dataLogDir; }

@@ -892,6 +892,8 @@ case_user_of_the_server_that_wants_root() {
   belay 0 restart-node n1 --yes
   prints secret on n4 'cat /root/victim'
   prints root on n4 'stat -c %U /root/victim'
+  on n1 "echo 'dynamicConfigFile=-e1e touch /root/taken' >> $config"
+  belay 0,4,10 status
   for node in n1 n2 n3 n4; do on "$node" 'test ! -e /root/taken'; done
 }
 
