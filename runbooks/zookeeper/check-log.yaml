@@ -10,7 +10,8 @@ steps:
     run: |
       state=$(ask srvr) && conf=$(ask conf) || exit
       case $state in *'Mode: observer'*) exit 0 ;; esac
-      now=$(echo "$state" | sed -n 's/^Zxid: //p') logs=$(echo "$conf" | sed -n 's/^dataLogDir=//p') snapshots=$(echo "$conf" | sed -n 's/^dataDir=//p')
+      now=$(echo "$state" | sed -n 's/^Zxid: \(0x[0-9a-f]*\)$/\1/p') logs=$(echo "$conf" | sed -n 's/^dataLogDir=//p') snapshots=$(echo "$conf" | sed -n 's/^dataDir=//p')
+      [ -n "$now" ] || fail "it does not tell its newest transaction"
       find_snapshot
       [ -n "$newest" ] || fail "it has no snapshot in $snapshots"
       last=$(log_damage end) || exit

@@ -2,6 +2,7 @@ runbook: zookeeper/check-settings
 summary: Check that a server has the settings that all other members have. With others it may drop nodes, or refuse requests when it leads.
 inputs:
   node: { type: node, help: the server that starts }
+  runs: { type: bool, default: false, help: whether to take the Java properties from the processes }
 
 steps:
   # belay: allow lost-answer because the steps `known` and `same` need an answer from it and from one other member
@@ -10,7 +11,7 @@ steps:
     at: ["${node}", "healthy - ${node}"]
     max_failures: 100%                      # a member that has failed since must not keep this one from starting
     run: |
-      own=$(properties) && java=$(java_properties) || exit
+      own=$(properties) && java=$(if [ ${runs} = true ]; then running_options | own_properties; else java_properties; fi) || exit
       { printf '%s\n' "$java"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
         sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^(extendedTypesEnabled|emulate353TTLNodes)=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_][[:alnum:]_.-]*=' |
         sed -E 's/^(secureClientPort|observerMasterPort|kerberos.remove\w+)=/\1 =/; s/^(java.security.auth.login.config)=.*/\1=set/' |    # the blank keeps them: they switch a feature on
@@ -59,14 +60,14 @@ steps:
 
   logins:                                   # a server checks the passwords of all others only when it leads
     diagnose: Read short digests of the passwords for SASL
-    when: any($steps.read.nodes[]?; .values["quorum.auth.serverRequireSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
+    when: any($steps.read.nodes[]?; .values["quorum.auth.enableSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
     at: ["${node}", "healthy - ${node}"]
     unreachable: skip
     run: |
       lines=$(java_properties && properties) || exit
       file=$(tls_file -Djava.security.auth.login.config) && server=$(setting quorum.auth.server.saslLoginContext) && learner=$(setting quorum.auth.learner.saslLoginContext) || exit
       [ -n "$file" ] || exit 0
-      is_on quorum.auth.serverRequireSasl || server=none learner=none
+      is_on quorum.auth.enableSasl || server=none learner=none
       clients=$(tls_setting sasl.serverconfig)
       found=$(as_server perl -0777 -e 'open(FILE, "<", shift) or die "cannot read its file for JAAS: $!\n"; $_ = <FILE>; s{("(?:\\.|[^"])*")|/\*.*?\*/|//[^\n]*}{$1}gs;
         sub options { /\b\Q$_[0]\E\s*\{((?:"(?:\\.|[^"])*"|[^}])*)/ ? $1 =~ /([\w.-]+)\s*=\s*(?|"((?:\\.|[^"])*)"|([^\s;]+))/g : () }

@@ -100,6 +100,24 @@ steps:
       position: |
         if all(.value == "0") then [-1] else ([.[1:][].value | [length, .]] | max // [0, ""]) + [.[0].value | tonumber] end
 
+  ages:
+    diagnose: Read since when they have their data
+    at: ["${keep}", "${lost}"]
+    unreachable: skip
+    run: directories && life && echo "$born $changed"
+    out: { born: 'split(" ")[0] | tonumber', changed: 'split(" ")[1] | tonumber' }
+
+  origin:                                   # servers with empty disks elect a leader too, and count their transactions anew
+    diagnose: No other member has begun without data after the last change on ${keep}
+    expect: |
+      ($steps.ages.nodes[] | select(.node == $inputs.keep.name).changed) as $last
+      | $last == 0 or ($steps.ages.nodes | all(.node == $inputs.keep.name or .born <= $last or .changed == 0))
+    otherwise: |
+      ($steps.ages.nodes[] | select(.node == $inputs.keep.name).changed) as $last
+      | [$steps.ages.nodes[] | select(.node != $inputs.keep.name and .born > $last and .changed != 0).node] | join(" and ")
+      | "\(.) began without data after the last change on \($inputs.keep.name), so belay cannot tell whose data is right. "
+        + "After a copy from a leader, theirs is newer. If they began empty, do not start them: move their directories version-2 away, and recover again"
+
   majority:
     diagnose: The voters that still have data are not a majority
     expect: |

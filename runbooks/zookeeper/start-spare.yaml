@@ -52,7 +52,7 @@ steps:
       systemctl cat ${node.service} >/dev/null 2>&1 || fail "there is no unit" ${node.service}
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "ZooKeeper is already running" ;; esac
       is_on reconfigEnabled || fail ${node.config_file} "needs reconfigEnabled=true"
-      check_files && check_no_link
+      check_files && check_no_link && lines=$(java_properties && properties) && check_id || exit
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
@@ -134,6 +134,8 @@ steps:
     expect: tonumber >= ([$before.members[].buffer | values] | min // 0)
     otherwise: '"It runs with jute.maxbuffer=\(.), so a large znode would stop it. Put this property into a variable that its start script uses"'
     within: 3s
+
+  options: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}", runs: true } }
 
   accepted:                                 # at its start it connects to each voter, and keeps that connection until the members change
     verify: With TLS or SASL, each healthy voter has accepted it

@@ -116,6 +116,9 @@ before_run: |
     case $command in *'/java ; argv'*)      # without a script, Java gets only its own variables and those in the command
       by_script= used="(JAVA_TOOL_OPTIONS|_JAVA_OPTIONS$(printf '%s\n' "$command" | grep -oE '[$][{]?\w+' | tr '$' '|' | tr -d '{\n')|^ExecStart)=" ;;
     esac
+    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[^ ;]+' | cut -c 2- | sort -u); do    # a script of the operator
+      case $file in */zkServer.sh | /etc/init.d/*) ;; *) [ ! -f "$file" ] || [ "$(head -c 2 -- "$file")" != '#!' ] || by_script="$by_script $file" used=. ;; esac
+    done
     for file in $(systemctl show -P EnvironmentFiles ${here.service} | sed 's/ (.*//') $by_script; do
       [ ! -e "$file" ] || text=$(printf '%s\n' "$text" && cat -- "$file") || exit
     done
@@ -128,9 +131,9 @@ before_run: |
       printf '%s\n' "$rest" | grep -qE "[$][{]?$name\b" || text=$rest
     done
     printf '%s\n' "$text" | grep -E "$used" | tac |
-      awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac |
-      grep -oE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true
+      awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac | own_properties
   )
+  own_properties() { grep -aoE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true; }
   running_options() {
     find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n'
   }
@@ -178,7 +181,13 @@ before_run: |
     esac
   }
   can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
+  check_id() {                # with `lines` as for tls_setting. Only a leader checks its ID, and the highest one wins again and again
+    case $(tls_setting extendedTypesEnabled) in [Tt][Rr][Uu][Ee]) [ ${here.server_id} -le 254 ] ||
+      fail "it could not lead, because extendedTypesEnabled needs a server ID below 255. Use a node with a lower one" ;;
+    esac
+  }
   can_lead() {
+    lines=$(running_options; properties) && check_id || exit
     directories
     can_write "$snapshots" || fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
     facts=$(ask mntr) || exit
@@ -230,6 +239,10 @@ before_run: |
         while ($is_needed and read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
       }
       printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
+  }
+  life() {                    # sets `born` and `changed`: when its `snapshots` were created (0 if unknown), and the last write to its `logs`
+    born=$([ -d "$snapshots" ] && stat -Lc %W -- "$snapshots" || echo 0)
+    changed=$(for log in "$logs"/log.*; do [ ! -e "$log" ] || stat -Lc %Y -- "$log"; done | sort -n | tail -n 1 | grep . || echo 0)
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
@@ -391,6 +404,7 @@ needs_effect:
 
 guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
+  history: { on: start, use: zookeeper/check-history }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }

@@ -1031,7 +1031,7 @@ case_what_only_a_new_leader_would_find() {
     java_options $node -Djava.security.auth.login.config=/etc/jaas
     on $node 'cat > /etc/jaas' <<<"QuorumServer { $module user_peer=\"a//b\"; }; QuorumLearner { $module username=peer password=\"a//b\"; };"
   done
-  reboot_with "sed -i /snappy/d $config; printf 'quorum.auth.%sSasl=true\\n' enable learnerRequire serverRequire >> $config"
+  reboot_with "sed -i /snappy/d $config; printf 'quorum.auth.%sSasl=true\\n' enable learnerRequire >> $config"
   belay 0 plan restart-node n3
   on n3 "sed -i 's,user_peer=.a,&old,' /etc/jaas"
   belay 4 restart-node n3 --yes
@@ -1238,4 +1238,49 @@ case_recover_from_a_spare_that_had_not_joined() {
   recover_words n4 n1,n2,n3
   belay 7 "${words[@]}" --yes
   is_whole 1
+}
+
+case_high_id_with_ttl_nodes() {
+  start 1
+  reboot_with "echo extendedTypesEnabled=true >> $config"
+  on n4 'echo 301 > /var/lib/zookeeper/myid'
+  sed -i 's/"server_id":4/"server_id":301/' "$BELAY_INVENTORY"
+  belay 4 add-node n4 --yes
+  says 'server ID below 255'
+}
+
+case_majority_that_has_begun_with_empty_disks() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do on $node "systemctl stop $service"; done
+  sleep 2
+  for node in n2 n3; do on $node "rm -r /var/lib/zookeeper/version-2 && systemctl start $service"; done
+  eventually 60 takes_writes
+  belay 4 restart-node n1 --yes
+  says 'may have the only copy'
+  for node in n2 n3; do on $node "systemctl stop $service"; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'began without data'
+  never_says 'nothing is lost'
+  for node in n2 n3; do on $node 'mv /var/lib/zookeeper/version-2 /root/'; done
+  belay 0 "${words[@]}" --yes
+  data_is_whole
+}
+
+case_java_properties_that_no_file_of_the_unit_has() {
+  start 1
+  local node
+  for node in n1 n2 n3; do
+    on $node "echo 'export JAVA_TOOL_OPTIONS=-Dzookeeper.request_throttle_max_requests=900' > /etc/options
+      printf '#!/bin/sh\n. /etc/options\nexec \"\$@\"\n' > /etc/with && chmod +x /etc/with"
+    drop_in $node script ExecStart= "ExecStart=/etc/with $(on $node "systemctl show -P ExecStart $service" | sed 's/.*argv..=//; s/ ;.*//')"
+    restart_with $node true
+  done
+  belay 5 add-node n4 --yes
+  says 'other settings than the members: request_throttle_max_requests'
+  for node in n1 n2 n3; do on $node 'sed -i "1r /etc/options" /etc/with'; done
+  belay 4 plan add-node n4
+  says 'other settings than the members: request_throttle_max_requests'
 }

@@ -1,0 +1,28 @@
+runbook: zookeeper/check-history
+summary: Check that the ensemble has the data of a stopped member. Servers with empty disks elect a leader too, and give their data to all others.
+inputs:
+  node: { type: node, help: the member that starts }
+
+steps:
+  ages:
+    diagnose: Read since when the members have their data
+    when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and (.healthy | not)))
+    at: ["${node}", "healthy - ${node}"]
+    unreachable: skip
+    run: directories && life && echo "$born $changed"
+    out: { born: 'split(" ")[0] | tonumber', changed: 'split(" ")[1] | tonumber' }
+
+  newer:
+    diagnose: Find the voters that began without data after its last change
+    out:
+      names: |
+        [$steps.ages.nodes[]?] | (map(select(.node == $inputs.node.name))[0].changed // 0) as $last
+        | map(select($last > 0 and .born > $last and .node != $inputs.node.name and (.node | IN($before.voters[].name))).node)
+
+  kept:                                     # each acknowledged write is on a majority
+    diagnose: Enough of the others have kept their data
+    expect: |
+      $steps.newer.names == [] or (($steps.newer.names | length) + ([$before.voters[] | select(.healthy | not)] | length)) * 2 <= ($before.voters | length)
+    otherwise: |
+      "\($steps.newer.names | join(" and ")) began without data after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
+      + "A start would drop them. To keep them, stop the others, move their directories version-2 away, and use belay recover. To give them up, override this guard"
