@@ -37,7 +37,7 @@ steps:
     run: |
       seconds() {                           # PLACE. INFO tells the time since Redis 6.2
         said=$(at "$1" info server) && said=$(field server_time_usec "$said") || exit
-        if [ -n "$said" ]; then echo "$${said%??????}"; else said=$(at "$1" time) && echo "$said" | head -n 1; fi
+        if [ -n "$said" ]; then echo "$${said%??????}"; else said=$(at "$1" time) && echo "$said" | head -n 1 | tr -dc 0-9; fi
       }
       its=$(seconds ${next.address}:${next.port}) && own=$(seconds ${node.address}:${node.port}) && echo $((its - own))
     expect: tonumber <= 2
@@ -50,13 +50,12 @@ steps:
     expect: . == "yes"
     otherwise: '"The disk of \($here.name) may be too small for a snapshot, and then it would refuse writes. Make room there, or choose another one with --to"'
 
-  count:                                    # settings say nothing about the past. Under load, the master's count moves between two readings
+  count:                                    # settings say nothing about the past. Under load, only the failover itself can count exactly
     diagnose: It has as many keys as the master
     needs: [keys]
     at: ${node}
     each: { next: "${to}" }
     run: |
-      keys() { printf '%s\n' "$1" | awk -F '[=,]' '/^db[0-9]+:keys/ { sum += $2 } END { printf "%.0f\n", sum }'; }
       first=$(redis info) || exit
       for try in $(seq 50); do
         its=$(at ${next.address}:${next.port} info) || exit
@@ -66,8 +65,8 @@ steps:
         sleep 0.1
       done
       last=$(redis info) || exit
-      [ "$(keys "$its")" -ge "$(keys "$first")" ] || [ "$(keys "$its")" -ge "$(keys "$last")" ] ||
-        fail ${next.name} "has $(keys "$its") keys, and the master has $(keys "$last"). Remove that replica, and add it again"
+      [ "$(count_keys "$its")" -ge "$(count_keys "$first")" ] || [ "$(count_keys "$its")" -ge "$(count_keys "$last")" ] ||
+        fail ${next.name} "has $(count_keys "$its") keys, and the master has $(count_keys "$last"). Remove that replica, and add it again"
     within: 12s
     every: 500ms
 

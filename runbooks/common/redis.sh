@@ -29,6 +29,10 @@ ask() (                     # USER PASSWORD HOST:PORT WORDS…
   esac
 )
 at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
+beside() (                  # FILE COMMAND. The user of Redis could put a link there, so root writes only where that user cannot
+  owner=$(systemctl show -P User ${here.service}) && place=$(dirname -- "$1") && shift || exit
+  if [ -n "$owner" ] && runuser -u "$owner" -- test -w "$place"; then runuser -u "$owner" -- "$@"; else "$@"; fi
+)
 is_running() {              # a server that loads or has lost its master may refuse PING
   said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }
@@ -39,33 +43,55 @@ next_version() {            # of the program that its unit starts
   said=$("$program" --version) || exit
   printf '%s\n' "$said" | sed -n 's/.* v=\([0-9.]*\) .*/\1/p' | grep . || fail "$program does not tell its version"
 }
-field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+field() { printf '%s\n' "$2" | sed -n "s/[[]/(/g; s/^$1://p"; }   # NAME INFO. In arithmetic, bash would run a command after a [
+caught_up() (               # SECONDS REPLICA…: they have all that this master has now
+  end=$(($(date +%s%3N) + $1 * 1000)); shift
+  own=$(redis info replication) || exit
+  for replica; do
+    until info=$(at "$replica" info replication) && [ "$(field master_replid "$info")" = "$(field master_replid "$own")" ] &&
+      [ "$(field slave_repl_offset "$info")" -ge "$(field master_repl_offset "$own")" ]
+    do
+      [ "$(date +%s%3N)" -lt "$end" ] || fail "$replica does not have all data$${lag_advice:-. Wait until it has caught up}"
+      sleep 0.05
+    done
+  done
+)
+count_keys() { printf '%s\n' "$1" | awk -F '[=,]' '/^db[0-9]+:keys/ { sum += $2 } END { printf "%.0f\n", sum }'; }   # INFO
+has_all_keys() (            # REPLICA that has caught up. Only a pause of the writes makes the two numbers comparable
+  own=$(redis info keyspace) && its=$(at "$1" info keyspace) || exit
+  [ "$(count_keys "$its")" -ge "$(count_keys "$own")" ] ||
+    fail "$1 has $(count_keys "$its") keys, and the master has $(count_keys "$own"). Remove that replica, and add it again"
+)
 unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
   file=$(setting "$1" aclfile) && saved=$(values "$${file:-/dev/null}" user && values "$1" user) || exit
-  users=$2; set -f
-  printf '%s\n' "$users" | while read -r _ user rules; do
-    [ -n "$user" ] || continue
-    line=$(printf '%s\n' "$saved" | awk -v user="$user" '$1 == user') known=$line
-    # With an aclfile, Redis ignores requirepass.
-    case "$user,$line,$rules" in default,,on*) line=" " known=$([ -n "$file" ] || setting "$1" requirepass)
-      if [ -n "$known" ]; then known="#$(printf %s "$known" | sha256sum)"; else known=nopass; fi ;; esac
-    for word in $line; do case $word in '>'*) known="$known #$(printf %s "$${word#?}" | sha256sum)" ;; esac; done
-    for word in $rules; do case $word in '#'*) case $known in *"$word"*) ;; *) line= ;; esac ;; esac; done
-    # A password that an operator has revoked must not come back.
-    for word in $known; do case $word in '#'* | nopass) case "$rules" in *"$word"* | off*) ;; *) line= ;; esac ;; esac; done
-    # Redis rewrites categories of commands, so single commands count only in a line without them.
-    [ "$line" = " " ] || for word in $rules; do case "$word, $line " in
-      *" $word "* | '~*,'*' allkeys '* | +*,*' +@'* | +*,*' allcommands '*) ;;
-      '&*,'*' allchannels '*) ;;
-      '&*,'*' resetchannels '*) line= ;;
-      '&*,'*) case $(setting "$1" acl-pubsub-default),$(field redis_version "$3") in allchannels,* | ,6.*) ;; *) line= ;; esac ;;
-      on,* | off,*' on '* | nopass,* | [~+%]* | '&'* | '('*) line= ;;
-    esac; done
-    [ -n "$line" ] || echo "user=$user"
-  done
-  [ -z "$users" ] || for user in $(printf '%s\n' "$saved" | awk '/ on( |$)/ { print $1 }'); do
-    printf '%s\n' "$users" | cut -d ' ' -f 2 | grep -qxF -- "$user" || echo "deleted-user=$user"
-  done
+  main=$([ -n "$file" ] || setting "$1" requirepass)    # with an aclfile, Redis ignores requirepass
+  case $(setting "$1" acl-pubsub-default),$(field redis_version "$3") in allchannels,* | ,6.*) channels=1 ;; *) channels=0 ;; esac
+  {
+    if [ -n "$main" ]; then echo "main #$(printf %s "$main" | sha256sum)"; else echo main nopass; fi
+    printf '%s\n' "$saved" | sed 's/^/saved /'
+    printf '%s\n' "$saved" | awk '{ for (i = 2; i <= NF; i++) if ($i ~ /^>/) print $1, substr($i, 2) }' |
+      while read -r user secret; do echo "saved $user #$(printf %s "$secret" | sha256sum | cut -c -64)"; done
+    printf '%s\n' "$2"
+  } | awk -v channels=$channels '
+    function has(word) { return ($2, word) in saved }
+    function keeps(word) {  # Redis rewrites categories of commands, so single commands count only in a line without them
+      if (has(word) || word == "~*" && has("allkeys") || word ~ /^[+]/ && ($2 in categories || has("allcommands"))) return 1
+      if (word == "&*") return has("allchannels") || channels && !has("resetchannels")
+      return word == "off" ? !has("on") : word !~ /^(on$|nopass$|[#~+%&(])/
+    }
+    $1 == "main" { main = $2 }
+    $1 == "saved" && NF > 1 {
+      logins[$2] = logins[$2] ""
+      for (i = 3; i <= NF; i++) { saved[$2, $i]; if ($i ~ /^[+]@/) categories[$2]; if ($i ~ /^(#|nopass$)/) logins[$2] = logins[$2] " " $i }
+    }
+    $1 == "user" {
+      runs[$2]; count++; is_plain = !($2 in logins) && $2 == "default" && $3 == "on"; differs = !is_plain && !($2 in logins)
+      for (i = 3; i <= NF; i++) if (is_plain ? $i ~ /^#/ && $i != main : !keeps($i)) differs = 1
+      # A password that an operator has revoked must not come back.
+      for (n = split(is_plain ? main : logins[$2], known, " "); n > 0; n--) if ($3 != "off" && !index($0, known[n])) differs = 1
+      if (differs) print "user=" $2
+    }
+    END { if (count) for (user in logins) if (!(user in runs) && (user, "on") in saved) print "deleted-user=" user }'
 )
 unsaved() (                 # INFO: the users and settings that a restart would drop
   users=$(redis acl list 2>/dev/null) || echo "perhaps users: ACL LIST fails;"
@@ -169,15 +195,16 @@ same_users() {              # MODEL [SERVER]: the server has the users of the mo
   words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
   gives='^(on$|nopass|[#~%&+(])'
   shared() { while read -r user word; do case $1 in *"user $user "*) echo "$user $word" ;; esac; done; }
+  except() { { printf '%s\n' "$1" | sed 's/^/-/'; sed 's/^/+/'; } | awk '{ line = substr($0, 2) } /^-/ { known[line] } !(line in known) { print line }'; }   # too long for an argument
   lacking() {               # ONE OTHER: what only the first list allows
-    words "$1" "$gives" | grep -vxF -e "$(words "$2" "$gives")"
-    words "$2" '^-' | grep -vxF -e "$(words "$1" '^-')" | shared "$1"
+    words "$1" "$gives" | except "$(words "$2" "$gives")"
+    words "$2" '^-' | except "$(words "$1" '^-')" | shared "$1"
   }
   missing=$(lacking "$theirs" "$users")
   names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
   [ -z "$missing" ] || fail "$server lacks ACL users of $1, or their passwords or rights:" $(names "$missing")
   logins() { words "$(printf '%s\n' "$1" | grep '^user [^ ]* on ')" '^(nopass|#)'; }
-  more=$(logins "$users" | grep -vxF -e "$(logins "$theirs")")
+  more=$(logins "$users" | except "$(logins "$theirs")")
   [ -n "$more" ] || more=$(lacking "$(printf '%s\n' "$users" | grep '^user [^ ]* on ')" "$theirs" | shared "$theirs")
   [ -z "$more" ] || fail "$server accepts logins or commands that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
 }

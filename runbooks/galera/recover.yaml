@@ -153,7 +153,7 @@ steps:
       state=$(if_running) || exit
       if printf '%s\n' "$state" | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
       # A clean stop deletes this evidence of a fork, and a second `recover` needs it.
-      cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -p gvwstate.dat gvwstate.kept; } && systemctl stop --no-block ${here.service} || exit
+      cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -PpT --remove-destination gvwstate.dat gvwstate.kept; } && systemctl stop --no-block ${here.service} || exit
       idle=0
       for _ in $(seq 540); do
         process=$(systemctl show -P MainPID ${here.service}) || exit
@@ -164,7 +164,7 @@ steps:
         sleep 1
       done
       systemctl stop ${here.service} || exit
-      [ ! -e gvwstate.kept ] || mv gvwstate.kept "$(kept_view)"
+      [ ! -e gvwstate.kept ] || mv -T gvwstate.kept "$(kept_view)"
     timeout: 10m
     idempotent: true
     rollback: none

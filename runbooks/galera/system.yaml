@@ -307,7 +307,7 @@ observe:
         # A link has carried more than a handshake. Old kernels do not count that.
         links=$(printf '%s\n' "$links" | awk '/^[0-9]/ { line = $0; next } line !~ /"garbd"/ && line != "" && (!/ segs_out:/ || / data_segs_in:([5-9]|[0-9][0-9])/) { print line }')
         # The links may use another network, and an arbitrator has no address, so they are counted.
-        lacks=$(($(value WSREP_CLUSTER_SIZE) - 1 - $(printf '%s\n' "$links" | grep -c .)))
+        lacks=$(($(value WSREP_CLUSTER_SIZE | tr -dc 0-9) - 1 - $(printf '%s\n' "$links" | grep -c .)))
         echo LACKS=$lacks
         echo UNSEEN=$(for host in $(value WSREP_INCOMING_ADDRESSES | sed 's/:[0-9]*//g; s/,/ /g'); do
           case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;;

@@ -65,7 +65,7 @@ steps:
         case $? in 0) control stop -m immediate || exit ;; 3 | 4) ;; *) [ ! -e ${node.data_dir}/postmaster.pid ] || fail "belay could not check whether PostgreSQL still runs: $said" ;; esac
         data=${node.data_dir}
         [ -e "$data" ] && ! mountpoint -q "$data" || exit 0
-        [ -L "$${data%/}" ] || { mv -- "$data" "$${data%/}.set-aside-"${run.id}; exit; }
+        [ -L "$${data%/}" ] || { mv -T -- "$data" "$${data%/}.set-aside-"${run.id}; exit; }
         # The link must stay. The user postgres may have made it, so root does not follow it.
         data=$(realpath -- "$data") && cd / && as_postgres mv -T -- "$data" "$data.set-aside-"${run.id} && as_postgres mkdir -m 700 -- "$data" ||
           fail "the user postgres cannot rename $data. Move its contents away, and settle this undo"

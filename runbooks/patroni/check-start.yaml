@@ -60,7 +60,7 @@ steps:
       [ "$${ended:-0}" -lt "$newest" ] || newest=$((ended + 1))
       if [ ${steps.finds.other_leader} = true ]; then
         # A server that was promoted by hand takes the next number too, but has left the old timeline at another point.
-        set -- $(grep -s '^[0-9]' ${node.data_dir}/pg_wal/$(printf %08X "$timeline").history | tail -n 1 | cut -f 1,2 | tr / ' ') 0 0 0
+        set -- $(grep -s '^[0-9]' ${node.data_dir}/pg_wal/$(printf %08X "$timeline").history | tail -n 1 | cut -f 1,2 | tr -c 0-9A-Fa-f ' ') 0 0 0
         begin=$(printf '%s\n' "$history" | awk -v old="$1" '$1 == old { print $2 }')
         case $(value 'Database cluster state') in *'in archive recovery' | 'shut down in recovery') most=$newest ;; *) most=$((newest - 1)) ;; esac
         [ ! -e ${node.data_dir}/backup_label ] || most=$newest    # a new copy has the state of the leader

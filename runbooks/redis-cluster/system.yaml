@@ -62,18 +62,22 @@ before_run: |
     check_data_dir
     cd ${here.data_dir} && files=$(data_files) || exit
     [ -n "$files" ] || { echo "not needed: it has no data"; return; }
-    # belay: allow write-in-check because only acts call this function
-    mkdir -p "$1" && echo "$files" | while read -r file; do mv -- "$file" "$1" || exit; done
+    beside "$1" mkdir -p -- "$1" && echo "$files" | while read -r file; do beside "$1" mv -t "$1" -- "$file" || exit; done
   }
   # A replica can hold one election in four times cluster-node-timeout. Asked earlier, it blocks writes and times out.
   # Or it reuses its old votes, and is the master for a moment: the writes of that moment are lost.
   await_election() {          # REPLICA SECONDS: its last election is at least that old
     limit=$(at "$1" config get cluster-node-timeout) || exit
-    left=$(($(echo "$limit" | sed 1d) * 4 / 1000 + 4 - $2))
+    left=$(($(echo "$limit" | tr -dc 0-9) * 4 / 1000 + 4 - $2))
     # belay: allow fixed-sleep because Redis does not tell when the next election is possible
     [ "$left" -le 0 ] || { echo "waiting $left s until $1 can be elected again"; sleep "$left"; }
   }
   is_replica() { info=$(redis info replication) || exit; [ "$(field role "$info")" = slave ]; }
+  compare_keys() (            # HEIR
+    caught_up 10 "$1" && redis client pause 3000 write >/dev/null || exit
+    trap 'redis client unpause >/dev/null' EXIT
+    caught_up 2 "$1" && has_all_keys "$1"
+  )
   hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     if is_replica; then echo "not needed: it is a replica"; return; fi
     state=$(at "$1" cluster info) || exit
@@ -89,6 +93,7 @@ before_run: |
       case $nodes in *'['*) fail "a slot is half moved" ;; esac
       host=$(at "$1" config get replica-announce-ip) && host=$(echo "$host" | sed 1d) || exit
       case $info in *"ip=$${host:-$${1%:*}},port=$${1##*:},state=online"*) ;; *) fail "$1 does not follow this master" ;; esac
+      [ "$attempt" = 2 ] || compare_keys "$1" || exit
       at "$1" cluster failover || exit
       for _ in $(seq 100); do is_replica && return; sleep 0.1; done
     done

@@ -109,30 +109,32 @@ steps:
     # belay: allow text-may-run because the values are an address and true or false
     run: |
       set -e
+      edit() { beside "$file" sed -i --follow-symlinks -E "$1" -- "$file"; }
+      append() { beside "$file" tee -a -- "$file" >/dev/null; }
       file=${node.config_file}
-      [ -e "$file.before-"${run.id} ] || cp -p -- "$file" "$file.before-"${run.id}
-      sed -i --follow-symlinks -E '/^\s*(replicaof|slaveof)\s/d' "$file"
-      printf '\nreplicaof %s %s\n' ${leader.address} ${leader.port} >> "$file"
+      [ -e "$file.before-"${run.id} ] || beside "$file" cp -pT -- "$file" "$file.before-"${run.id}
+      edit '/^\s*(replicaof|slaveof)\s/d'
+      printf '\nreplicaof %s %s\n' ${leader.address} ${leader.port} | append
       [ ${steps.vacant.has_sentinel} = false ] || exit 0
       file=${node.sentinel_file} watcher=${steps.whole.sentinel}:${node.sentinel_port}
       masters=$(table 'name ip port quorum down-after-milliseconds failover-timeout parallel-syncs' masters)
-      [ -e "$file.before-"${run.id} ] || cp -p -- "$file" "$file.before-"${run.id}
+      [ -e "$file.before-"${run.id} ] || beside "$file" cp -pT -- "$file" "$file.before-"${run.id}
       for name in $(values "$file" 'sentinel\s+monitor' | cut -d ' ' -f 1); do
-        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || sed -i --follow-symlinks -E "/^sentinel \S+ $name /Id" "$file"
+        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || edit "/^sentinel \S+ $name /Id"
       done
-      sed -i --follow-symlinks -E '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /Id' "$file"
+      edit '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /Id'
       echo "$masters" | while read -r name ip port quorum down failover parallel; do
         printf '\nsentinel %s' "monitor $name $ip $port $quorum" "down-after-milliseconds $name $down" \
-          "failover-timeout $name $failover" "parallel-syncs $name $parallel" >> "$file"
-        echo >> "$file"
+          "failover-timeout $name $failover" "parallel-syncs $name $parallel" | append
+        echo | append
         set +e; login_for "$name" "$ip:$port"; set -e
         [ -z "$secret" ] || [ -n "$(setting "$file" "sentinel\s+auth-pass\s+$name")" ] ||
-          printf 'sentinel auth-pass %s "%s"\n' "$name" "$(printf '%s' "$secret" | sed 's/["\\]/\\&/g')" >> "$file"
+          printf 'sentinel auth-pass %s "%s"\n' "$name" "$(printf '%s' "$secret" | sed 's/["\\]/\\&/g')" | append
       done
     idempotent: true
     rollback: |
       for file in ${node.config_file} ${node.sentinel_file}; do
-        [ ! -e "$file.before-"${run.id} ] || { cat -- "$file.before-"${run.id} > "$file" && rm -- "$file.before-"${run.id}; } || exit
+        [ ! -e "$file.before-"${run.id} ] || { beside "$file" cp -T -- "$file.before-"${run.id} "$file" && rm -- "$file.before-"${run.id}; } || exit
       done
 
   known:                                    # a stopped sentinel would still count in every vote
@@ -168,7 +170,7 @@ steps:
         [ "$(without)" != "$(cat ${here.sentinel_file})" ] || exit 0
         can_restart_sentinel || exit
         # belay: allow stop-without-effect because the sentinel starts again at once, and Redis runs on
-        systemctl stop ${here.sentinel_service} && text=$(without) && printf '%s\n' "$text" > ${here.sentinel_file}
+        systemctl stop ${here.sentinel_service} && text=$(without) && printf '%s\n' "$text" | beside ${here.sentinel_file} tee -- ${here.sentinel_file} >/dev/null
         status=$?
         systemctl start ${here.sentinel_service} || exit
         for _ in $(seq 50); do sentinel myid >/dev/null 2>&1 && break; sleep 0.2; done

@@ -62,6 +62,12 @@ steps:
     expect: split("\n") - [""] | length == 2 and all(IN("inactive", "failed"))
     otherwise: '"Redis or a sentinel still runs on \($here.name). Stop it first"'
 
+  silent:                                   # SSH may be down on a machine that runs
+    diagnose: No remaining node reaches the sentinel of a lost one
+    at: ${left}
+    each: { other: "${lost}" }
+    run: '! connects ${other.address} ${other.sentinel_port} || fail "the sentinel on" ${other.name} "still runs. Stop it first"'
+
   lost_majority:                            # Sentinel's own check. It prevents a second master while the first one runs
     diagnose: Most sentinels are down, and the master is down or on a remaining node
     at: ${left}
@@ -166,7 +172,7 @@ steps:
         OK*) fail "the sentinels can choose a master again, and name $named. End this run with belay rollback" ;;
         *) fail "its sentinel does not answer SENTINEL CKQUORUM. Repair it, and resume" ;;
       esac
-      old=$(table config-epoch master ${here.master}) && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
+      old=$(table config-epoch master ${here.master} | grep -xE '[0-9]+') && peers=$(table 'ip port runid' sentinels ${here.master}) || exit
       epoch=$(date +%s)
       [ "$epoch" -gt $((old + 1000)) ] || epoch=$((old + 1000))
       # No command sets an epoch, but a sentinel takes it from the hello message of another one. `forget` removes a sender that is made up.

@@ -85,7 +85,7 @@ steps:
     verify: The other sentinels still run
     expect: |
       def stopped: [.members[] | select(.sentinel == "stopped").name];
-      [$before.members[].watches[]?.sentinels[]] - [$inputs.node.address, $inputs.forget[]?.address, $cluster.members[].watches[]?.sentinels[]] == []
+      [$before.members[] | select(.name != $inputs.node.name).watches[]?.sentinels[]] - [$inputs.node.address, $inputs.forget[]?.address, $cluster.members[].watches[]?.sentinels[]] == []
       and ($cluster | stopped) - ($before | stopped) - [$inputs.node.name] == []
     otherwise: '"Another sentinel has stopped, so too few may be left without that of \($inputs.node.name). See belay status"'
     within: 10s
@@ -141,3 +141,9 @@ steps:
     within: 2m                              # the master drops a dead replica after repl-timeout
     every: 1s
     steady: 3
+
+  forgotten:
+    verify: No sentinel counts it for a master whose servers all run
+    expect: '[$cluster.members[].watches[]? | select(.forgets).lost_sentinels[]] | all(. != $inputs.node.address)'
+    otherwise: '"A sentinel still counts that of \($inputs.node.name), and may lack a majority. Run SENTINEL RESET on one sentinel after the other"'
+    within: 10s

@@ -22,10 +22,11 @@ dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-include: [common/redis.sh]
+include: [common/redis.sh, common/network.sh]
 
 before_run: |
   login_files='config_file and sentinel_file'
+  lag_advice=', and Sentinel could elect it. Repair it, or set its replica-priority to 0'
   follows() {                 # the master after the next start
     lines=$(setting ${here.config_file} '[a-z]+of') || exit              # replicaof or slaveof
     echo "$lines" | grep -qv ' [0-9][0-9]*$' || echo "$lines"     # a line without a port makes it a master
@@ -140,18 +141,6 @@ before_run: |
     done
     fail "the sentinel at $watcher cannot elect $1. It sees: $seen"
   }
-  caught_up() (               # SECONDS REPLICA…: they have all that this master has now
-    end=$(($(date +%s%3N) + $1 * 1000)); shift
-    own=$(redis info replication) || exit
-    for replica; do
-      until info=$(at "$replica" info replication) && [ "$(field master_replid "$info")" = "$(field master_replid "$own")" ] &&
-        [ "$(field slave_repl_offset "$info")" -ge "$(field master_repl_offset "$own")" ]
-      do
-        [ "$(date +%s%3N)" -lt "$end" ] || fail "$replica does not have all data, and Sentinel could elect it. Repair it, or set its replica-priority to 0"
-        sleep 0.05
-      done
-    done
-  )
   insist() {                  # WORDS…: waits for a server that stalls
     for _ in $(seq 12); do
       said=$(redis "$@" 2>&1) && return
@@ -159,16 +148,24 @@ before_run: |
     done
     fail "$said"
   }
-  has_history() (             # SERVER INFO: it has become a master with all that this server had in that INFO
-    for _ in $(seq 10); do its=$(at "$1" info replication) && break; sleep 0.3; done
+  has_history() (             # SERVER INFO: it has become a master with all that this server had in that INFO. 2 if it is silent for 10 s
+    end=$(($(date +%s) + 10))
+    for _ in $(seq 10); do
+      its=$(at "$1" info replication 2>&1) && break
+      case $its in *'Connection refused'*) ;; *) [ "$(date +%s)" -lt "$end" ] || exit 2 ;; esac
+      sleep 0.3
+    done
     [ "$(field master_replid2 "$its")" = "$(field master_replid "$2")" ] && [ "$(field second_repl_offset "$its")" -gt "$(field master_repl_offset "$2")" ]
   )
-  keep_data() {               # REASON. As a replica, this server would drop what only it has
+  save_copy() {               # sets `copy`. As a replica, this server would drop what only it has
     secret=$(password) && file=$(redis config get dir | sed 1d)/$(redis config get dbfilename | sed 1d) copy=$file.before-failover-$(date +%s)
     redis client pause 300000 write >/dev/null
     # belay: allow write-in-check because only acts call this function
-    client 200 ${here.user} "$secret" "$self" save >/dev/null && ln -- "$file" "$copy" && systemctl stop ${here.service} ||
-      fail "$1. belay could not save the data of the old master and stop it. Do that now"
+    client 200 ${here.user} "$secret" "$self" save >/dev/null && ln -- "$file" "$copy"
+  }
+  keep_data() {               # REASON
+    # belay: allow write-in-check because only acts call this function
+    save_copy && systemctl stop ${here.service} || fail "$1. belay could not save the data of the old master and stop it. Do that now"
     fail "$1. belay has stopped the old master, and kept its data in $copy. Restore what is missing before you start it again"
   }
   refuse_writes() {           # HEIR. It ends the pause, or the sentinels would take this server for dead
@@ -218,9 +215,9 @@ before_run: |
       case $first$changed in 1 | "1 "* | *" $1,"*) ;; *) set_priority "$1" "$first" 1 || exit ;; esac
     done
     await_sentinel "$1" && hurry && calm "$watcher" $peers && caught_up 10 $electable && reserve && stop_pings || exit
-    redis client pause 30000 write >/dev/null || exit
+    redis client pause 30000 write >/dev/null || { insist client unpause; exit 1; }
     # From here on it must outlast a stall of this server, which would wake up as a second master.
-    paused=$(redis info) && caught_up 1 $electable && redis client pause 300000 write >/dev/null || { insist client unpause; exit 1; }
+    paused=$(redis info) && caught_up 1 $electable && has_all_keys "$1" && redis client pause 300000 write >/dev/null || { insist client unpause; exit 1; }
     # Without an answer, the sentinel may still have the order.
     answer=$(sentinel failover ${here.master} 2>&1) || case $answer in *'no answer') ;; *) insist client unpause; fail "$answer" ;; esac
     # belay: allow unbounded-loop because Sentinel ends the failover after failover-timeout
@@ -244,7 +241,11 @@ before_run: |
     if own=$(insist info server && echo "$said"); then
       [ "$(field run_id "$own")" = "$(field run_id "$paused")" ] || keep_data "the old master has restarted during the failover, and may have taken writes that $new lacks"
     fi
-    has_history "$new" "$paused" || keep_data "the new master $new may lack writes: it has restarted, or does not answer"
+    # If the new master hangs, the sentinels need this server: to elect it, or as a replica of the next one.
+    silent= && has_history "$new" "$paused" || case $? in
+      2) save_copy && silent=$new && new=$(current_master) && [ "$new" != "$self" ] || keep_data "the new master $1 does not answer" ;;
+      *) keep_data "the new master $new may lack writes: it has restarted, or does not answer" ;;
+    esac
     # Sentinel would leave this server a master for some seconds more.
     if [ -z "$own" ] || ! (insist replicaof "$${new%:*}" "$${new##*:}"); then
       # belay: allow write-in-check because only acts call this function
@@ -254,6 +255,7 @@ before_run: |
     fi
     ! redis config set $pings >/dev/null 2>&1 || pings=    # now, because the clients may use up maxclients after the pause
     insist client kill type normal && insist client kill type pubsub && insist client unpause
+    [ -z "$silent" ] || fail "the new master $silent does not answer. The old one is a replica now, so that the sentinels can elect another master. If keys are missing then, restore them from $copy"
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
@@ -261,11 +263,13 @@ before_run: |
   # RESET forgets all others; the sentinel then finds those that run. An old master that it has forgotten returns as a second one.
   forget() (                  # ADDRESS, or "" for all that are down; the addresses that must not be forgotten, with commas, or "all"
     sentinel_login
-    masters=$(table 'name flags' masters) || exit
-    first=$watcher result="not needed: no sentinel knows it"
+    others=$(table 'ip place flags' sentinels ${here.master}) || exit
+    # The sentinels may watch different masters.
+    masters=$(for watcher in $watcher $(running "$others" "$1"); do own=$(table 'name flags' masters) && echo "$own" | sed "s/\$/ $watcher/" || exit; done) || exit
+    masters=$(echo "$masters" | awk '!seen[$1]++') result="not needed: no sentinel knows it"
     for name in $(echo "$masters" | cut -d ' ' -f 1); do
-      watcher=$first
-      if ! echo "$masters" | grep -qxF "$name master"; then   # the sentinel would never find its replicas again
+      first=$(echo "$masters" | awk -v name="$name" '$1 == name { print $3 }') && watcher=$first
+      if ! echo "$masters" | grep -qxF "$name master $first"; then   # the sentinel would never find its replicas again
         others=$(table ip sentinels "$name") || exit
         [ "$2" != all ] || ! echo "$others" | grep -qxF "$1" || fail "$name has no working master, so its sentinels cannot forget $1"
         echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
@@ -387,6 +391,7 @@ observe:
           [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
           case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
           if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
+          [ ! -e ${here.sentinel_file} ] || values ${here.sentinel_file} 'sentinel\s+known-[a-z]+\s+\S+' | sed 's/^/remembers - /'
           exit
         fi
         current=$(current_master) || exit
@@ -474,7 +479,7 @@ observe:
           barred: (if $settings["replica-priority"] == "0" then "has replica-priority 0" elif $has_skipped then "has skipped writes"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $settings["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          sentinel: $sentinel, sentinel_unit: $unit, watches: $watches, verdict: $verdict,
+          sentinel: $sentinel, sentinel_unit: $unit, remembers: ([rows("remembers"; "-")[][0]] | unique), watches: $watches, verdict: $verdict,
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)
@@ -545,9 +550,9 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | select(.sentinel == "running" and .sentinel_unit != "active").name] | join(", ")'
   forgets:
     on: remove
-    require: ($before.members | all(.name != $target.name)) and $target.member != null or ($cluster.members | all(.name == $target.name or .sentinel != "stopped"))
-    because: a stopped sentinel would not forget ${target}, and could make it a replica again later. Start that sentinel first
-    evidence: '[$cluster.members[] | select(.name != $target.name and .sentinel == "stopped").name] | join(", ")'
+    require: ($before.members | all(.name != $target.name)) and $target.member != null or ($cluster.members | all(.name == $target.name or .sentinel != "stopped" and all(.remembers[]?; . != $target.address)))
+    because: a stopped sentinel would not forget ${target}, and could make it a replica again later. Start that sentinel first. If it must never run again, disable it and move its file away
+    evidence: '[$cluster.members[] | select(.name != $target.name and (.sentinel == "stopped" or any(.remembers[]?; . == $target.address))).name] | join(", ")'
   can_fail_over:              # the master's sentinel may fail with it, and the rest must have a majority of all
     on: remove
     severity: warning

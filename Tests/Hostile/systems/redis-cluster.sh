@@ -1259,3 +1259,17 @@ case_files_that_would_break_a_restart() {
   belay 4 plan restart-node n4
   says 'protected-mode'
 }
+
+case_replica_with_fewer_keys_under_load() {
+  start 0
+  write_data
+  redis n1 wait 1 5000
+  redis n4 config set replica-read-only no
+  prints OK redis n4 flushall
+  redis n4 config set replica-read-only yes
+  on n1 "systemd-run -u load sh -c 'for i in \$\$(seq 30000); do echo set {b}\$\$i 1; sleep 0.002; done | redis-cli -a lab'"
+  belay 4,5 move-leader n1 --yes
+  says 'keys, and the master has'
+  prints master role n1
+  data_is_whole
+}

@@ -1709,3 +1709,85 @@ case_master_with_two_names() {
   belay 0 move-leader --to n3 --yes
   prints n3 leader
 }
+
+case_new_master_hangs_after_its_promotion() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do
+    redis $node config set min-replicas-to-write 1
+    sentinel $node set orders down-after-milliseconds 5000 failover-timeout 60000
+  done
+  on n2 "pid=\$(systemctl show -P MainPID $service); timeout 100 redis-cli -h $(address n1) -p 26379 subscribe +promoted-slave |
+    { grep -qx message && kill -STOP \$pid; }" &
+  belay 6,7 move-leader --to n2 --yes
+  eventually 90 eval 'redis n1 set probe 1 || redis n3 set probe 1'
+  for node in n1 n3; do prints 1000 redis $node scard orders; done
+  on n2 "systemctl kill -s CONT $service"
+}
+
+case_replica_with_fewer_keys_under_load() {
+  start 0
+  redis n1 mset a 1 b 2
+  redis n1 wait 2 5000
+  redis n2 config set replica-read-only no
+  prints 1 redis n2 del a
+  redis n2 config set replica-read-only yes
+  on n1 "systemd-run -u load sh -c 'for i in \$\$(seq 30000); do echo set key\$\$i 1; sleep 0.002; done | redis-cli -a lab'"
+  belay 4,5 move-leader --to n2 --yes
+  says 'keys, and the master has'
+  prints n1 leader
+  belay 0 move-leader --to n3 --yes
+  prints 1 redis n3 get a
+}
+
+case_user_of_the_server_that_wants_root() {
+  start 1
+  on n4 "echo secret > /root/victim; cd /etc/redis; for _ in \$(seq 1500); do
+    if ls sentinel.conf.before-* 2>/dev/null; then ln -sfn /root/victim sentinel.conf; touch /root/tried; break; fi; sleep 0.1; done" &
+  belay 5,6 add-node n4 --yes --rehearse-failure start:before
+  on n4 'test -e /root/tried'
+  prints secret on n4 'cat /root/victim'
+}
+
+case_sentinels_that_watch_different_masters() {
+  start 1
+  local node
+  on n4 'for port in 6380 6381; do redis-server --port $port --protected-mode no --daemonize yes --dir /tmp --pidfile /tmp/$port; done'
+  for node in n1 n3; do sentinel $node monitor sessions "$(address n4)" 6380 1; sentinel $node set sessions down-after-milliseconds 3000; done
+  sentinel n2 monitor jobs "$(address n4)" 6381 1
+  eventually 30 prints 1 watched n1 sessions num-other-sentinels
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  on n2 'systemctl disable --now redis-sentinel'
+  belay 4 plan remove-node n3
+  says 'move its file away'
+  on n2 'systemctl enable --now redis-sentinel'
+  eventually 60 "$program" plan remove-node n3
+  belay 0 remove-node n3 --yes
+  prints 0 watched n1 sessions num-other-sentinels
+}
+
+case_long_lists_of_rights() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    on $node "for i in \$(seq 60); do echo acl setuser user\$i on '>'secret +get \$(seq -f '~tenant:%g:*' 300); done | redis-cli -a lab | uniq"
+    redis $node config rewrite
+  done
+  belay 0 status
+  belay 0 plan move-leader
+  redis n1 acl setuser user7 "'~billing:*'"
+  belay 4 plan move-leader
+  says 'or rights: user7'
+}
+
+case_recover_beside_a_lost_sentinel_without_ssh() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
+  fault n1 stop-host
+  on n2 'systemctl stop redis-server ssh'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'the sentinel on n2 still runs'
+}
