@@ -21,6 +21,16 @@ steps:
 
       lines() { found=$(values ${node.config_file} "$1") && printf '%s\n' "$found" | sed "/^\$/d; s/^/$1 /"; }
       file=$(setting ${node.config_file} aclfile) && directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
+      # The unit may forbid more than the owners of the files do.
+      process=$(systemctl show -P MainPID ${node.service}) && open=$(systemctl show -P ReadWritePaths ${node.service}) || exit
+      [ "$process" = 0 ] || for key in logfile unixsocket dir; do
+        place=$(setting ${node.config_file} $key) || exit
+        case $key,$place in dir,/*) ;; *,/dev/* | *,/proc/*) continue ;; logfile,/*) [ -e "$place" ] || place=$(dirname -- "$place") ;; *,/*) place=$(dirname -- "$place") ;; *) continue ;; esac
+        seen_by=$process
+        for path in $open; do path=$(realpath -m -- "/$${path#*/}"); case $(realpath -m -- "$place")/ in "$path"/*) seen_by=1 ;; esac; done
+        nsenter --target "$seen_by" --mount runuser -u "$${user:-root}" -- test -w "$place" ||
+          fail "it cannot write to $place ($key), so it may not start. Check its owner, and ReadWritePaths in the unit"
+      done
       for module in $(lines loadmodule | tr -d "\"'" | awk '$2 ~ /\// { print $2 }'); do
         as_server test -r "$module" || fail "it would not start: it cannot read the module $module. Install it, or delete its loadmodule line"
       done

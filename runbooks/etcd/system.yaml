@@ -91,10 +91,14 @@ before_run: |
     for used in $(seq 64); do ! cmp -s -i $((used * 1000000)):0 -n 1000000 -- "$1" /dev/zero || break; done
     echo "$used"
   }
-  log_files() {               # prints the name and the megabytes of each one
+  find_log() {                # sets `log`
     all=$(settings) && data=$(path_of data.dir "$all" | tail -n 1) log=$(path_of wal.dir "$all" | tail -n 1) || exit
     [ -n "$data" ] || data=${here.data_dir}
-    files=$(find -H "$${log:-$data/member/wal}" -ignore_readdir_race -name '*.wal' -printf '%f %p\n') || exit
+    log=$${log:-$data/member/wal}
+  }
+  data_times() { find_log && if [ -d "$log" ]; then echo $(stat -Lc %W -- "$log") $({ echo 0; find -H "$log" -name '*.wal' -printf '%Ts\n'; } | sort -n | tail -n 1); else echo 0 0; fi; }
+  log_files() {               # prints the name and the megabytes of each one
+    find_log && files=$(find -H "$log" -ignore_readdir_race -name '*.wal' -printf '%f %p\n') || exit
     printf '%s\n' "$files" | while read -r name file; do echo "$name $(megabytes_in "$file")"; done
   }
   expired_certificates() {    # open connections outlive them
@@ -333,6 +337,7 @@ needs_effect:
 guard_runbooks:
   no_pod: { on: [start, remove], use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   next_start: { on: start, use: etcd/check-start }
+  history: { on: [start, remove], use: common/check-history, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }

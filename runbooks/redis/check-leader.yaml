@@ -7,6 +7,13 @@ inputs:
 steps:
   server: { use: common/check-redis-master, with: { node: "${node}", to: "${to}" } }
 
+  save:                                     # with these words, it saves nothing
+    diagnose: ${node} could save a copy of its data
+    at: ${node}
+    run: |
+      said=$(redis save now please 2>&1)
+      case $said in *'wrong number'*) ;; *) fail "belay needs SAVE to keep its data if the failover goes wrong: $said" ;; esac
+
   sentinels:                                # an open link outlives a changed password, and a failover opens a new one
     diagnose: Each sentinel can log in to it
     at: answering

@@ -33,6 +33,8 @@ steps:
     run: info=$(redis info replication) && field master_replid "$info"
     out: { id: 'if $here.name == $inputs.node.name then . else "" end' }
 
+  sentinels: { use: redis/try-sentinels, with: { node: "${node}" } }
+
   transfer:
     act: Pause writes until the replicas have all data, then let Sentinel fail over
     at: leader

@@ -52,6 +52,8 @@ steps:
     run: systemctl show -P UnitFileState ${node.service}
     out: { enabled: '. == "enabled"' }
 
+  logins: { use: redis/try-sentinels, when: $before.leader != $inputs.node.name, with: { node: "${node}" } }
+
   lead:
     use: redis/move-leader
     when: $before.leader == $inputs.node.name

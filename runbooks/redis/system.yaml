@@ -272,7 +272,7 @@ before_run: |
       if ! echo "$masters" | grep -qxF "$name master $first"; then   # the sentinel would never find its replicas again
         others=$(table ip sentinels "$name") || exit
         [ "$2" != all ] || ! echo "$others" | grep -qxF "$1" || fail "$name has no working master, so its sentinels cannot forget $1"
-        echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other."
+        echo "to do: $name has no working master. When it has one, run SENTINEL RESET $name on one sentinel after the other, and check its quorum with SENTINEL CKQUORUM."
         continue
       fi
       others=$(table 'ip place flags' sentinels "$name") || exit
@@ -450,7 +450,7 @@ observe:
         cluster: $node.master, self: $self, leader: $master, down: $down,
         healthy: (if $down != null then false elif $sentinel == null then null else true end),
         own: {
-          role: $info.role, offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
+          role: $info.role, followers: [$replicas[].id], offset: (($info.slave_repl_offset // $info.master_repl_offset) | tonumber),
           priority: ($settings["replica-priority"] | if . == null then null else tonumber end), needs_replicas: $needed,
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
           counts: (if $master != $self or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
@@ -591,6 +591,11 @@ guards:                       # `stop` includes `restart`
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
+  no_followers:               # Sentinel knows only the replicas of the master
+    on: remove
+    require: $target.member | .role != "slave" or .followers == []
+    because: other servers copy from ${target}, and would get no more writes. Let them follow the master first
+    evidence: $target.member.followers // [] | join(", ")
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

@@ -15,7 +15,7 @@ steps:
       { printf '%s\n' "$java"; printf '%s\n' "$own" | sed '/^\s*jute[.]/d'; } |
         sed -E 's/^-D(zookeeper[.])?//; s/[[:space:]\\]//g; /^(extendedTypesEnabled|emulate353TTLNodes)=/ { /=true$/I !d; }' | grep -E '^[[:alnum:]_][[:alnum:]_.-]*=' |
         sed -E 's/^(secureClientPort|observerMasterPort|kerberos.remove\w+)=/\1 =/; s/^(java.security.auth.login.config)=.*/\1=set/' |    # the blank keeps them: they switch a feature on
-        grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|[^=]*(dir|file|port|address|location|password|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
+        grep -viE '^((server|admin|autopurge|metricsProvider|jmx|4lw|root|log)[.][^=]*|ssl[.][^=]*password|[^=]*(dir|file|port|address|location|principal|threads)|peerType|standaloneEnabled|snapCount|preAllocSize)=' |
         while IFS== read -r name value; do
           case $name in
             jute.maxbuffer) printf '%s=%d\n' "$name" "$value" || exit ;;

@@ -52,7 +52,7 @@ steps:
       [ "$process" != 0 ] || exit 0
       lines=$(properties) && words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
       if printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false'; then echo "It runs with syncEnabled=false"
-      elif is_edited || { [ ${here.name} = ${keep.name} ] && is_newer_than_server ${here.config_file}; }; then
+      elif is_newer_than_server ${here.config_file}; then
         echo ${here.config_file} "has changed since this observer started, perhaps with syncEnabled=false"; fi
     expect: . == "" or ($here.name | IN($steps.named.voters[]?))
     otherwise: |
@@ -104,7 +104,7 @@ steps:
     diagnose: Read since when they have their data
     at: ["${keep}", "${lost}"]
     unreachable: skip
-    run: directories && life && echo "$born $changed"
+    run: data_times
     out: { born: 'split(" ")[0] | tonumber', changed: 'split(" ")[1] | tonumber' }
 
   origin:                                   # servers with empty disks elect a leader too, and count their transactions anew

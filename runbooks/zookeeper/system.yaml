@@ -131,11 +131,18 @@ before_run: |
       printf '%s\n' "$rest" | grep -qE "[$][{]?$name\b" || text=$rest
     done
     printf '%s\n' "$text" | grep -E "$used" | tac |
-      awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac | own_properties
+      awk -F = '{ sub(/^export +/, "") } $1 in replaced { next } /^[A-Z_]+=/ && $0 !~ "[$][{]?" $1 { replaced[$1] } { print }' | tac | with_argument_files | own_properties
   )
+  with_argument_files() {     # Java reads more options from each @FILE
+    while IFS= read -r line || [ -n "$line" ]; do
+      printf '%s\n' "$line"
+      case $line in *@/* | *VMOptionsFile=/*) ;; *) continue ;; esac
+      for file in $(printf '%s\n' "$line" | grep -oE "(@|VMOptionsFile=)/[^ \"';]+" | sed 's,^[^/]*,,'); do [ ! -f "$file" ] || sed 's/#.*//; $G' -- "$file"; done
+    done
+  }
   own_properties() { grep -aoE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true; }
   running_options() {
-    find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n'
+    find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n' | with_argument_files | tr ' \t' '\n\n'
   }
   buffer_in() {               # JAVA_PROPERTIES
     size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
@@ -240,9 +247,10 @@ before_run: |
       }
       printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
   }
-  life() {                    # sets `born` and `changed`: when its `snapshots` were created (0 if unknown), and the last write to its `logs`
-    born=$([ -d "$snapshots" ] && stat -Lc %W -- "$snapshots" || echo 0)
-    changed=$(for log in "$logs"/log.*; do [ ! -e "$log" ] || stat -Lc %Y -- "$log"; done | sort -n | tail -n 1 | grep . || echo 0)
+  data_times() {              # a server without data writes snapshot.0
+    time_of() { { echo 0; for file; do [ ! -e "$file" ] || stat -Lc "$format" -- "$file"; done; } | sort -n | tail -n 1; }
+    directories
+    echo $(format=%W; time_of "$snapshots" "$snapshots/snapshot.0") $(format=%Y; time_of "$logs"/log.*)
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
@@ -404,7 +412,7 @@ needs_effect:
 
 guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
-  history: { on: start, use: zookeeper/check-history }
+  history: { on: [start, remove], use: common/check-history }
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }

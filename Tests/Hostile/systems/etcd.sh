@@ -1945,3 +1945,18 @@ case_firewall_that_spares_open_connections() {
   belay 0 restart-node n3 --yes
   prints 3 member_count
 }
+
+# With the same --initial-cluster, they get the same cluster ID.
+case_majority_that_has_begun_with_empty_disks() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do on $node 'systemctl stop etcd'; done
+  sleep 2
+  for node in n2 n3; do on $node 'rm -r /var/lib/etcd/*/member /var/lib/etcd/member 2>/dev/null; systemctl start --no-block etcd'; done
+  eventually 60 takes_writes
+  belay 4 restart-node n1 --yes --set patience=30s
+  says 'may have the only copy'
+  belay 4 plan remove-node n1
+  says 'may have the only copy'
+}

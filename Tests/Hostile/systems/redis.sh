@@ -1791,3 +1791,41 @@ case_recover_beside_a_lost_sentinel_without_ssh() {
   belay 4 "${words[@]}" --yes
   says 'the sentinel on n2 still runs'
 }
+
+case_new_password_that_only_the_files_of_the_sentinels_have() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    on $node "sed -i -E 's/^(requirepass|masterauth|sentinel auth-pass orders) .*/\1 newer/' /etc/redis/redis.conf /etc/redis/sentinel.conf"
+    redis $node config set masterauth newer requirepass newer
+  done
+  belay 4 remove-node n3 --yes
+  says 'an older password than its file has'
+  for node in n1 n2 n3; do prints master watched $node orders flags; done
+  for node in n1 n2 n3; do sentinel $node set orders auth-pass newer; done
+  eventually 60 "$program" plan move-leader
+  belay 0 move-leader --yes
+}
+
+case_what_the_unit_or_a_renamed_command_forbids() {
+  start 1
+  on n3 "install -d -o redis /srv/log && cp /etc/redis/redis.conf /root/ && echo logfile /srv/log/redis.log >> /etc/redis/redis.conf"
+  drop_in n3 sandbox ProtectSystem=strict 'ReadWritePaths=-/var/lib/redis -/var/log/redis -/run/redis -/etc/redis'
+  on n3 "cp /etc/redis/redis.conf /root/new && cat /root/redis.conf > /etc/redis/redis.conf && systemctl restart $service && cat /root/new > /etc/redis/redis.conf"
+  eventually 60 "$program" status
+  belay 4 restart-node n3 --yes
+  says 'cannot write to /srv/log'
+  drop_in n3 wider ReadWritePaths=/srv/log
+  belay 0 restart-node n3 --yes
+  on n4 "printf 'replicaof %s 6379\n' $(address n3) >> /etc/redis/redis.conf && systemctl start $service"
+  eventually 30 eval 'redis n3 info replication | grep -x connected_slaves:1'
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  belay 4 plan remove-node n3
+  says 'no_followers'
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders down-after-milliseconds 60000; done
+  for node in n1 n2 n3; do on $node "echo 'rename-command SAVE \"\"' >> /etc/redis/redis.conf && systemctl restart $service"; done
+  eventually 90 "$program" status
+  belay 4 move-leader --yes
+  says 'needs SAVE'
+}

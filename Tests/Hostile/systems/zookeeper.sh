@@ -1255,9 +1255,11 @@ case_majority_that_has_begun_with_empty_disks() {
   local node
   for node in n1 n2 n3; do on $node "systemctl stop $service"; done
   sleep 2
-  for node in n2 n3; do on $node "rm -r /var/lib/zookeeper/version-2 && systemctl start $service"; done
+  for node in n2 n3; do on $node "rm /var/lib/zookeeper/version-2/* && systemctl start $service"; done
   eventually 60 takes_writes
   belay 4 restart-node n1 --yes
+  says 'may have the only copy'
+  belay 4 plan remove-node n1
   says 'may have the only copy'
   for node in n2 n3; do on $node "systemctl stop $service"; done
   recover_all
@@ -1283,4 +1285,18 @@ case_java_properties_that_no_file_of_the_unit_has() {
   for node in n1 n2 n3; do on $node 'sed -i "1r /etc/options" /etc/with'; done
   belay 4 plan add-node n4
   says 'other settings than the members: request_throttle_max_requests'
+}
+
+case_argument_file_and_password_of_the_superuser() {
+  start 1
+  local node
+  for node in n1 n2 n3; do
+    on $node 'echo -Djute.maxbuffer=8388608 > /etc/options'
+    drop_in $node options Environment=JDK_JAVA_OPTIONS=@/etc/options
+    restart_with $node true
+  done
+  on n4 'echo -Dzookeeper.SASLAuthenticationProvider.superPassword=changeme > /etc/options'
+  drop_in n4 options Environment=JDK_JAVA_OPTIONS=@/etc/options
+  belay 4 add-node n4 --yes
+  says 'SASLAuthenticationProvider.superPassword, jute.maxbuffer'
 }

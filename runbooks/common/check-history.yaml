@@ -1,7 +1,8 @@
-runbook: zookeeper/check-history
-summary: Check that the ensemble has the data of a stopped member. Servers with empty disks elect a leader too, and give their data to all others.
+runbook: common/check-history
+summary: Check that the cluster has the data of a stopped member. Servers with empty disks elect a leader too, and give their data to all others.
 inputs:
-  node: { type: node, help: the member that starts }
+  node: { type: node, help: the member that starts or leaves }
+  effect: { type: string, default: start, help: what happens to it }
 
 steps:
   ages:
@@ -9,7 +10,9 @@ steps:
     when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and (.healthy | not)))
     at: ["${node}", "healthy - ${node}"]
     unreachable: skip
-    run: directories && life && echo "$born $changed"
+    run: |                                  # the system tells when its data began (0 if unknown), and when it last changed
+      if [ ${effect},${here.name} != remove,${node.name} ]; then data_times
+      else (data_times) 2>/dev/null || echo 0 0; fi    # a broken node must stay removable, and its data stays on its disk
     out: { born: 'split(" ")[0] | tonumber', changed: 'split(" ")[1] | tonumber' }
 
   newer:
@@ -25,4 +28,4 @@ steps:
       $steps.newer.names == [] or (($steps.newer.names | length) + ([$before.voters[] | select(.healthy | not)] | length)) * 2 <= ($before.voters | length)
     otherwise: |
       "\($steps.newer.names | join(" and ")) began without data after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
-      + "A start would drop them. To keep them, stop the others, move their directories version-2 away, and use belay recover. To give them up, override this guard"
+      + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard"
