@@ -1753,6 +1753,7 @@ case_user_of_the_server_that_wants_root() {
 case_sentinels_that_watch_different_masters() {
   start 1
   local node
+  # shellcheck disable=SC2016 # the node expands it
   on n4 'for port in 6380 6381; do redis-server --port $port --protected-mode no --daemonize yes --dir /tmp --pidfile /tmp/$port; done'
   for node in n1 n3; do sentinel $node monitor sessions "$(address n4)" 6380 1; sentinel $node set sessions down-after-milliseconds 3000; done
   sentinel n2 monitor jobs "$(address n4)" 6381 1

@@ -1300,3 +1300,19 @@ case_argument_file_and_password_of_the_superuser() {
   belay 4 add-node n4 --yes
   says 'SASLAuthenticationProvider.superPassword, jute.maxbuffer'
 }
+
+case_observer_whose_file_hides_that_it_has_no_log() {
+  start 1
+  on n4 "echo syncEnabled=false >> $config"
+  sed -i '/^ *n4: /s/"server_id":4/&,"may_differ":"syncEnabled"/' "$BELAY_INVENTORY"
+  belay 0 add-node n4 --set role=observer --yes
+  inventory_says n4 member
+  on n4 "sed -i /^syncEnabled/d $config"
+  write_data
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_words n1 n2,n3,n4
+  eventually 60 eval '! serves n4'
+  belay 4 "${words[@]}" --yes
+  says 'perhaps with syncEnabled=false'
+}
