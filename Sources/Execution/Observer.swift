@@ -119,11 +119,14 @@ package struct Observer: Sendable {
   }
 
   /// Asks only this node. Its answers may come from other servers, which learn of a stop late. Nil if the
-  /// node is unreachable.
+  /// node is unreachable, or if its database may listen and gives no answer.
   func serves(_ node: NodeName) async -> Bool? {
     guard await liveness.reasonToCallStopped(node) == nil else { return false }
     let report = await ask(node)
     if case .unreachable = report.answer { return nil }
+    if report.state == .unknown, liveness.knowsPort(of: node), await liveness.listens(on: node) != false {
+      return nil
+    }
     return report.state == .serves
   }
 

@@ -7,15 +7,17 @@ import Planning
 extension Runner {
   func decide(_ id: StepID) async {
     guard let step = plan.step(id), case .when(let text) = step.condition else { return }
-    let scope = await observe(purpose: "when of \(id)").scope
+    let scope = await observe(purpose: "when of \(id)").scope.inside(step.locals)
+    var problem = scope.reasonForNoAnswer(to: [text])
     do {
-      let runs = try Query.compile(text).isTrue(.null, scope.inside(step.locals).bindings)
-      record(.decided(step: id, runs: runs))
+      let runs = try Query.compile(text).answer(.null, scope.bindings)
+      if problem == nil { return record(.decided(step: id, runs: runs)) }
     } catch {
-      // belay cannot tell whether to run or to skip the step, so it refuses the step.
-      record(.decided(step: id, runs: true))
-      for key in step.taskKeys { refuse(key, "when: \(error.message)") }
+      problem = problem ?? error.message
     }
+    // belay cannot tell whether to run or to skip the step, so it refuses the step.
+    record(.decided(step: id, runs: true))
+    for key in step.taskKeys { refuse(key, "when: \(problem ?? "")") }
   }
 
   func start(_ key: TaskKey) async {

@@ -15,6 +15,8 @@ package struct StepChecker: Sendable {
   var tried: @Sendable (Attempt) -> Void = { _ in }
   /// How long a step polls while the cluster has an outage; nil if that is no reason to stop.
   var outageLimit: (time: Duration, run: Expectation)?
+  /// The guards of a start must work without a quorum: the start may bring it back.
+  var needsMembers = true
 
   package struct Attempt: Sendable {
     package var outcome: TaskOutcome
@@ -106,10 +108,13 @@ package struct StepChecker: Sendable {
     var scope = given.inside(step.locals)
     guard mustObserve(step, task, in: scope), let observer else { return await ask(step, task, in: scope) }
     let start = clock.now
-    let observation = await observer.observe()
-    scope.now = observation
+    scope.now = await observer.observe()
+    // Members disagree for a moment after each change, and this step has no second attempt.
+    if step.poll == nil, scope.before?.membership != nil, reasonForNoAnswer(step, task, in: scope) != nil {
+      scope.now = await observer.observeSettled()
+    }
     var attempt = await ask(step, task, in: scope)
-    (attempt.observation, attempt.observedAt) = (observation, start)
+    (attempt.observation, attempt.observedAt) = (scope.now, start)
     return attempt
   }
 
@@ -158,12 +163,15 @@ package struct StepChecker: Sendable {
       .contains { text in
         guard let query = try? Query.compile(text) else { return false }
         // Of a node, only `.member` changes. A needless observation takes long while machines are down.
-        lazy var readsMember = text.contains(/[.{,"]\s*member(?!\w)/)
-        return query.variables.contains {
-          ["cluster", "leader"].contains($0.name)
-            || placed.needsObservation([$0.name] + $0.path) && readsMember
-        }
+        return query.variables.contains { ["cluster", "leader"].contains($0.name) }
+          || placed.readsAMember(query)
       }
+  }
+
+  private func reasonForNoAnswer(_ step: PlannedStep, _ task: PlannedTask, in scope: Scope) -> String? {
+    guard needsMembers, step.role != .act else { return nil }
+    return scope.at(scope.node(at: task.place), loop: task.loop)
+      .reasonForNoAnswer(to: [step.expect].compactMap(\.self) + step.out.values)
   }
 
   /// Reads a command's output with `parse:`, and evaluates `expect:`, `out:` and `progress:`.
@@ -193,12 +201,13 @@ package struct StepChecker: Sendable {
         attempt.left = try Query.compile(left).firstValue(parsed, bindings).numberValue
       }
       let expect = try step.expect.map(Query.compile)
-      let holds = try expect?.isTrue(parsed, bindings) ?? true
+      let holds = try expect?.holds(parsed, bindings) ?? true
       for (name, query) in step.out {
         // `out:` may rely on `expect:`. Its error must not hide why the step has failed.
         let value = Result { try Query.compile(query).firstValue(parsed, bindings) }
         attempt.output.out[name] = holds ? try value.get() : try? value.get()
       }
+      if holds, let reason = reasonForNoAnswer(step, task, in: scope) { attempt.fail(for: reason) }
       if let expect, !holds {
         attempt.isDenied = true
         if let sentence = try? step.otherwise.map(Query.compile)?.firstValue(parsed, bindings).stringValue {

@@ -7,7 +7,7 @@ package import Transport
 /// Collects what a plan needs from the nodes, without changing them: the files that the run will replace, and the
 /// results of diagnose steps that do not depend on an act.
 package struct Survey: Sendable {
-  private let checker: StepChecker
+  private var checker: StepChecker
   /// How many commands may run at the same time.
   let atOnce: Int
 
@@ -49,8 +49,11 @@ package struct Survey: Sendable {
         unit: observer.liveness.service(on: call.effect.node),
         port: observer.liveness.port(of: call.effect.node)),
       origin: Plan.Origin(runbook: name, inventories: []), sources: [:])
+    var survey = self
+    survey.checker.needsMembers = call.effect.kind != .start
     do {
-      return try await plan(with: planner, PlanningFacts(observation: call.observation)).refusals.first?
+      return try await survey.plan(with: planner, PlanningFacts(observation: call.observation)).refusals
+        .first?
         .reason
     } catch {
       return
@@ -202,7 +205,7 @@ extension PlannedStep {
   /// A condition stays open if an act stands before its step, even if the plan skips this act.
   fileprivate func isRuledOut(in scope: Scope) -> Bool {
     guard case .when(let text) = condition else { return false }
-    return (try? Query.compile(text).isTrue(.null, scope.inside(locals).bindings)) == false
+    return (try? Query.compile(text).answer(.null, scope.inside(locals).bindings)) == false
   }
 }
 

@@ -7,7 +7,7 @@ extension Plan {
     guard var membership = before?.membership else {
       if cluster != nil, steps.contains(where: { $0.effect != nil }) {
         let reason = Observation.reasonForNoMembership(before)
-        refusals.removeAll { $0.reason == reason }  // steps that found no nodes for the same reason
+        refusals.removeAll { $0.reason.hasSuffix(reason) }  // steps that have failed for the same reason
         refusals.append(Refusal(step: nil, reason: reason, verdict: nil))
       }
       return

@@ -64,6 +64,13 @@ import Testing
         == (differences.isEmpty ? .restored : .differs(differences)))
   }
 
+  @Test("rule 2: two failures of `compare:` are not two equal observations") func failingComparison() throws {
+    let place = SourceLocation(file: "system.yaml", line: 1, column: 1)
+    let judged = try RestorationJudge(ScalarText("{slots, roles: (.roles | sort)}", at: place)).judge(
+      Self.cluster(.answers(true, ["slots": 1])), against: Self.cluster(.answers(true, ["slots": 2])))
+    #expect("\(judged)".contains("could not compare n3"))
+  }
+
   @Test(
     "guarantee 6: a copy that broke is a difference, although its group has a quorum",
     arguments: [

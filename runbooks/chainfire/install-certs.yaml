@@ -137,7 +137,7 @@ steps:
 
   elects:                                   # it only waits, because the others may lack certificates too. A cluster of its own must show
     diagnose: Wait until it has a leader
-    when: $steps.idle.runs == "yes" and ($before.members | any(.healthy) and any(.name == $inputs.node.name))
+    when: $steps.idle.runs == "yes" and $before.agreed and ($before.members | any(.healthy) and any(.name == $inputs.node.name))
     at: ${node}
     max_failures: 100%
     run: "status ${node.client_url} | grep -E 'leader: [0-9]'"

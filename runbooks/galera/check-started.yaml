@@ -23,7 +23,7 @@ steps:
 
   feeds:                                    # an open connection outlives a change of the password
     verify: It replicates from other servers as before
-    when: $before.members | any(.name == $inputs.node.name and .replica_threads > 0)
+    when: $before.members | any(.name == $inputs.node.name and (.replica_threads // 0) > 0)
     expect: '[$before, $cluster | [.members[] | select(.name == $inputs.node.name)][0].replica_threads] | .[1] >= .[0]'
     otherwise: '"\($inputs.node.name) no longer replicates from its source outside the cluster. See SHOW ALL SLAVES STATUS there"'
     within: 30s

@@ -7,7 +7,7 @@ inputs:
 steps:
   list:
     diagnose: List the addresses
-    out: { addresses: '[$before.members[] | select(.healthy and .arbitrator != true) | "\(.id):\(.group_port // $inputs.node.group_port)"] + [$inputs.more[] | "\(.address):\(.group_port)"] | unique | join(",")' }
+    out: { addresses: '[$before | select(.agreed).members[] | select(.healthy and .arbitrator != true) | "\(.id):\(.group_port // $inputs.node.group_port)"] + [$inputs.more[] | "\(.address):\(.group_port)"] | unique | join(",")' }
 
   write:                                    # the old line stays as a comment, for the undo
     act: Add them to wsrep_cluster_address

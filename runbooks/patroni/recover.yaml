@@ -11,7 +11,7 @@ inputs:
 steps:
   none:
     diagnose: There is no leader
-    expect: $before.leader == null
+    expect: $before.agreed == false or $before.leader == null    # the next step asks each node
     otherwise: '"\($before.leader) is the leader, so the cluster needs no recovery"'
 
   check_lost:

@@ -17,7 +17,7 @@ steps:
   streams:                                  # RabbitMQ refused this while they had a dead copy
     act: Give ${new} a copy of each stream that has an even number of copies
     when: |                                 # the old node may also fail during the run
-      def copies($name): [.groups[]? | select(.members | index($name)).count] | add;
+      def copies($name): [.groups[]? | select(.members | index($name)).count] | add // 0;
       ($before.groups | any(.down | index($inputs.old.name))) or ($cluster | copies($inputs.new.name)) < ($before | copies($inputs.old.name))
     at: ${new}
     run: |

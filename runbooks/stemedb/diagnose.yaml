@@ -15,7 +15,7 @@ steps:
     needs: []
     out:
       target: |
-        ([$before.members[].assertion_count | numbers] | max // 0) as $count
+        ([$before | select(.agreed).members[].assertion_count | numbers] | max // 0) as $count
         | (if $count < 10000 then {below: 10000, nodes: 1, factor: 1, rto: 7200, rpo: 86400}
            elif $count < 100000 then {below: 100000, nodes: 3, factor: 2, rto: 300, rpo: 60}
            else {below: 1000000, nodes: 5, factor: 3, rto: 60, rpo: 10} end)

@@ -35,7 +35,7 @@ steps:
       [ -d ${node.data_dir} ] || [ ${node.data_dir} = /data ] ||    # the place in the documents may be lost as a whole
         { echo "there is no" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
       ls -A -- ${node.data_dir}/db 2>/dev/null | head -n 1
-    expect: . != "" or ($before.members | all(.name != $inputs.node.name or (.assertion_count // 0) == 0))
+    expect: . != "" or $before.agreed == false or ($before.members | all(.name != $inputs.node.name or (.assertion_count // 0) == 0))
     otherwise: '"It serves assertions, but \($inputs.node.data_dir)/db is empty. Correct data_dir in the inventory"'
 
   whole:

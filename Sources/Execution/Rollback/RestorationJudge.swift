@@ -31,6 +31,7 @@ package struct RestorationJudge: Sendable {
       return .unknown(reason: now.disagreements.joined(separator: "; "))
     }
     var differences = old.differences(from: new)
+    var failure: String?
     for member in old.members {
       guard let current = new.members.first(where: { $0.id == member.id }) else { continue }
       if member.health == .healthy, current.health != .healthy {
@@ -38,11 +39,17 @@ package struct RestorationJudge: Sendable {
       } else if before.hasAnswer(of: member), !now.hasAnswer(of: member) {
         differences.append("\(member.label) answered, and does not answer now")
       }
-      differences += changes(of: member, to: current)
+      do {
+        differences += try changes(of: member, to: current)
+      } catch {
+        // A member without a view has no values to compare.
+        if before.hasAnswer(of: member) { failure = "could not compare \(member.label): \(error.message)" }
+      }
     }
     if old.leader != nil, new.leader == nil { differences.append("the cluster has no leader") }
     if differences.isEmpty { differences = new.outages(since: old) }
     if differences.isEmpty { differences = new.brokenCopies(since: old) }
+    if differences.isEmpty, let failure { return .unknown(reason: failure) }
     return differences.isEmpty ? .restored : .differs(differences)
   }
 
@@ -66,8 +73,8 @@ package struct RestorationJudge: Sendable {
   }
 
   /// Values that were unknown before the run are not compared.
-  private func changes(of old: Member, to new: Member) -> [String] {
-    let (then, now) = (value(of: old), value(of: new))
+  private func changes(of old: Member, to new: Member) throws(QueryError) -> [String] {
+    let (then, now) = try (value(of: old), value(of: new))
     guard case .object(let fields) = then else {
       return then == .null || then == now
         ? [] : ["\(old.label) was \(then.json()) and is \(now.json())"]
@@ -79,8 +86,8 @@ package struct RestorationJudge: Sendable {
     }
   }
 
-  private func value(of member: Member) -> Value {
-    (try? query.firstValue(memberValue(member), [:])) ?? .null
+  private func value(of member: Member) throws(QueryError) -> Value {
+    try query.firstValue(memberValue(member), [:])
   }
 }
 

@@ -89,7 +89,7 @@ struct UndoPreparation {
 extension Scope {
   /// The result of the step's `landed:` on the last observation; nil if it has none.
   func hasLanded(_ step: PlannedStep, _ task: PlannedTask) -> Bool? {
-    landing(step, task).flatMap { try? $0.query.isTrue(.null, $0.bindings) }
+    landing(step, task).flatMap { try? $0.query.answer(.null, $0.bindings) }
   }
 
   fileprivate func landing(_ step: PlannedStep, _ task: PlannedTask) -> (

@@ -36,6 +36,15 @@ extension Evaluator {
         try values(left, item, scope) { a in try emit(placingErrors(at: span) { try function(a, b) }) }
       }
     }
+    func compare(_ accepts: (Order) -> Bool) throws {
+      try combine { a, b in
+        if let mismatch = Mismatch(a, at: left.span, against: b) ?? Mismatch(b, at: right.span, against: a) {
+          firstMismatch = firstMismatch ?? mismatch
+          if let resultOfMismatches { return .bool(resultOfMismatches) }
+        }
+        return .bool(accepts(try order(a, b)))
+      }
+    }
     switch operation {
     case .add: try combine(add)
     case .subtract: try combine(subtract)
@@ -44,10 +53,10 @@ extension Evaluator {
     case .remainder: try combine(remainder)
     case .equal: try combine { .bool(try order($0, $1) == .equal) }
     case .notEqual: try combine { .bool(try order($0, $1) != .equal) }
-    case .less: try combine { .bool(try order($0, $1) == .less) }
-    case .lessOrEqual: try combine { .bool(try order($0, $1) != .greater) }
-    case .greater: try combine { .bool(try order($0, $1) == .greater) }
-    case .greaterOrEqual: try combine { .bool(try order($0, $1) != .less) }
+    case .less: try compare { $0 == .less }
+    case .lessOrEqual: try compare { $0 != .greater }
+    case .greater: try compare { $0 == .greater }
+    case .greaterOrEqual: try compare { $0 != .less }
     case .and, .or:
       let decisive = operation == .or
       try values(left, item, scope) { a in

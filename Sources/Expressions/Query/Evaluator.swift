@@ -13,6 +13,9 @@ final class Evaluator {
   private var chain = 0
   private var lastStop = Evaluator.wholeQuery
   var expressions: [Value: RegularExpression] = [:]
+  var firstMismatch: Mismatch?
+  /// Nil orders values of different types as jq does.
+  var resultOfMismatches: Bool?
 
   static let wholeQuery = 0
   /// Deeper evaluations continue on a larger stack, because a thread of Swift's pool has only 512 KB.

@@ -48,7 +48,7 @@ package struct Query: Sendable, Hashable {
     _ input: Value, _ bindings: [String: Value] = [:], limits: QueryLimits = .standard
   ) throws(QueryError) -> [Value] {
     var outputs: [Value] = []
-    try run(input, bindings, limits) { value in
+    try run(input, evaluator(bindings, limits)) { value in
       guard outputs.count < limits.outputs else {
         throw exceeded("the query gives more than \(limits.outputs) values")
       }
@@ -62,7 +62,7 @@ package struct Query: Sendable, Hashable {
     _ input: Value, _ bindings: [String: Value] = [:], limits: QueryLimits = .standard
   ) throws(QueryError) -> Value {
     var first: Value?
-    try run(input, bindings, limits) { value in
+    try run(input, evaluator(bindings, limits)) { value in
       first = value
       throw Interrupt.stop(Evaluator.wholeQuery)
     }
@@ -76,10 +76,11 @@ package struct Query: Sendable, Hashable {
     try firstValue(input, bindings, limits: limits).isTruthy
   }
 
-  private func run(
-    _ input: Value, _ bindings: [String: Value], _ limits: QueryLimits, _ emit: Emit
-  ) throws(QueryError) {
-    let evaluator = Evaluator(globals: bindings, limits: limits, defersLast: !catchesErrors)
+  func evaluator(_ bindings: [String: Value], _ limits: QueryLimits = .standard) -> Evaluator {
+    Evaluator(globals: bindings, limits: limits, defersLast: !catchesErrors)
+  }
+
+  func run(_ input: Value, _ evaluator: Evaluator, _ emit: Emit) throws(QueryError) {
     do {
       try placingErrors(at: Span(start: 0, end: text.utf8.count)) {
         try evaluator.evaluate(root, input, nil, emit)

@@ -77,7 +77,7 @@ extension PlannedGuard {
       return DeclaredVerdict(guardName: name, decision: decision, reason: reason, evidence: seen)
     }
     do {
-      if try Query.compile(require).isTrue(.null, bindings) { return verdict(.allow, "holds") }
+      if try Query.compile(require).holds(.null, bindings) { return verdict(.allow, "holds") }
     } catch {
       // A guard that fails to evaluate refuses, whatever its severity.
       return verdict(.refuse, "belay could not evaluate this guard: \(error.message)")

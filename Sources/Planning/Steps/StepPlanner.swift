@@ -79,7 +79,18 @@ struct StepPlanner {
       guard isSettled || query.variables.allSatisfy({ settled.contains($0.name) }) else {
         return .when(when.text)
       }
-      return try query.isTrue(.null, scope.bindings) ? .always : .skipped(because: "when: \(when.text)")
+      let bindings = scope.bindings
+      let runs = try query.isTrue(.null, bindings)
+      // An early draft lacks the results of some steps.
+      if query.variables.allSatisfy({ $0.name != "steps" || bindings["steps"]?.at($0.path.prefix(1)) != nil }
+      ),
+        case .failure(let error) = Result(catching: { () throws(QueryError) in
+          try query.answer(.null, bindings)
+        })
+      {
+        problems.refuse(step.id, "when: \(error.message)")
+      }
+      return runs ? .always : .skipped(because: "when: \(when.text)")
     } catch {
       problems.report("query", error.message, at: when.location(atByte: error.offset), help: error.help)
       return .always
