@@ -42,10 +42,11 @@ struct LivenessProbe: Sendable {
 
   func knowsPort(of node: NodeName) -> Bool { port(of: node) != nil }
 
+  func canSeeRestart(of node: NodeName) -> Bool { knowsPort(of: node) || service(on: node) != nil }
+
   /// A value that a restart changes. Nil if the node does not say.
   func life(on node: NodeName) async -> String? {
-    guard let port = port(of: node) else { return nil }
-    return await ask(node, ["life", service(on: node) ?? "", port]).first.map(String.init)
+    await ask(node, ["life", service(on: node) ?? "", port(of: node) ?? "0"]).first.map(String.init)
   }
 
   /// The answer of `start` if there is no such start.

@@ -250,6 +250,10 @@ package struct Observer: Sendable {
     if let complaint = result.problem ?? result.ignoredError {
       return Answer(question: question.name, complaint: complaint)
     }
+    // A text or a list of lines may be empty to say "none". These formats would only lack each value.
+    if [.keys, .prometheus].contains(question.parse), result.stdout.text.allSatisfy(\.isWhitespace) {
+      return Answer(question: question.name, complaint: "it printed nothing")
+    }
     do {
       return Answer(question: question.name, value: try question.parse.parse(result.stdout.bytes))
     } catch {

@@ -104,6 +104,7 @@ extension Runner {
   func obstacle(to key: TaskKey, of step: PlannedStep) async -> String? {
     let task = step.tasks[key.index]
     if let reason = await reasonNotToStop(step) { return reason }
+    if let reason = await refusalOfASecondStop(step, key) { return reason }
     if let reason = await reasonToEndRecovery(before: step) { return reason }
     if evidenceAge.hasWaited {
       if let reason = await reasonAgainstAnOldPlan() { return reason }

@@ -79,6 +79,8 @@ package struct RunMachine: Sendable {
   package internal(set) var linePause: LinePause?
   /// Irreversible acts that failed, and whose effect the cluster does not show.
   var ineffective: Set<TaskKey> = []
+  /// The reason of each act that has said `not needed`.
+  var withoutWork: [TaskKey: String] = [:]
   /// Members that have started as a cluster of their own, until they are healthy members again.
   private(set) var strays: Set<NodeName> = []
   var downtimes = DowntimeState()
@@ -194,11 +196,13 @@ package struct RunMachine: Sendable {
       if isAct { hasActed = true }
     case .finished(let task, let outcome, let output):
       try finish(task, outcome)
+      withoutWork[task] = output.reasonForNoWork
       if outcome == .done { outputs.add(output.out, of: task, on: sentTo[task]) }
       if outcome == .done, !output.stdout.isEmpty { printed[task.step] = String(output.stdout.prefix(2000)) }
       undoToleratedFailure(task)
     case .settled(let task, let settlement, let output):
       try settle(task, settlement)
+      withoutWork[task] = output?.reasonForNoWork
       if case .done = settlement, let output { outputs.add(output.out, of: task, on: sentTo[task]) }
       undoToleratedFailure(task)
       beginTurnsAgain()

@@ -74,6 +74,12 @@ extension Runner {
       step.taskKeys.filter { machine.isDone($0) && machine.undos[$0] == nil }
         .compactMap { undeclaredStart($0, step, on: machine.sentTo[$0], units: units)?.node }
     }
+    let acts = plan.steps.filter { $0.role == .act }.flatMap { zip($0.taskKeys, $0.tasks) }
+      .compactMap { key, task in machine.sentTo[key].map { (node: $0, act: task.act) } }
+    // Only an allowance of the author lets such a stop run, so it is wanted.
+    if !acts.contains(where: { node, act in units?[node].map { act?.stops($0) == true } == true }) {
+      expectation.touched = Set(acts.map(\.node))
+    }
     return expectation
   }
 
@@ -137,6 +143,19 @@ extension Runner {
           + "settings, and start it yourself")
     }
     return true
+  }
+
+  /// A stop needs no effect after an earlier one. But if the member serves again, the guards must judge it.
+  func refusalOfASecondStop(_ step: PlannedStep, _ key: TaskKey) async -> String? {
+    guard step.effect == nil, let node = step.tasks[key.index].place.name,
+      let stop = plan.steps.prefix(while: { $0.id != step.id }).last(where: { $0.effect?.node == node })?
+        .effect,
+      stop.kind == .stop, let unit = observer?.liveness.service(on: node),
+      step.tasks[key.index].act?.stops(unit) == true, await observer?.serves(node) != false
+    else { return nil }
+    let now = await observe(purpose: "before \(step.id)")
+    guard let membership = now.membership else { return now.reasonForNoMembership }
+    return guardReason(stop, on: membership, key: key, isUndo: false)
   }
 
   /// Why an undo without an effect must not stop a member that the run found down, and that runs now.

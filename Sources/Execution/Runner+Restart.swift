@@ -8,7 +8,7 @@ extension Runner {
   private func restartedNode(by effect: PlannedEffect?, _ key: TaskKey) -> NodeName? {
     guard let effect, effect.kind == .restart, let step = plan.step(key.step),
       case .command = step.tasks[key.index].kind,
-      !machine.downtimes.toRedo.contains(key), observer?.liveness.knowsPort(of: effect.node) == true
+      !machine.downtimes.toRedo.contains(key), observer?.liveness.canSeeRestart(of: effect.node) == true
     else { return nil }
     return effect.node
   }

@@ -26,6 +26,9 @@ extension Runner {
     guard let step = plan.step(key.step) else { return }
     if let host = machine.elsewhere[key] { return leavePending(key, Self.mustBeUndone(on: host)) }
     if machine.downtimes.toRedo.contains(key) { return await redo(key, step) }
+    if let why = machine.reasonToNeedNoUndo(key) {
+      return await finishUndo(key, step, .nothingToUndo(why: why))
+    }
     if await holdsBackAStray(key, step) { return }
     if let output = await outputOfInterruptedUndo(step, key) {
       return await finishUndo(key, step, outcome(ofSuccessfulUndo: key, step, output))
@@ -155,7 +158,9 @@ extension Runner {
     let mayBeReplaced =
       machine.reopening != nil
       && (step.undo.effect != nil || plan.isRecovery || step.tasks[key.index].act?.undoStartsAUnit == true)
-    guard mustObserve || mayBeReplaced, observer != nil else { return nil }
+    let needsTheLeader =
+      if case .leader? = step.placeOfUndo(of: step.tasks[key.index]) { true } else { false }
+    guard mustObserve || mayBeReplaced || needsTheLeader, observer != nil else { return nil }
     var deadline = AwakeDeadline(world.comparing, clock: world.clock)
     var isSure = false
     while true {
@@ -182,8 +187,13 @@ extension Runner {
         else { return nil }
         let restarted = Set(machine.sentTo.values).union(machine.undoSentTo.values)
           .reduce(membership) { $0.applying(.start, to: $1) }
-        guard canAct, machine.actions.contains(.undo(key)), !deadline.isOver, restarted != membership,
-          plan.refusal(of: effect, on: restarted, world.nodes) == nil
+        let isStarting =
+          restarted != membership && plan.refusal(of: effect, on: restarted, world.nodes) == nil
+        // A member may serve a moment before all others reach it.
+        let isConnecting =
+          machine.undone.contains { plan.step($0.step)?.undo.effect?.kind.startsAServer == true }
+          && plan.before?.membership.map(membership.outages)?.isEmpty == false
+        guard canAct, machine.actions.contains(.undo(key)), !deadline.isOver, isStarting || isConnecting
         else { return .stillToUndo(reason: reason) }
         await deadline.pause(.milliseconds(500))
       }

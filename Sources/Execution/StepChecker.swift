@@ -207,6 +207,11 @@ package struct StepChecker: Sendable {
         let value = Result { try Query.compile(query).firstValue(parsed, bindings) }
         attempt.output.out[name] = holds ? try value.get() : try? value.get()
       }
+      if !secrets.isEmpty,
+        let masked = attempt.output.out.entries.first(where: { $0.value.json().contains(Secret.shown) })
+      {
+        attempt.fail(for: "the output \(masked.key) holds a secret, so later steps would get only its mask")
+      }
       if holds, let reason = reasonForNoAnswer(step, task, in: scope) { attempt.fail(for: reason) }
       if let expect, !holds {
         attempt.isDenied = true

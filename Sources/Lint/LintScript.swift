@@ -87,7 +87,7 @@ struct LintRunbook {
 
   init(_ runbook: Runbook, system: ClusterSystem?, clusters: [Cluster]?) {
     (self.runbook, self.system, self.clusters) = (runbook, system, clusters)
-    let defaults = system?.nodeDefaults ?? []
+    let defaults = system?.defaultsWithUnit ?? []
     steps = runbook.plainSteps
     scripts = steps.flatMap { step -> [LintScript] in
       var scripts: [LintScript] = []
@@ -125,5 +125,12 @@ struct LintRunbook {
         (script, $0)
       }
     }
+  }
+}
+
+extension ClusterSystem {
+  /// The unit of the database may stand only under `observe:`.
+  var defaultsWithUnit: [NodeDefault] {
+    nodeDefaults + (observe.service.map { [NodeDefault(name: "observe.service", value: .text($0))] } ?? [])
   }
 }

@@ -79,6 +79,11 @@ package struct Planner: Sendable {
     for step in plan.steps where step.condition == .always {
       plan.warnings += step.tasks.compactMap { $0.act?.warning }.map { "\(step.id) \($0)" }
     }
+    if let system, system.observe.service == nil, plan.activeActs.contains(where: \.mayStopAUnit) {
+      plan.warnings.append(
+        "belay does not know the unit of \(system.name), so it may miss a stop or a late restart. "
+          + "Add `observe.service` to its system.yaml")
+    }
     if plan.changesSomething { plan.approval = approval }
     plan.refuseFailedSurvey(facts.results)
     let own = runbook.inputs.compactMap { input in inputs[input.name].map { (input, $0) } }
@@ -86,6 +91,15 @@ package struct Planner: Sendable {
     plan.refuseFollowers(own)
     plan.stateFacts(facts)
     return plan
+  }
+}
+
+extension PlannedStep {
+  /// Whether only the name of the database's unit can tell what this act does to a member.
+  fileprivate var mayStopAUnit: Bool {
+    tasks.contains { task in
+      if case .service = task.kind { effect == nil } else { effect?.kind == .restart }
+    }
   }
 }
 

@@ -56,6 +56,13 @@ extension PlannedStep {
     // If both wait for the same node, the later act waits for the earlier one.
     let waitsToo = other.unreachable != nil && Set(other.tasks.map(\.place)).isSubset(of: tasks.map(\.place))
     if unreachable != nil, !waitsToo { return "may be done only after the run, when its node answers" }
+    // An undo with an effect, or on the controller, may reach other nodes.
+    let own = tasks.map { (placeOfUndo(of: $0) ?? $0.place).name }
+    if undo.effect == nil, other.effect == nil, !own.contains(nil), !own.contains(.controller),
+      let node = other.tasks.compactMap(\.place.name).first(where: { !own.contains($0) })
+    {
+      return "is not undone on \(node)"
+    }
     return undo.acts ? nil : "has no undo of its own"
   }
 
@@ -74,5 +81,15 @@ extension PlannedStep {
       let undos = tasks.map { "\($0.act?.undoDisplay ?? "") on \($0.placeText)" }
       return UndoCoverage(step: id, kind: .undone, restores: undos.withoutRepetitions)
     }
+  }
+}
+
+extension PlannedStep {
+  /// Where the undo runs; nil means on the node where the act ran. Only a change of members follows the leader: a file
+  /// or a setting stays on its node.
+  package func placeOfUndo(of task: PlannedTask) -> PlannedTask.Place? {
+    guard case .commands(let effect, let place) = undo else { return nil }
+    if place == nil, effect != nil, case .leader = task.place { return task.place }
+    return place
   }
 }

@@ -27,6 +27,12 @@ import Testing
     #expect(try await machine.run("\(command); ls data/x").stdout.text.isEmpty)
   }
 
+  @Test func anOpenFileIsNotMovedItself() async throws {
+    let move = NodeScript.move.command(["act", "db", "db.aside", "since", "ok"])
+    let result = try await LocalShell().run("echo x > db; exec 3< db; (\(move)); ls db*")
+    #expect(result.stdout.text == "db\n", "\(result)")
+  }
+
   @Test func anOpenFileStopsTheUndo() async throws {
     let machine = try LocalShell()
     let undo = NodeScript.move.command(["undo", "data", "data.aside", "since", "missing"])

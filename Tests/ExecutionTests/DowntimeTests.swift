@@ -68,6 +68,15 @@ import Testing
     #expect(bench.acts(on: "n2") == ["stop", "start old", "stop", "start new"])
   }
 
+  @Test("rule 3: a second stop without an effect meets the guards") func secondStop() async throws {
+    let bench = try await bench(
+      Self.stop, Self.meddle(),
+      #"fail: { act: Stands for a crash, at: n3, run: mv view.json old, rollback: mv old view.json }"#,
+      "again: { act: Stop it again, at: n2, run: systemctl stop mini, rollback: 'true' }")
+    #expect(try await bench.start(bench.transport()) == .rolledBack)
+    #expect(bench.acts(on: "n2") == ["stop", "start old"])
+  }
+
   @Test func alsoIfItHasStartedDuringTheLastAct() async throws {
     let bench = try await bench(Self.stop, Self.meddle(act: "boot; echo new > conf"), Self.start)
     #expect(try await bench.start(bench.transport()) == .done)

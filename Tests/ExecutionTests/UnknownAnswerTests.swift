@@ -46,8 +46,9 @@ import Testing
     ("verify: Well, expect: '$cluster.leader != \"n1\"', within: 1s", .rolledBack),
     ("verify: Well, at: n1, run: 'true', expect: '$here.member.leads | not', within: 1s", .rolledBack),
     ("verify: Well, when: '$cluster.members | any(.healthy | not)', expect: 'false'", .rolledBack),
-    ("verify: Down, expect: '$cluster.agreed == false and $cluster.members == []'", .done),
-    ("verify: Down, expect: '$cluster.nodes | all(.state != \"serves\")'", .done),
+    // These checks pass. The run still does not call a broken cluster done.
+    ("verify: Down, expect: '$cluster.agreed == false and $cluster.members == []'", .interrupted),
+    ("verify: Down, expect: '$cluster.nodes | all(.state != \"serves\")'", .interrupted),
   ])
   func afterAnActHasBrokenEachMember(_ check: String, _ exit: ExitCode) async throws {
     let bench = try Bench(
@@ -56,6 +57,29 @@ import Testing
       check: { \(check) }
       """)
     #expect(try await bench.start(bench.transport()) == exit)
+  }
+
+  @Test(arguments: [("keys", false), ("prometheus", false), ("text", true)])
+  func questionThatPrintsNothing(_ format: String, _ isAnAnswer: Bool) async throws {
+    let bench = try Bench(
+      "well: { diagnose: Well, expect: $before.healthy }", question: "load: { run: 'true', parse: \(format) }"
+    )
+    #expect(try await bench.survey(bench.transport()).isApplicable == isAnAnswer)
+  }
+
+  @Test func groupsThatNoMemberLists() async throws {
+    let bench = try Bench("well: { diagnose: Well, expect: $before.healthy }")
+    for node in bench.machines.values { _ = try await node.run(#"sed -i 's/^{/{"groups":null,/' view.json"#) }
+    #expect(try await bench.survey(bench.transport()).before?.incomplete.count == 3)
+  }
+
+  @Test func maskOfASecretIsNoValue() async throws {
+    let bench = try Bench("read: { diagnose: Read, at: n1, run: echo \(Secret.shown), out: { token: . } }")
+    let plan = try await Survey(
+      transport: bench.transport(), observer: nil, secrets: ["token": Secret("hunter2")]
+    )
+    .plan(with: bench.planner, hostKeys: [:])
+    #expect(plan.refusals.first?.reason.contains("the output token holds a secret") == true)
   }
 
   @Test func preconditionOnAClusterThatGivesNoAnswer() async throws {

@@ -36,6 +36,22 @@ import Testing
     (["a: { diagnose: t, at: members, run: systemctl is-active etcd }"], false),
   ]
 
+  @Test(arguments: [
+    ("at: members, run: mv /var/lib/etcd /old", "wipe-without-effect"),
+    ("at: n2, effect: { wipe: n1 }, run: rm -rf /var/lib/etcd", "wipe-without-effect"),
+    ("at: n1, effect: { wipe: n1 }, run: mv /var/lib/etcd /old", nil),
+    ("at: n1, run: 'systemctl restart ${steps.find.name}'", "stop-without-effect"),
+    ("at: n1, run: dpkg -i etcd-server.deb", "stop-without-effect"),
+  ])
+  func changesThatNoGuardWouldJudge(act: String, rule: String?) {
+    let steps = """
+      find: { diagnose: t, at: n1, run: hostname, out: { name: . } }
+      a: { act: t, \(act), rollback: none, because: it is a test }
+      """
+    let found = diagnostics(ofRunbook: lintedRunbook(steps: steps)).map(\.code)
+    #expect(found.first { $0.hasSuffix("-without-effect") } == rule)
+  }
+
   @Test(arguments: stops) func onlyTheRightEffectCoversAStop(steps: [String], isFound: Bool) {
     let found = diagnostics(ofRunbook: lintedRunbook(steps: steps.joined(separator: "\n")))
     #expect(

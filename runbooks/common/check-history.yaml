@@ -10,6 +10,7 @@ steps:
     when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and (.healthy | not)))
     at: ["${node}", "healthy - ${node}"]
     unreachable: skip
+    # belay: allow text-may-run because data_times gets no value
     run: |                                  # the system tells when its data began (0 if unknown), and when it last changed
       if [ ${effect},${here.name} != remove,${node.name} ]; then data_times
       else (data_times) 2>/dev/null || echo 0 0; fi    # a broken node must stay removable, and its data stays on its disk

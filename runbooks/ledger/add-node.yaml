@@ -96,7 +96,7 @@ steps:
     effect: { start: "${node}" }
     run: kubectl label pod ${node.pod} ledger.inferadb.com/ready=true --overwrite
     idempotent: true
-    rollback: { run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=false --overwrite" }
+    rollback: { at: leader, run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=false --overwrite" }
 
   vote:                     # Ledger promotes the node itself, at once or after it has caught up; this act is then skipped
     act: Confirm that Ledger has promoted the node to a voter

@@ -63,7 +63,7 @@ steps:
     at: leader
     run: kubectl label pod ${node.pod} ledger.inferadb.com/ready=false --overwrite
     idempotent: true
-    rollback: { run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=true --overwrite" }
+    rollback: { at: leader, run: "kubectl label pod ${node.pod} ledger.inferadb.com/ready=true --overwrite" }
 
   leave:                    # the document asks node1, which may not be the leader, and does not verify the result
     act: Remove ${node} from the cluster
@@ -108,6 +108,7 @@ steps:
         helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.last.less}
     idempotent: true
     rollback:
+      at: leader
       run: |
         kubectl scale statefulset ledger --replicas=${steps.last.pods} &&
           helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.last.pods}

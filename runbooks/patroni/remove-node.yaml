@@ -109,6 +109,7 @@ steps:
       rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": null}}' >/dev/null
     idempotent: true
     rollback:
+      at: leader
       run: |
         rest ${leader.api}/config --request PATCH --data '{"slots": {"'${steps.slot.name}'": {"type": "physical"}}}' >/dev/null
 

@@ -144,6 +144,7 @@ steps:
     idempotent: true
     # belay: allow text-may-run because the values are addresses from the observation
     rollback:
+      at: leader
       run: |
         ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
         case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac

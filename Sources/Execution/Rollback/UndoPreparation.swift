@@ -21,6 +21,7 @@ struct UndoPreparation {
 
   /// Judges by the last observation in the scope.
   func standing(of key: TaskKey, _ step: PlannedStep) -> Standing {
+    if let why = machine.reasonToNeedNoUndo(key) { return .nothing(why: why) }
     if machine.reopening != nil, machine.hasRecovered(scope.now) {
       return .blocked(why: "the cluster serves again since this recovery")
     }
@@ -69,8 +70,7 @@ struct UndoPreparation {
   /// A built-in act is undone on its node. A command is undone where the runbook says, by default where the act ran.
   func node(of key: TaskKey, _ step: PlannedStep) -> NodeName? {
     let task = step.tasks[key.index]
-    if case .commands(_, let place?) = step.undo { return scope.node(at: place) }
-    if case .leader = task.place { return scope.node(at: task.place) }
+    if let place = step.placeOfUndo(of: task) { return scope.node(at: place) }
     return machine.sentTo[key] ?? scope.node(at: task.place)
   }
 
@@ -115,6 +115,17 @@ extension Scope {
 }
 
 extension RunMachine {
+  /// The act has found its work done. Its undo would take away what was there before the run.
+  func reasonToNeedNoUndo(_ key: TaskKey) -> String? {
+    guard let why = withoutWork[key], tasks[key] == .done, !actedBefore(key), let step = step(key.step),
+      case .commands(nil, _) = step.undo,
+      !plan.steps.contains(where: {
+        $0.undo == .covered(by: step.id) && $0.taskKeys.contains(where: mayBeUndone)
+      })
+    else { return nil }
+    return "it was not needed: \(why)"
+  }
+
   /// Whether the run has brought back a cluster that did not work. No guard judges its undos, because there was no quorum
   /// when they were planned. So belay must not run them now.
   func hasRecovered(_ now: Observation?) -> Bool {

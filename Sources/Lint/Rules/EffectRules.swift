@@ -52,7 +52,7 @@ extension LintScript {
 extension LintRunbook {
   /// Acts with `service:` that stop or restart a unit.
   var serviceStops: [(step: Step, unit: ScalarText, isOwn: Bool)] {
-    let defaults = system?.nodeDefaults ?? []
+    let defaults = system?.defaultsWithUnit ?? []
     return steps.compactMap { step in
       guard case .builtIn(let act as ServiceAct) = step.kind, act.state == .stopped || act.state == .restarted
       else {
@@ -91,7 +91,7 @@ extension LintRunbook {
   }
 
   /// Whether it selects only spares.
-  fileprivate func isSpare(_ selector: Selector?) -> Bool {
+  func isSpare(_ selector: Selector?) -> Bool {
     guard case .reference(let path)? = selector else { return selector == .spares }
     switch runbook.inputs.first(where: { [$0.name] == path })?.type {
     case .node(state: .spare?)?, .nodes(state: .spare?)?: return true
@@ -100,7 +100,7 @@ extension LintRunbook {
   }
 
   /// Whether earlier acts have stopped or removed this node, and have not started it again.
-  fileprivate func isGone(_ node: Selector?, before step: Step) -> Bool {
+  func isGone(_ node: Selector?, before step: Step) -> Bool {
     let last = steps.prefix { $0.location != step.location }.last {
       $0.effect?.target.value == node && ![.wipe, .transferLeadership, nil].contains($0.effect?.kind)
     }
@@ -121,7 +121,10 @@ private func isUnit(
       return name.replacing("${\(other.name)}", with: value.text)
     }
   }
-  if references.contains(where: { isUnitName($0.path.last ?? "") }) { return true }
+  // The output of a step may name any unit.
+  if references.contains(where: { isUnitName($0.path.last ?? "") || $0.path.first == "steps" }) {
+    return true
+  }
   let unit = text.hasSuffix(".service") ? String(text.dropLast(8)) : text
   return ([system] + named).contains { unit == $0 || unit.hasPrefix("\($0)-") || unit.hasPrefix("\($0)@") }
 }
@@ -202,6 +205,10 @@ extension LintScript {
       let kills = text.text.contains(
         /\bkill +(?!-(0|(SIG)?(HUP|USR[12]|CONT))\b)(-\w+ +)*"?(\$\(|`) *p(idof|grep)\b/)
       return kills && command.isSubstituted ? own : []
+    case "dpkg":
+      guard let system, !text.text.contains("SYSTEMD_OFFLINE"), command.option("-i", "--install") != nil
+      else { return [] }
+      return command.operands.filter { $0.text.contains(system.rawValue) }
     case "apt", "apt-get":
       guard system != nil, !text.text.contains("SYSTEMD_OFFLINE"),
         command.option("-s", "-d", "--simulate", "--download-only", "--print-uris") == nil

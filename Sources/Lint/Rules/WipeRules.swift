@@ -52,8 +52,22 @@ private func wipes(_ runbook: LintRunbook) -> [(script: LintScript, word: ShellC
 private let wipeLimit = 50
 
 private func findWipeWithoutEffect(_ runbook: LintRunbook) -> [LintFinding] {
-  wipes(runbook).filter { $0.script.effect?.kind != .wipe }.map { script, word, _ in
-    script.finding("this wipes data, but no guard checks it", at: word)
+  // A server goes on with its open files, and misses its directory only at the next start.
+  let moves = runbook.acts.compactMap { script, command -> (LintScript, ShellCommand.Word)? in
+    guard command.program == "mv", script.system != nil, let source = command.operands.first,
+      isData(source, script), !source.references.contains(where: { $0.path == ["run", "id"] }),
+      let step = script.step, !runbook.isSpare(script.at), !runbook.isGone(script.at, before: step)
+    else { return nil }
+    return (script, source)
+  }
+  return (wipes(runbook).map { ($0.script, $0.word) } + moves).compactMap { script, word in
+    guard let effect = script.effect, effect.kind == .wipe else {
+      return script.finding("this wipes data, but no guard checks it", at: word)
+    }
+    if [nil, .controller, effect.target.value].contains(script.at) { return nil }
+    return script.finding(
+      "this may wipe another member than its effect names", at: word,
+      help: "name the same node in `at:` and in the effect")
   }
 }
 

@@ -123,6 +123,9 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
       merged($0, leader: isLed ? leaders.first : nil, reports: reports, current: current)
     }.sorted { ($0.label, $0.id) < ($1.label, $1.id) })
   membership.groups = MemberGroups(merging: current.compactMap(\.groups))
+  for index in membership.members.indices where membership.groups == .unknown {
+    membership.members[index].why = membership.members[index].why ?? "it does not list the groups"
+  }
   if !voting.hasVotes { membership.votes = false }
   if voting.quorum == .weighted { membership.isWeighted = true }
   if membership.leadership != voting.leadership { membership.ledBy = voting.leadership }

@@ -9,6 +9,8 @@ package struct Expectation: Sendable {
   private let isRecovery: Bool
   /// Members that acts have started without an effect that says so.
   package var otherStarts: [NodeName] = []
+  /// The nodes on which acts have run. A command may break a member without any effect that says so.
+  package var touched: Set<NodeName> = []
 
   package init(before: Membership?, effects: [PlannedEffect], isRecovery: Bool = false) {
     self.isRecovery = isRecovery
@@ -22,6 +24,7 @@ package struct Expectation: Sendable {
     let needsMembers =
       isRecovery && now.reports.count { $0.state == .serves } > 1
       || before != nil && effects.contains { $0.kind.changesMembers || $0.kind == .restart }
+      || before != nil && !touched.isEmpty && !leavesAMemberStopped
     return needsMembers ? ["belay could not check the result: \(now.reasonForNoMembership)"] : []
   }
 
@@ -105,19 +108,24 @@ package struct Expectation: Sendable {
     }
   }
 
-  /// Why clients cannot work now, although they could before. A run that leaves a member stopped was judged for that.
-  private func outages(in now: Membership) -> [String] {
+  private var leavesAMemberStopped: Bool {
     let removed = Set(effects.filter { $0.kind == .remove }.map(\.node))
     let last = Dictionary(effects.filter { !removed.contains($0.node) }.map { ($0.node, $0.kind) }) { $1 }
       .values
-    guard let before, !effects.isEmpty, !last.contains(.stop), !last.contains(.wipe) else { return [] }
+    return last.contains(.stop) || last.contains(.wipe)
+  }
+
+  /// Why clients cannot work now, although they could before. A run that leaves a member stopped was judged for that.
+  private func outages(in now: Membership) -> [String] {
+    guard let before, !effects.isEmpty || !touched.isEmpty, !leavesAMemberStopped else { return [] }
     let hasLostItsLeader =
       before.leader != nil && now.leader == nil && now.members.allSatisfy { $0.health != .unknown }
     // The failure of another member is only a task for the operator: the run has not caused it, and clients go on.
     let needed = failed(in: now).filter { member in
       // A leader counts even if its health is unknown: a server that crashes after each start gives no answer.
       member.record["leads"] == true
-        || member.health == .unhealthy && effects.contains { $0.node == member.node }
+        || member.health == .unhealthy
+          && (effects.isEmpty ? Array(touched) : effects.map(\.node)).contains { $0 == member.node }
     }
     return (hasLostItsLeader ? ["the cluster has no leader"] : []) + needed.map(failure)
       + now.outages(since: before)

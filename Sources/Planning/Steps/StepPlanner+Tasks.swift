@@ -7,6 +7,12 @@ extension StepPlanner {
   func tasks(_ forecast: inout Forecast) -> [PlannedTask] {
     var places: [PlannedTask.Place] = [.belay]
     if let at = step.at { places = self.places(of: at, mayBeEmpty: step.mayBeEmpty) }
+    // A built-in act reads its node for the plan and for its undo, so that node cannot be chosen later.
+    if step.kind.builtInAct != nil, let at = step.at, places.contains(where: { $0.name == nil }) {
+      let nodes = selected(at, mayBeEmpty: step.mayBeEmpty)
+      let healthy = nodes.filter { basis.observation?.membership?.member(of: $0)?.health == .healthy }
+      places = (healthy + nodes).prefix(1).map { .node($0) }
+    }
     var loops: [LoopBinding?] = [nil]
     if let each = step.each {
       loops = selected(each.over, mayBeEmpty: step.mayBeEmpty).map {

@@ -13,6 +13,7 @@ extension PlannedStep {
     for task in tasks {
       let lines: [String]
       var place = task.placeText
+      if case .leader = task.place, placeOfUndo(of: task) == nil { place = "the same node" }
       if case .commands(_, let elsewhere) = undo {
         guard let command = task.undo else { continue }
         lines = command.shownLines
