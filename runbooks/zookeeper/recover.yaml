@@ -52,8 +52,7 @@ steps:
       [ "$process" != 0 ] || exit 0
       lines=$(properties) && words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
       if printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false'; then echo "It runs with syncEnabled=false"
-      elif is_edited || { is_newer_than_server ${here.config_file} &&    # a new list of members hides an edit, but an open log tells
-        { [ ${here.name} = ${keep.name} ] || [ -z "$(find "/proc/$process/fd" -lname '*/version-2/log.*' 2>/dev/null)" ]; }; }; then
+      elif is_newer_than_server ${here.config_file}; then
         echo ${here.config_file} "has changed since this observer started, perhaps with syncEnabled=false"; fi
     expect: . == "" or ($here.name | IN($steps.named.voters[]?))
     otherwise: |

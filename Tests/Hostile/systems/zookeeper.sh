@@ -169,9 +169,11 @@ case_recover_with_observers() {
   eventually 60 eval '! serves n5'
   recover_words n1 n2,n3,n4,n5
   belay 4 "${words[@]}" --yes
+  says 'stop ZooKeeper there first'
+  on n5 "systemctl stop $service"
+  belay 4 "${words[@]}" --yes
   says 'n5 has newer data than n1'
   recover_words n5 n1,n2,n3,n4
-  on n5 "systemctl stop $service"
   belay 7 "${words[@]}" --yes
   is_whole 1
 }
@@ -193,6 +195,7 @@ has_two_leaders() { belay 0,4,10 status >/dev/null && grep -q '2 leaders' <<<"$s
 
 case_two_ensembles() {
   start 0
+  write_data
   for node in n1 n3; do fault $node stop-host; done
   belay 7 recover n2 n1,n3 --yes --confirm 'start anew from n2 and lose what only n1,n3 have'
   for node in n1 n3; do fault n2 drop-from $node; fault $node start-host; done
