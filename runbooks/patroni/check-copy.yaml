@@ -117,7 +117,10 @@ steps:
     run: |
       sql -c "select name || ' ' || trim(part, ' \"') from pg_file_settings, unnest(string_to_array(setting, ',')) part
         where sourcefile like '%/postgresql.auto.conf' and (name = 'shared_preload_libraries' or part ~ '^\W*/' and strpos(part, current_setting('data_directory') || '/') = 0
-          and (name ~ '^(hba_file|ident_file|unix_socket_directories)$' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool))"
+          and (name ~ '^(hba_file|ident_file|unix_socket_directories)$' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool))
+        union select 'include ' || sourcefile from pg_file_settings where sourcefile ~ '^/' and position(sourcefile in (
+          select string_agg(line[1], ' ') from regexp_matches(pg_read_file('postgresql.base.conf', 0, 1000000, true), '^\s*include[ =].*$', 'gn') line)) > 0
+          and strpos(sourcefile, current_setting('data_directory') || '/') = 0"
     out: { lines: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
 
   named:
@@ -140,7 +143,7 @@ steps:
       while read -r setting file; do
         case $file in /*) ;; *) file=$libraries/$${file#\$libdir/} ;; esac
         can_read "$file" || can_read "$file.so" ||
-          fail "the copy would bring $setting from ALTER SYSTEM, and PostgreSQL would not start without $file. Provide that, or move the setting into Patroni's configuration"
+          fail "the copy would bring $setting from its source, and PostgreSQL would not start without $file. Provide that, or move the setting into Patroni's configuration"
       done
     stdin: "${steps.named.lines}\n"
 

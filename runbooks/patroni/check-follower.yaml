@@ -18,3 +18,8 @@ steps:
       and ($before.members | any(.name == $inputs.node.name and (.healthy or .receiver == "streaming")))
     at: ${node}
     run: check_own_files && check_restore
+
+  own_writes:                               # a new leader makes Patroni rewind it, as a start does
+    use: patroni/check-start
+    when: $before.members | any(.name == $inputs.node.name and .running and (.healthy or .leads or .receiver == "streaming" | not))
+    with: { node: "${node}", effect: start }

@@ -25,6 +25,9 @@ steps:
       for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
       check_restore
       check_own_files || exit
+      log=$(sql -c "select case when file ~ '^/' then '' else current_setting('data_directory') || '/' end || file from pg_current_logfile() file") || exit
+      [ -e "$log" ] || log=$${log%/*}
+      [ ! -e "$log" ] || as_postgres test -w "$log" || fail "PostgreSQL would not start again: the user postgres cannot write $log"
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
       key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit

@@ -20,12 +20,12 @@ steps:
 
   replay:                                   # only a cluster with remote_apply reports `applied`
     diagnose: Each replica that may become synchronous applies the writes
-    when: $before.members | any(.synchronous_mode and .applied != null) and any(.name == $inputs.node.name and .healthy)
+    when: $before.members | any(.synchronous_mode and .remote_apply) and any(.name == $inputs.node.name and .healthy)
     expect: |
-      $cluster.members | map(select(.healthy and (.leads | not) and .can_be_synchronous and .applied != null and .name != $inputs.node.name))
+      $cluster.members | map(select(.healthy and (.leads | not) and .may_be_synchronous and .applied != null and .name != $inputs.node.name))
       | all(.name as $name | .applied >= [$before.members[] | select(.name == $name).position][0])
     otherwise: |
-      [$cluster.members[] | select((.leads | not) and .can_be_synchronous and .applied != null and .applied < .position).name]
+      [$cluster.members[] | select((.leads | not) and .may_be_synchronous and .applied != null and .applied < .position).name]
       | "With remote_apply, commits would wait for \(join(", ")), which does not apply the newest writes. End its long queries, or give it the tag nosync"
     within: 15s
     every: 1s

@@ -62,12 +62,18 @@ steps:
       | "The copy would delete its own TLS key \(sub("^\\S+ +[.]/"; "")). Move its key and certificate out of the data directory, and put them back afterwards"
 
   altered:                                  # from the file, because a server that is down does not tell its settings. A value may be a password
-    diagnose: Read what ALTER SYSTEM has set on each
+    diagnose: Read the settings and rules that each has in its data directory
     at: ["${node}", leader, "healthy - ${node}"]
     run: |
-      [ -e ${here.data_dir}/postgresql.auto.conf ] || exit 0
-      lines=$(cd / && as_postgres cat ${here.data_dir}/postgresql.auto.conf) || exit
-      printf '%s\n' "$lines" | grep '^[a-zA-Z]' | while IFS=' =' read -r name value; do echo "$name $(printf %s "$value" | cksum)"; done
+      for file in postgresql.auto.conf postgresql.base.conf pg_hba.conf pg_ident.conf; do
+        [ -e ${here.data_dir}/$file ] || continue
+        lines=$(cd / && as_postgres cat ${here.data_dir}/$file) || exit
+        case $lines in *'overwritten by Patroni'*) continue ;; esac
+        printf '%s\n' "$lines" | sed -nE 's/\s+/ /g; s/ #.*//; /^ ?\w+ replication /d; /^ ?[a-zA-Z]/p' | while IFS=' =' read -r name value; do
+          case $file in pg_*) value="$name $value" name=$file ;; esac
+          echo "$name $(printf %s "$value" | cksum)"
+        done
+      done
     out: { lines: split("\n"), gives: $here.member | .leads or .tags.clonefrom == true }
 
   lost:                                     # Patroni sets those for the replication itself
@@ -82,7 +88,7 @@ steps:
     diagnose: The copy would not replace a setting of ${node}
     expect: $steps.lost.names == []
     otherwise: |
-      "The copy would replace what ALTER SYSTEM has set there: \($steps.lost.names | join(", ")). Move that into Patroni's configuration, or name it in the variable may_differ of the inventory"
+      "The copy would replace settings or rules of its own: \($steps.lost.names | join(", ")). Move that into Patroni's configuration, or name it in the variable may_differ of the inventory"
 
   intact:                                   # Patroni prefers a replica with the tag clonefrom
     diagnose: They have the files of all tables

@@ -70,7 +70,11 @@ before_run: |
   )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
   next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
-    said=$(cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1)
+    dump() { cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1; }
+    said=$(dump "$@")
+    # After the leader was put back to a snapshot, this position may be in the unused end of a file, and the log goes on in the next one.
+    size=$(find ${here.data_dir}/pg_wal/ -maxdepth 1 -name '????????????????????????' -printf %s -quit) || exit
+    case $size,$said in [1-9]*'could not find a valid record'*) said="$said $(dump "$1" $((($2 / size + 1) * size)))" ;; esac
     case $said in
       *'rmgr: Transaction'*) echo found ;;
       *'could not find a valid record'* | *'error in WAL record'*) echo none ;;
@@ -196,7 +200,8 @@ before_run: |
     all=$(configuration) && settings=$(sql -c 'show config_file') && data=$(sql -c 'show data_directory') && mode=$(stat -Lc %a -- "$data") && cd / || exit
     [ $((0$mode & 027)) = 0 ] || fail "PostgreSQL would not start again: $data has the mode $mode. Run chmod 700 on it"
     for file in "$settings" "$(configured postgresql.pgpass "$all")"; do
-      [ ! -e "$file" ] || as_postgres test -w "$file" || fail "Patroni cannot write $file, so it could not change the role of this member. Give it to the user postgres"
+      for _ in $(seq 20); do [ -z "$file" ] || [ -e "$file" ] || file=$(dirname -- "$file"); done
+      [ -z "$file" ] || as_postgres test -w "$file" || fail "Patroni cannot write $file, so it could not change the role of this member. Give the file, or a directory for it, to the user postgres"
     done
   )
   has_scripts() (             # SETTING COMMAND
@@ -229,6 +234,8 @@ before_run: |
       case $${1:-=} in *=*) continue ;; esac
       script=$(command -v "$1") && { [ "$script" = "$${script#/}" ] || runuser -u "$${user:-root}" -- test -x "$script"; } ||
         fail "it cannot run its $hook script $1, which a promotion needs"
+      interpreter=$(case $script in /*) head -c 200 -- "$script" | LC_ALL=C sed -nE '1s,^#! *(/[^ ]*/env +(-S +)?)?([^ -][^ ]*).*,\3,p' ;; esac)
+      [ -z "$interpreter" ] || command -v "$interpreter" >/dev/null || fail "its $hook script $1 needs $interpreter, which is missing"
       case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
       has_scripts "$hook" "$command" || exit
     done
@@ -355,7 +362,7 @@ observe:
           union all $access
           union all $waiting
           union all select unnest(array['delays=' || (current_setting('recovery_min_apply_delay') <> '0'), 'applied=' || coalesce(pg_last_wal_replay_lsn() - '0/0', 0)])
-            where current_setting('synchronous_commit') = 'remote_apply' or exists (select from pg_db_role_setting where setconfig::text ~* 'remote_apply')
+          union all select 'remote_apply=true' where current_setting('synchronous_commit') = 'remote_apply' or exists (select from pg_db_role_setting where setconfig::text ~* 'remote_apply')
           union all select name || '=' || setting from pg_settings where name ~ '^max_(connections|worker_processes|wal_senders|prepared_transactions|locks_per_transaction)$'
           union all select 'full=' || (count(*) > current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
             from pg_stat_activity where backend_type = 'client backend'
@@ -410,7 +417,9 @@ observe:
     # After two failovers, two different logs can have the same number of the timeline.
     | ($postgres.ahead // "" | split(",") | map(select(IN($members[].name))) | join(", ")) as $ahead
     | ($config.synchronous_mode | IN(null, false, "off", "false") | not) as $synchronous_mode
-    | (all($tags.nosync, $tags.nofailover; IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0 and $tags.replicatefrom == null) as $can_be_synchronous
+    # Some versions also choose a replica with nofailover, and a cascade ends when its source stops.
+    | (($tags.nosync | IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0) as $may_be_synchronous
+    | ($may_be_synchronous and ($tags.nofailover | IN(null, false, 0, "")) and $tags.replicatefrom == null) as $can_be_synchronous
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
@@ -444,8 +453,8 @@ observe:
             elif $self.watchdog_failed == true then "has a watchdog that does not work"
             elif $only_local then "listens only on \($postgres.listen)"
             elif $postgres.read_only == "on" then "has default_transaction_read_only"
-            elif $synchronous_mode and ($can_be_synchronous | not) then "cannot be synchronous" else null end),
-          synchronous_mode: $synchronous_mode, can_be_synchronous: $can_be_synchronous,
+            elif $synchronous_mode and ($may_be_synchronous and ($tags.replicatefrom | IN(null, $leader.name)) | not) then "cannot be synchronous" else null end),
+          synchronous_mode: $synchronous_mode, can_be_synchronous: $can_be_synchronous, may_be_synchronous: $may_be_synchronous, remote_apply: ($postgres.remote_apply == "true"),
           strict: ($config.synchronous_mode_strict | IN(null, false, "off", "false") | not),
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
@@ -534,9 +543,11 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | select(.name != $target.name) | "\(.name) \(.barred // "is \(.health)")"] | join(", ")'
   same_log:
     on: transfer-leadership
-    require: ($target.member.ahead // "") == ""
+    require: |                # a replica that is a whole file ahead cannot stream
+      $target.member as $old | ($old.ahead // "") == ""
+      and ($old.leads != true or $old.position == null or ($cluster.members | all(.healthy or .receiver == "streaming" or (.position // 0) <= $old.position)))
     because: a replica has more log than ${target} has written, so each has writes that the other lacks. Save those of the replica, and use belay reinit-node
-    evidence: $target.member.ahead // ""
+    evidence: '[$target.member.ahead, ($cluster.members[] | select((.healthy | not) and .position > $target.member.position).name)] - ["", null] | unique | join(", ")'
   upstream:
     on: [remove, wipe]
     require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
@@ -566,9 +577,9 @@ guards:                       # `stop` includes `restart`
     because: with synchronous_mode_strict, writes would wait. No other replica can be synchronous
   delayed_replica:
     on: [stop, remove, wipe, transfer-leadership]
-    require: $cluster.members | all(.name == $target.name or (.delays and .synchronous_mode and .can_be_synchronous | not))
+    require: $cluster.members | all(.remote_apply != true) or all(.name == $target.name or (.delays and .synchronous_mode and .may_be_synchronous | not))
     because: with remote_apply, each commit would wait for a delayed replica if it becomes synchronous. Give it the tag nosync
-    evidence: '[$cluster.members[] | select(.delays and .can_be_synchronous).name] | join(", ")'
+    evidence: '[$cluster.members[] | select(.delays and .may_be_synchronous).name] | join(", ")'
   delayed_start:              # PostgreSQL applies the log on its disk before it asks for more
     on: stop
     require: $target.member.postpones != true

@@ -1082,6 +1082,100 @@ case_delayed_replica_with_remote_apply() {
   says 'commits wait for a synchronous replica'
 }
 
+case_delayed_replica_that_may_not_lead() {
+  start 0
+  local first delayed synchronous
+  first=$(leader)
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
+  synchronous=$(listed '.role == "sync_standby"') delayed=$(listed '.role == "replica"')
+  on "$delayed" "echo '  recovery_conf: { recovery_min_apply_delay: 1h }' >> $config"
+  tag "$delayed" nofailover true
+  eventually 30 prints 1h sql "$delayed" 'show recovery_min_apply_delay'
+  belay 0 plan restart-node "$synchronous"
+  sql "$first" 'alter system set synchronous_commit = remote_apply'
+  sql "$first" 'select pg_reload_conf()'
+  belay 4 restart-node "$synchronous" --yes
+  says 'Give it the tag nosync'
+  takes_writes
+}
+
+case_password_file_in_a_missing_directory() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "sed -i '/^  pgpass:/d' $config && echo '  pgpass: /run/absent/pgpass' >> $config"
+  belay 4 restart-node "$node" --yes --set patience=20s
+  says 'Patroni cannot write /run'
+  prints 3 member_count
+}
+
+case_synchronous_replica_that_names_the_leader_as_its_source() {
+  start 0
+  local next
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints 1 eval "listed '.role == \"sync_standby\"' | wc -l"
+  next=$(listed '.role == "sync_standby"')
+  tag "$next" replicatefrom "\"$(leader)\""
+  belay 0 move-leader --to "$next" --yes
+  prints "$next" leader
+}
+
+case_leader_that_is_back_from_a_snapshot() {
+  start 0
+  local old next ahead data
+  data=$(sql n1 'show data_directory') old=$(leader) next=$(follower) ahead=$(followers | tail -n 1)
+  while_stopped() {
+    local control="runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl -D $data -l /tmp/log"
+    on "$old" "$control stop && $1 && $control start"
+  }
+  on "$next" "systemctl stop $service"
+  on "$old" "patronictl -c $config pause --wait"
+  while_stopped "cp -a $data $data.snapshot"
+  sql "$old" 'create table paid as select 1'
+  sql "$old" 'select pg_switch_wal()'
+  sql "$old" 'insert into paid values (2)'
+  eventually 30 prints 2 sql "$ahead" 'select count(*) from paid'
+  while_stopped "mv $data $data.lost && mv $data.snapshot $data"
+  on "$old" "patronictl -c $config resume --wait"
+  on "$next" "systemctl start $service"
+  eventually 60 prints 2 member_count
+  sleep 5
+  belay 4 move-leader --to "$next" --yes
+  says same_log
+  configure '{"postgresql": {"use_pg_rewind": false}}'
+  sleep 5
+  on "$old" "patronictl -c $config switchover --candidate $next --force"
+  eventually 60 prints 2 member_count
+  sleep 20
+  belay 4 move-leader --to "$old" --yes --override same_log --because 'the other guard must see it too'
+  says 'it has log that the leader lacks'
+  prints 2 sql "$ahead" 'select count(*) from paid'
+}
+
+case_settings_in_the_data_directory_and_a_hook_without_its_interpreter() {
+  start 0
+  local old node data
+  data=$(sql n1 'show data_directory') old=$(leader) node=$(follower)
+  belay 0 plan reinit-node "$node"
+  on "$old" "echo work_mem=5MB > /etc/tuning.conf && echo \"include '/etc/tuning.conf'\" >> $data/postgresql.base.conf"
+  belay 4 plan reinit-node "$node"
+  says 'would not start without /etc/tuning.conf'
+  on "$node" "echo 'host all report samenet trust' >> $data/pg_hba.conf && echo jit=off >> $data/postgresql.base.conf"
+  belay 4 plan reinit-node "$node"
+  says 'rules of its own: jit, pg_hba.conf'
+  on "$node" "sed -i /report/d $data/pg_hba.conf && sed -i /^jit/d $data/postgresql.base.conf && echo '  pre_promote: /usr/local/bin/fence' >> $config"
+  on "$node" "echo '#!/usr/bin/env python1' > /usr/local/bin/fence && chmod 755 /usr/local/bin/fence && systemctl reload patroni"
+  sleep 5
+  belay 4 plan move-leader --to "$node"
+  says 'needs python1'
+  sql "$node" 'alter system set logging_collector = on'
+  belay 0 restart-node "$node" --yes
+  on "$node" "chown root $data/log/*"
+  belay 4 plan restart-node "$node"
+  says "cannot write $data/log/"
+}
+
 case_switchover_beside_a_replica_that_hangs() {
   start 0
   local old next third
