@@ -143,6 +143,19 @@ case_service_that_stops_with_it() {
   on "$node" 'systemctl is-active pooler'
 }
 
+case_unit_whose_files_are_gone() {
+  start 0
+  local node before
+  node=$(follower)
+  before=$(on "$node" "systemctl show -P InvocationID $service")
+  drop_in "$node" gone EnvironmentFile=-/etc/optional.env EnvironmentFile=/etc/gone.env ExecStartPre=-/opt/optional ExecStartPre=/opt/gone
+  belay 4 "$restart" "$node" --yes
+  says /etc/gone.env
+  says /opt/gone
+  never_says optional
+  prints "$before" on "$node" "systemctl show -P InvocationID $service"
+}
+
 case_masked_unit_of_a_running_member() {
   start 0
   local node before

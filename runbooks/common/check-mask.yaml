@@ -13,3 +13,22 @@ steps:
     run: '[ ! -d /run/systemd/system ] || systemctl show -P LoadState -- ${unit}'
     expect: . != "masked"
     otherwise: '"An operator has masked \($inputs.unit) there. Find out why, and run systemctl unmask"'
+
+  files:                                    # a running server does not miss them. Another unit may make those in /run
+    diagnose: The files that systemd needs for the next start of ${unit} exist
+    when: ($before.nodes | any(.name == $inputs.node.name and .state == "serves")) and ($inputs.node | [.container, .pod] | all(IN(null, "")))
+    at: ${node}
+    # belay: allow text-may-run because the value is the unit from system.yaml
+    run: |
+      [ -d /run/systemd/system ] || exit 0
+      all=$(systemctl show -p EnvironmentFiles -p ExecStartPre -p ExecStart -p ExecStartPost -p RootDirectory -p RootImage -p BindPaths -p BindReadOnlyPaths -- ${unit}) || exit
+      programs='s,^ExecStart(Pre|Post)?=[{] path=(/[^ ]+) ;.* ignore_errors=no ;.*,\2,p'
+      ! printf '%s\n' "$all" | grep -qE '^(Root|Bind)[A-Za-z]+=.' || programs=
+      printf '%s\n' "$all" | sed -nE -e 's,^EnvironmentFiles=(/[^*?]+) [(]ignore_errors=no[)]$,\1,p' -e "$programs" | while read -r file; do
+        case $file,$(LC_ALL=C stat -L -- "$file" 2>&1) in /run/*) ;; *'No such file'*) echo "$file" ;; esac
+      done
+      printf '%s\n' "$all" | sed -nE "$programs" | while read -r file; do
+        case $(stat -Lc %A -- "$file" 2>/dev/null) in '' | *[xs]*) ;; *) echo "$file to be executable" ;; esac
+      done
+    expect: . == ""
+    otherwise: '"It would not start again: its unit needs \(split("\n") | join(", ")). Restore that, or correct the unit"'
