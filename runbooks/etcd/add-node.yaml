@@ -29,11 +29,12 @@ steps:
       initial_cluster: >-
         [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")
       listen: |                             # clients may use another address of the machine, such as a virtual one
-        $inputs.node as $new | [$before.members[] | select(.healthy) | [.listeners[]? | sub("//OWN:"; "//\($new.address):")]] as $lists
+        ($inputs.node | if .address | test("^[0-9.]+$|:") then . else . + {address: (.listen_client_url | sub("^.*//|:[0-9]+$"; ""; "g"))} end) as $new
+        | [$before.members[] | select(.healthy) | [.listeners[]? | sub("//OWN:"; "//\($new.address):")]] as $lists
         | ([$before.members[] | select(.healthy)] | all(.listens_everywhere)) as $everywhere
         | [$lists[0][]? | select(. as $url | $lists | all(index($url))) | select(test("^unix|//(127\\.|0\\.0\\.0\\.0:|\\[::1?\\])") or contains("//\($new.address):"))] as $shared
         | $new | if $everywhere then ["\(.scheme)://0.0.0.0:\(.client_port)", ($shared[] | select(endswith(":\($new.client_port)") | not))]
-          else [.client_url] + ($shared - [.client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end end
+          else [.listen_client_url] + ($shared - [.listen_client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end end
         | join(",")
 
   configure:
@@ -47,7 +48,7 @@ steps:
       set:
         ETCD_NAME: ${node.member_name}
         ETCD_DATA_DIR: ${node.data_dir}
-        ETCD_LISTEN_PEER_URLS: ${node.peer_url}
+        ETCD_LISTEN_PEER_URLS: ${node.listen_peer_url}
         ETCD_LISTEN_CLIENT_URLS: ${steps.seeds.listen}
         ETCD_ADVERTISE_CLIENT_URLS: ${node.client_url}
         ETCD_INITIAL_ADVERTISE_PEER_URLS: ${node.peer_url}

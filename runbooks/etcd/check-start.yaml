@@ -30,6 +30,9 @@ steps:
       done
       deleted=$(find /proc/[0-9]*/fd -lname "$(realpath -- "$${log:-$data/member/wal}")/*.wal (deleted)" 2>/dev/null)
       [ -n "$next" ] && [ -z "$deleted" ] || fail "it would not start: a file of its log is missing in $${log:-$data/member/wal}. Replace the node"
+      # The record of a snapshot with an index. The log of a member that got one from its leader has a gap before it.
+      [ -n "$snapshot" ] || ! LC_ALL=C grep -qzE "$(printf '\010\005\020[\200-\377]{0,4}[\001-\177]\032.\010[\001-\377]')" -- "$${log:-$data/member/wal}"/*.wal ||
+        fail "it may not start: its snapshots are missing in $data/member/snap. Put them back, or replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )

@@ -50,6 +50,7 @@ steps:
     run: |                                  # by then the machine may serve another cluster
       check_cluster ${steps.heir.cluster}
       check_data_of ${steps.heir.cluster}
+      check_unit_of ${steps.heir.cluster}
       no_pod
       systemctl disable --now etcd
     rollback: none

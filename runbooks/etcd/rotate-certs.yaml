@@ -20,12 +20,16 @@ steps:
         { echo "the key belongs to another certificate" >&2; exit 1; }
 
   used:
-    diagnose: etcd uses ${path}.crt
+    diagnose: etcd uses ${path}.crt and its key
     at: members
     run: |
       all=$(settings) || exit
       one_per_line "$all" | grep -v '^ *#' | grep -F -- ${path}.crt || fail "etcd does not use" ${path}.crt "there. Name its files with --set path=PATH"
-    out: { for_peers: 'test("(?i)peer") or (test("(?i)(etcd_|--)cert.file") | not)' }   # in a YAML file, the line does not tell
+      [ -f ${path}.key ] && one_per_line "$all" | grep -v '^ *#' | grep -qF -- ${path}.key ||
+        fail "etcd does not use" ${path}.key "there, and belay can replace only a key of that name. Rename it in etcd's settings"
+    out:
+      for_peers: test("(?i)peer") or (test("(?i)(etcd_|--)cert.file") | not)   # in a YAML file, the line does not tell
+      for_servers: split("\n") | any(test("(?i)client.cert.file") | not)
 
   before:                                   # the HTTP API of etcd logs in to its own server with this certificate
     diagnose: Read what the old certificates serve for
@@ -61,9 +65,9 @@ steps:
         when: $inputs.new_authority | not
         at: ${peer}
         run: |
-          new=$(cat) && old=$(cat ${path}.crt) && known=$(cat ${peer.ca}) && lines=$(grep -n 'BEGIN CERTIFICATE' ${peer.ca}) || exit
+          new=$(cat) && ca=$(authority_of ${path}.crt) && old=$(cat ${path}.crt) && known=$(cat "$ca") && lines=$(grep -n 'BEGIN CERTIFICATE' "$ca") || exit
           signs() {                         # LINE of the root, CHAIN, [MORE of it]
-            tail -n +"$1" ${peer.ca} | openssl x509 | { printf '%s\n' "$2" "$3" | { echo "$2" |
+            tail -n +"$1" "$ca" | openssl x509 | { printf '%s\n' "$2" "$3" | { echo "$2" |
               openssl verify -no_check_time -trusted /dev/fd/3 -untrusted /dev/fd/4 >/dev/null 2>&1; } 4<&0; } 3<&0
           }
           for line in $(echo "$lines" | cut -d : -f 1); do
@@ -83,7 +87,19 @@ rolling:                                    # open connections keep the old cert
       copy: { from: "${certs}/${member.name}.crt", path: "${path}.crt" }
     trusted:
       verify: The cluster's authority has signed it
-      run: openssl verify -CAfile ${member.ca} -untrusted ${path}.crt ${path}.crt
+      run: ca=$(authority_of ${path}.crt) && openssl verify -CAfile "$ca" -untrusted ${path}.crt ${path}.crt
     key:
       act: Copy its key
       copy: { from: "${certs}/${member.name}.key", path: "${path}.key" }
+  after:
+    served:                                 # a config-file overrides the variables that name these files
+      verify: etcd presents the new certificate
+      when: $steps.used.nodes | any(.node == $member.name and .for_servers)
+      run: |
+        new=$(openssl x509 -noout -fingerprint -sha256 -in ${path}.crt) || exit
+        for url in ${member.client_url} ${member.peer_url}; do
+          found=$(timeout 10 openssl s_client -connect "$${url#*//}" </dev/null 2>/dev/null | openssl x509 -noout -fingerprint -sha256 2>/dev/null)
+          [ "$found" != "$new" ] || exit 0
+        done
+        fail "neither of its ports presents" ${path}.crt". Name the files that etcd really reads with --set path=PATH"
+      within: 20s

@@ -9,6 +9,8 @@ node:                       # defaults for every node; the inventory can overrid
   peer_port: 2380
   client_url: ${scheme}://${address}:${client_port}
   peer_url: ${scheme}://${address}:${peer_port}
+  listen_client_url: ${client_url}    # of a new member. etcd accepts no name there
+  listen_peer_url: ${peer_url}
   data_dir: /var/lib/etcd/default
   env_file: /etc/default/etcd
   token: etcd-cluster
@@ -18,7 +20,7 @@ node:                       # defaults for every node; the inventory can overrid
   key: ""
 
 include: [common/network.sh]
-data_programs: [fail, check_link, no_pod, check_cluster, check_data_of, hash_at, end_alarm_of]
+data_programs: [fail, check_link, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -60,7 +62,9 @@ before_run: |
       contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped &&
         variables $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
     ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
-    printf '%s\n' "$first"
+    # A variable such as OLD_DATA_DIR or ETCDCTL_KEY_FILE names a path of etcd only if another line uses it.
+    printf '%s\n' "$first" | awk -F = '{ lines[NR] = $0; names[NR] = $1; all = all " " $0 } END { for (i = 1; i <= NR; i++)
+      if (names[i] !~ /^[A-Z0-9_]+_(DIR|FILE)$/ || names[i] ~ /^ETCD_(DATA_DIR|WAL_DIR|.*_FILE)$/ || all ~ "[$][{]?" names[i]) print lines[i] }'
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
   }
   forces_new() {              # [MANIFEST]: prints true or false
@@ -75,6 +79,12 @@ before_run: |
       awk -F = '{ lines[NR] = $0 } /^ETCD_[A-Z_]+=/ { delete lines[last[$1] + 0]; last[$1] = NR } END { for (i = 1; i <= NR; i++) if (i in lines) print lines[i] }'
   }
   path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
+  authority_of() {            # CERTIFICATE. The members may have an authority of their own for each other
+    all=$(settings) && all=$(one_per_line "$all") || exit
+    own=$(path_of peer.trusted.ca.file "$all" | tail -n 1)
+    if [ -z "$own" ] || printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- "$1" | grep -qviE 'peer.(client.)?cert.file'; then own=${here.ca}; fi
+    echo "$own"
+  }
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
     # Beside a config-file, etcd ignores all else. A variable with options counts only if the unit uses it.
@@ -201,6 +211,16 @@ before_run: |
     own=$(cluster_of_log ${here.data_dir}/member/wal) || exit
     [ "$${own:-$1}" = "$1" ] || fail ${here.data_dir} "has the data of another cluster. If nobody needs it, move it away. Otherwise settle all acts on this node"
   }
+  check_unit_of() {           # ID. A machine may run two clusters, and belay knows only the unit etcd
+    find_log
+    [ ! "$log" -ef ${here.data_dir}/member/wal ] || log=
+    for file in $(find /proc/[0-9]*/fd -lname '*.wal' 2>/dev/null); do
+      ! grep -qsE '/etcd[.]service(/|$)' "$${file%/fd/*}/cgroup" || { used=$(readlink "$file") && log=$${used%/*}; }
+    done
+    [ -n "$log" ] && [ ! "$log" -ef ${here.data_dir}/member/wal ] || return 0
+    own=$(cluster_of_log "$log") || exit
+    [ "$${own:-$1}" = "$1" ] || fail "the unit etcd there belongs to another cluster, with its log in $log. belay cannot manage a member in another unit"
+  }
   check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start
     for _ in 1 2 3 4; do
       said=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>&1)
@@ -239,6 +259,9 @@ before_run: |
     case $loaded in *Reload=yes*) fail "systemd has not loaded a change of the unit etcd. Run systemctl daemon-reload there" ;; esac
     for file in /etc/systemd/system/etcd.service.d/*.conf; do
       case $loaded in *"$file"*) ;; *) [ ! -e "$file" ] || fail "systemd has not loaded $file. Run systemctl daemon-reload there" ;; esac
+    done
+    for url in ${here.listen_peer_url} ${here.listen_client_url}; do
+      case $${url#*//} in localhost:* | '['*) ;; *[a-zA-Z]*) fail "etcd cannot listen on the name in $url. Set listen_peer_url and listen_client_url in the inventory, with its IP address" ;; esac
     done
     check_start
     check_env_file
@@ -346,6 +369,7 @@ guard_runbooks:
   spare_settings: { on: add-learner, use: etcd/check-settings, except: [etcd/add-node, etcd/replace-node, etcd/add-pod, etcd/replace-pod] }   # add-node has this step
   same_settings: { on: [promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
   same_hash: { on: [add-learner, remove], use: etcd/check-hash }
+  ahead: { on: [start, remove], use: etcd/check-ahead }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }

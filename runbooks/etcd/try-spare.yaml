@@ -38,7 +38,7 @@ steps:
 
       ETCD_NAME=trial
       ETCD_DATA_DIR=${node.data_dir}
-      ETCD_LISTEN_PEER_URLS=${node.peer_url}
+      ETCD_LISTEN_PEER_URLS=${node.listen_peer_url}
       ETCD_INITIAL_ADVERTISE_PEER_URLS=${node.peer_url}
       ETCD_LISTEN_CLIENT_URLS=${node.scheme}://127.77.0.1:${node.client_port}
       ETCD_ADVERTISE_CLIENT_URLS=${node.scheme}://127.77.0.1:${node.client_port}

@@ -1698,6 +1698,90 @@ case_log_after_a_partition_and_with_a_missing_file() {
   prints 3 member_count
 }
 
+case_member_whose_snapshots_were_deleted() {
+  start 0
+  local node
+  belay 0 plan restart-node n3
+  for node in n1 n2 n3; do on $node 'echo ETCD_SNAPSHOT_COUNT=5 >> /etc/default/etcd && systemctl restart etcd'; done
+  write_data
+  on n3 'sed -i /SNAPSHOT_COUNT/d /etc/default/etcd && systemctl restart etcd'
+  belay 0 plan restart-node n3
+  on n3 'rm /var/lib/etcd/default/member/snap/*.snap'
+  belay 4 plan restart-node n3
+  says 'its snapshots are missing'
+}
+
+case_unit_of_another_cluster_beside_a_dead_member() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'systemctl stop etcd && printf "ETCD_DATA_DIR=/var/lib/etcd/main\nETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2479\nETCD_ADVERTISE_CLIENT_URLS=http://127.0.0.1:2479\nETCD_LISTEN_PEER_URLS=http://127.0.0.1:2480\n" > /etc/default/etcd && systemctl start etcd'
+  belay 4 remove-node "$node" --yes
+  says 'belongs to another cluster'
+  on "$node" 'systemctl is-active etcd && systemctl stop etcd'
+  belay 4 remove-node "$node" --yes
+  says 'belongs to another cluster'
+}
+
+case_new_member_with_a_name_in_its_url() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do on $node "echo $(address n4) n4.lab >> /etc/hosts"; done
+  sed -i -E "/^ +n4: /s|vars: [{]|&client_url: 'https://n4.lab:2379', |" "$BELAY_INVENTORY"
+  belay 4 add-node n4 --yes
+  says 'cannot listen on the name'
+  sed -i -E "/^ +n4: /s|vars: [{]|&listen_client_url: 'https://$(address n4):2379', |" "$BELAY_INVENTORY"
+  # Its certificate lacks that name, so the run ends after the start.
+  belay 5 add-node n4 --yes --set patience=10s
+  says 'ok start'
+}
+
+case_variables_that_etcd_does_not_read() {
+  start 0
+  on n3 'touch /root/admin.key && echo ETCDCTL_KEY_FILE=/root/admin.key >> /etc/default/etcd'
+  belay 0 plan restart-node n3
+  on n3 'printf "ETCD_DATA_DIR=/var/lib/etcd/ssd\nOLD_ETCD_DATA_DIR=/var/lib/etcd/default\n" >> /etc/default/etcd'
+  belay 4 plan restart-node n3
+  says 'no data in /var/lib/etcd/ssd'
+}
+
+case_members_with_an_authority_of_their_own() {
+  start 0
+  local node round
+  mkdir certs
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=peers -keyout ca.key -out ca.crt
+  for round in old new; do
+    for node in n1 n2 n3; do
+      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=peer -CA ca.crt -CAkey ca.key -addext "subjectAltName=IP:$(address $node)" \
+        -keyout certs/$node.key -out certs/$node.crt
+      [ $round = old ] || continue
+      tar -cf - ca.crt -C certs $node.crt $node.key | on $node "mkdir /etc/etcd/peer && cd /etc/etcd/peer && tar -x && mv $node.crt own.crt && mv $node.key own.key && chown -R etcd . &&
+        printf 'ETCD_PEER_%s_FILE=/etc/etcd/peer/%s\n' TRUSTED_CA ca.crt CERT own.crt KEY own.key >> /etc/default/etcd && systemctl restart --no-block etcd"
+    done
+  done
+  eventually 60 prints 3 member_count
+  belay 0 run etcd/rotate-certs --set "certs=$PWD/certs" --set path=/etc/etcd/peer/own --yes
+  prints "$(cat certs/n2.crt)" on n2 "openssl s_client -connect $(address n2):2380 < /dev/null 2>/dev/null | openssl x509"
+}
+
+case_certificate_that_only_an_unused_variable_names() {
+  start 0
+  local node
+  mkdir certs
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=root -keyout root.key -out root.crt
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -CA root.crt -CAkey root.key -keyout certs/$node.key -out certs/$node.crt
+    on $node 'cat >> /etc/etcd/pki/ca.crt' <root.crt
+    on $node 'cd /etc/etcd/pki; cp -p server.key own.key; cat > own.crt; echo ETCD_FORMER_CERT_FILE=/etc/etcd/pki/own.crt >> /etc/default/etcd' <certs/$node.crt
+  done
+  belay 4 run etcd/rotate-certs --set "certs=$PWD/certs" --set path=/etc/etcd/pki/own --yes
+  says 'does not use /etc/etcd/pki/own.key'
+  for node in n1 n2 n3; do on $node 'echo ETCD_FORMER_KEY_FILE=/etc/etcd/pki/own.key >> /etc/default/etcd'; done
+  belay 5,6 run etcd/rotate-certs --set "certs=$PWD/certs" --set path=/etc/etcd/pki/own --yes
+  says 'neither of its ports presents'
+  eventually 30 prints 3 member_count
+}
+
 case_new_certificate_without_its_intermediate() {
   start 0
   local node
@@ -1709,7 +1793,7 @@ case_new_certificate_without_its_intermediate() {
   for node in n1 n2 n3; do
     issue certs/$node middle
     cat middle.crt next.crt root.crt | on $node 'cat >> /etc/etcd/pki/ca.crt'
-    cat certs/$node.crt middle.crt | on $node 'cat > /etc/etcd/pki/own.crt; cd /etc/etcd/pki; cp -p server.key own.key; echo ETCD_CERT_FILE=/etc/etcd/pki/own.crt >> /etc/default/etcd'
+    cat certs/$node.crt middle.crt | on $node 'cat > /etc/etcd/pki/own.crt; cd /etc/etcd/pki; cp -p server.key own.key; printf "ETCD_%s_FILE=/etc/etcd/pki/own.%s\n" CERT crt KEY key >> /etc/default/etcd'
   done
   words=(plan etcd/rotate-certs --set "certs=$PWD/certs" --set path=/etc/etcd/pki/own)
   belay 4 "${words[@]}"
@@ -1947,6 +2031,22 @@ case_firewall_that_spares_open_connections() {
 }
 
 # With the same --initial-cluster, they get the same cluster ID.
+case_empty_majority_beside_a_member_that_was_cut_off() {
+  start 1
+  write_data
+  local node
+  hold_back n3
+  for node in n1 n2; do on $node 'systemctl stop etcd && rm -r /var/lib/etcd/*/member'; fault $node drop-from n3; done
+  for node in n1 n2; do on $node 'systemctl start --no-block etcd'; done
+  eventually 60 takes_writes
+  sleep 5
+  belay 4 plan remove-node n3
+  says 'n3 has revision 21'
+  on n3 'systemctl stop etcd'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'n3 has revision 21'
+}
+
 case_majority_that_has_begun_with_empty_disks() {
   start 0
   write_data
