@@ -97,7 +97,7 @@ steps:
     act: Make the directory
     at: ${node}
     run: |
-      [ -d ${node.certs} ] || { mkdir -p -m 0755 -- ${node.certs} && echo made; }
+      [ -d ${node.certs} ] || { open_directory ${node.certs} && echo made; }
     idempotent: true
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.certs}" }
 

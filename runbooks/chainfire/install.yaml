@@ -27,6 +27,6 @@ steps:
     at: ${node}
     run: |
       systemctl daemon-reload
-      mkdir -p -- "$(dirname -- ${node.config})" ${node.backups} && install -d -o ${here.user} -g "$(id -g -- ${here.user})" -- ${node.data_dir}
+      open_directory "$(dirname -- ${node.config})" && mkdir -p -- ${node.backups} && own_directory ${here.user} ${node.data_dir}
     idempotent: true
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.data_dir} ${node.backups} 2>/dev/null; systemctl daemon-reload" }

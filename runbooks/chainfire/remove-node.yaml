@@ -69,7 +69,7 @@ steps:
     act: Give it an empty directory, so that it can join again
     at: ${node}
     unreachable: later
-    run: install -d -o ${here.user} -g "$(id -g -- ${here.user})" -- ${node.data_dir}
+    run: own_directory ${here.user} ${node.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
 

@@ -70,7 +70,7 @@ steps:
     # belay: allow text-may-run because the path is that of a backup, and a name with special characters is refused
     run: |
       echo ${steps.backup.sum} "" ${steps.backup.path} | sha256sum --check --quiet &&
-        mkdir -p -m 0755 -- ${node.data_dir} && tar -xzf ${steps.backup.path} -C ${node.data_dir} --strip-components=1 &&
+        open_directory ${node.data_dir} && tar -xzf ${steps.backup.path} -C ${node.data_dir} --strip-components=1 &&
         chown -R -- ${here.user}: ${node.data_dir}
     rollback: { covered-by: aside }
 

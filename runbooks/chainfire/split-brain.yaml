@@ -103,7 +103,7 @@ steps:
   empty:
     act: Give them empty directories, so that they can join again
     at: ${losers}
-    run: install -d -o ${here.user} -g "$(id -g -- ${here.user})" -- ${here.data_dir}
+    run: own_directory ${here.user} ${here.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
 

@@ -130,7 +130,7 @@ guard_runbooks:
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
-  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start, transfer-leadership], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

@@ -33,6 +33,6 @@ steps:
   empty:
     act: Give it an empty directory
     at: ${node}
-    run: install -d -o ${here.user} -g "$(id -g -- ${here.user})" -- ${node.data_dir}
+    run: own_directory ${here.user} ${node.data_dir}
     idempotent: true
     rollback: { covered-by: aside }

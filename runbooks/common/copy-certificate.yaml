@@ -22,6 +22,6 @@ steps:
     act: Give both to the user ${user}
     when: $inputs.user != ""
     at: ${node}
-    run: 'chown -- ${user}: ${certificate} ${key}'
+    run: 'chown -h -- ${user}: ${certificate} ${key}'
     idempotent: true
     rollback: { covered-by: key }

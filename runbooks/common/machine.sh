@@ -10,6 +10,23 @@ disk_trouble() {            # reads directories, and prints the trouble of the f
     echo "the disk of $(realpath -- "$place") $problem"; return
   done
 }
+give() {                    # OWNER PATH. Whoever can write in a directory could aim a link in it at any file
+  place=$2
+  [ -z "$(stat -Lc %u,%A -- "$(dirname -- "$2")" | grep -x '0,.....-..-.')" ] || place=$(realpath -- "$2") || exit
+  if [ -L "$place" ]; then
+    case $1 in "$(stat -Lc %U -- "$place"):" | "$(stat -Lc %u:%g -- "$place")") return ;; esac
+    echo "$2 is a link in a directory that is not only root's, so belay does not follow it. If it is right, run chown $1 on its target" >&2
+    exit 1
+  fi
+  chown -h -- "$1" "$place"   # belay: allow write-in-check because only acts call this function
+}
+# belay: allow write-in-check because only acts call this function
+open_directory() { (umask 022 && mkdir -p -- "$@"); }    # PATHS. Under the umask of an act, no server could enter a new parent
+own_directory() {           # USER PATH. One that exists keeps its mode
+  # belay: allow write-in-check because only acts call this function
+  if [ ! -e "$2" ]; then open_directory "$(dirname -- "$2")" && mkdir -m 0750 -- "$2" || exit; fi
+  give "$1": "$2"
+}
 memory_of() {               # UNIT: in bytes
   limit=$(systemctl show -P MemoryMax -- "$1") && all=$(grep MemTotal /proc/meminfo | tr -dc 0-9 | numfmt --from-unit=1024) || exit
   printf '%s\n' "$all" "$limit" | grep -xE '[0-9]+' | sort -n | head -n 1

@@ -81,7 +81,7 @@ steps:
   prepare:
     act: Make its data directory
     at: ${node}
-    run: install -d -o ${node.user} -- ${node.data_dir}
+    run: own_directory ${node.user} ${node.data_dir}
     idempotent: true
     rollback:                               # leftover data would stop the next store from starting
       run: |                                # only the content moves: the directory may be a mount point

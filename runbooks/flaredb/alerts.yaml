@@ -22,7 +22,7 @@ steps:
   directory:
     act: Make the directory of rules
     at: ${node}
-    run: install -d -m 755 -- ${directory}
+    run: open_directory ${directory}
     idempotent: true
     rollback:
       run: '! [ -d ${directory} ] || rmdir --ignore-fail-on-non-empty -- ${directory}'

@@ -11,22 +11,11 @@ steps:
     run: check_user && check_tls_paths store
 
   modes:
-    act: Set the owner, make the certificates readable by all, and make the key private
-    at: members
-    run: |
-      [ -s ${here.certs}/.modes-before-${run.id} ] ||
-        stat -L -c '%a %u:%g %n' -- ${here.ca_file} ${here.cert_file} ${here.key_file} >${here.certs}/.modes-before-${run.id} &&
-      chown -- ${here.user}: ${here.ca_file} ${here.cert_file} ${here.key_file} &&
-      chmod 644 -- ${here.ca_file} ${here.cert_file} &&
-      chmod 600 -- ${here.key_file}
-    idempotent: true
-    rollback:
-      run: |
-        [ -e ${here.certs}/.modes-before-${run.id} ] || exit 0
-        while read -r mode owner file; do
-          chown -- "$owner" "$file" && chmod -- "$mode" "$file" || exit
-        done <${here.certs}/.modes-before-${run.id}
-        rm -f -- ${here.certs}/.modes-before-${run.id}
+    for: { store: members }
+    steps:
+      one:
+        use: common/own-certificates
+        with: { node: "${store}", user: "${store.user}", ca: "${store.ca_file}", certificate: "${store.cert_file}", key: "${store.key_file}" }
 
   failed:                                   # first: while a store is down, the guards let no other store stop
     for: { store: members - healthy }

@@ -56,7 +56,7 @@ steps:
     act: Make the directory of certificates
     when: $inputs.certs != ""
     at: ${node}
-    run: install -d -- ${node.certs}
+    run: open_directory ${node.certs}
     idempotent: true
     rollback: { run: "rmdir --ignore-fail-on-non-empty -- ${node.certs}" }
 

@@ -95,7 +95,7 @@ steps:
     act: Make a new data directory
     when: $inputs.cause == "duplicate-id"
     at: ${node}
-    run: install -d -o ${node.user} -- ${node.data_dir}
+    run: own_directory ${node.user} ${node.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
 

@@ -7,6 +7,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
+  others:
+    diagnose: Another member serves while ${node} is stopped
+    expect: $before.voters | any(.healthy and .name != $inputs.node.name)
+    otherwise: '"A backup stops \($inputs.node.name), and no other member serves. Add members with belay scale-out first"'
+
   unit:
     diagnose: It runs under systemd
     at: ${node}

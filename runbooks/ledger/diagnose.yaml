@@ -138,7 +138,7 @@ findings:
     when: $cluster.agreed | not
     means: no majority of the voters agrees on the members, so the cluster cannot accept writes
     evidence: $cluster.problems
-    mend: belay inventory
+    mend: belay status
   no_leader:
     severity: critical
     when: $cluster.agreed and $cluster.leader == null

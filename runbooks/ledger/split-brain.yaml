@@ -45,7 +45,7 @@ steps:
     empty: ok
     run: |
       curl -s ${peer.metrics_url} && curl -s ${survivor.metrics_url} ||     # last, as its index may still grow
-        { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first" >&2; exit 1; }
+        { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first. If it cannot start, switch its machine off, and add --set lost=${peer.name}" >&2; exit 1; }
     parse: prometheus
     expect: >-
       [.[] | select(.name | endswith("raft_commit_index")) | .value] | length == 2 and .[0] <= .[1]
@@ -67,6 +67,19 @@ steps:
       def seconds: [scan("([0-9.]+)(ms|d|h|m|s)") | (.[0] | tonumber) * {d: 86400, h: 3600, m: 60, s: 1, ms: 0.001}[.[1]]] | add;
       (.[0].time | tonumber) - (.[1].time | tonumber) <= ($inputs.rpo | seconds)
     otherwise: '"the backup is \(((.[0].time | tonumber) - (.[1].time | tonumber)) / 3600 | floor) hours old. To use it, raise rpo"'
+
+  origin:                   # node_id is in the archive
+    diagnose: Check whose backup it is
+    when: $inputs.backup != ""
+    at: ${survivor}
+    run: |
+      [ -s ${survivor.data_dir}/node_id ] || exit 0
+      saved=$(tar -xOf ${backup} --no-anchored node_id 2>/dev/null) || exit 0
+      [ "$saved" = "$(cat -- ${survivor.data_dir}/node_id)" ] || echo "$saved"
+    timeout: 1h
+    out:
+      todo: |
+        if . == "" then "" else "The backup is that of another member, so \($inputs.survivor.name) takes its node_id \(.). That member must not start with its old data again" end
 
   room:
     use: common/check-room
@@ -134,9 +147,9 @@ steps:
     at: ${survivor}
     danger: lose what ${survivor} has written since the backup
     run: |
-      mkdir -p -- ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf ${backup} || exit
+      open_directory ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf ${backup} || exit
       # Its unit may name this file, and only the next start reads it.
-      [ -s ${survivor.data_dir}/peers.json ] || printf '{"cached_at": 0, "peers": [{"addr": "%s"}]}\n' ${survivor.rpc} > ${survivor.data_dir}/peers.json || exit
+      [ -s ${survivor.data_dir}/peers.json ] || write_peers '[{"addr": "'${survivor.rpc}'"}]' || exit
       user=$(systemctl show --property=User --value ledger)
       [ -z "$user" ] || chown -R -- "$user": ${survivor.data_dir}
     timeout: 1h

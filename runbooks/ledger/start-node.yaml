@@ -6,6 +6,11 @@ inputs:
   archive: { type: string, default: "", pattern: '(/[^\n]+)?', help: "a local .tar.gz or .deb with the programs, if the node does not have them" }
 
 steps:
+  plain:
+    diagnose: The node runs Ledger under systemd
+    expect: $inputs.node.container == ""
+    otherwise: '"belay cannot create the container \($inputs.node.container). Take `container` out of the inventory to run Ledger under systemd there"'
+
   reach:
     diagnose: The new node reaches every member
     needs: []
@@ -27,6 +32,8 @@ steps:
       [ "$state" != not-found ] || exit 0
       check_data_dir
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
+      user=$(systemctl show -P User ledger) || exit
+      [ -z "$user" ] || [ "$user" = ${node.user} ] || fail "Its unit runs as $user. Set user to that in the inventory"
       check_command --join && echo yes
     expect: . == "yes" or $steps.socket.everywhere
     otherwise: '"The leader listens on one address, and the unit of belay would listen on all. Give \($inputs.node.name) a unit as on the members"'
@@ -35,7 +42,7 @@ steps:
   install:
     use: common/install
     when: $inputs.archive != ""
-    needs: [reach, own_unit]
+    needs: [plain, reach, own_unit]
     with: { node: "${node}", programs: "inferadb-ledger,grpcurl", archive: "${archive}" }
 
   vacant:                   # copied data includes node_id, so two members would count as one
@@ -50,6 +57,12 @@ steps:
         echo "there is data of node_id $(cat ${node.data_dir}/node_id) in" ${node.data_dir}: set it aside first >&2; exit 1; }
       [ ! -d ${node.data_dir} ] || ls -A -- ${node.data_dir}/
     out: { files: split("\n") | join("/") }
+
+  directory:
+    diagnose: Check whether it has a data directory
+    at: ${node}
+    run: '[ ! -e ${node.data_dir} ] || echo yes'
+    out: { exists: . == "yes" }
 
   room: { use: ledger/check-room, with: { node: "${node}" } }
 
@@ -70,16 +83,15 @@ steps:
     act: Write the list of peers
     at: ${node}
     run: |
-      [ ! -e ${node.data_dir}/peers.json ] || cp -pT -- ${node.data_dir}/peers.json ${node.data_dir}.peers-before-${run.id} || exit
-      install -d -o ${node.user} -- ${node.data_dir} &&
-        printf '{"cached_at": 0, "peers": %s}\n' ${steps.seeds.peers} > ${node.data_dir}/peers.json &&
-        chown -- ${node.user} ${node.data_dir}/peers.json
+      own_directory ${node.user} ${node.data_dir} || exit
+      [ ! -e ${node.data_dir}/peers.json ] || cp -PpT -- ${node.data_dir}/peers.json ${node.data_dir}.peers-before-${run.id} || exit
+      write_peers ${steps.seeds.peers} && chown -h -- ${node.user} ${node.data_dir}/peers.json
     rollback:
       run: |
-        [ ! -e ${node.data_dir}.peers-before-${run.id} ] ||
-          { install -d -o ${node.user} -- ${node.data_dir} && mv -T -- ${node.data_dir}.peers-before-${run.id} ${node.data_dir}/peers.json; exit; }
+        old=${node.data_dir}.peers-before-${run.id}
+        [ ! -e "$old" ] && [ ! -L "$old" ] || { own_directory ${node.user} ${node.data_dir} && mv -T -- "$old" ${node.data_dir}/peers.json; exit; }
         rm -f -- ${node.data_dir}/peers.json
-        rmdir -- ${node.data_dir} 2>/dev/null || true
+        [ ${steps.directory.exists} = true ] || rmdir -- ${node.data_dir} 2>/dev/null || true
 
   start:
     act: Start Ledger on it

@@ -54,6 +54,10 @@ before_run: |
     echo "the answer of ${here.name} cannot be read:" $members >&2
     exit 1
   }
+  write_peers() {           # LIST. The server's user can put a link at this name, and `excl` follows none
+    # belay: allow write-in-check because only acts call this function
+    rm -f -- ${here.data_dir}/peers.json && printf '{"cached_at": 0, "peers": %s}\n' "$1" | dd of=${here.data_dir}/peers.json conv=excl status=none
+  }
   start_mode() {            # NAME WORDS…: until the next boot, the unit starts with these words in place of its own mode
     unit=$(systemctl cat ledger) && name=$1 && shift || exit
     command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
@@ -100,7 +104,7 @@ before_run: |
     [ -z "$data" ] || [ "$data" = ${node.data_dir} ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
   }
 
-data_programs: [grpcurl, rpc, join, leave]
+data_programs: [grpcurl, rpc, join, leave, own_directory, write_peers]
 observe:
   timeout: 8s
   ask:                      # run on every member, in parallel
@@ -156,7 +160,7 @@ guard_runbooks:
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   no_single: { on: [add-learner, add-voter], use: ledger/check-single }
-  unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
+  unmasked: { on: [add-learner, add-voter, start, transfer-leadership], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }
 

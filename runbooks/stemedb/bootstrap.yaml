@@ -66,6 +66,14 @@ steps:
     expect: .status == "healthy" and .assertion_count == 0
     within: 30s
 
+  directory:                                # a standalone node needs no settings
+    act: Make the directory for the settings of the first node
+    at: ${first}
+    run: |
+      place=$(dirname -- ${first.config_file})
+      if [ -d "$place" ]; then echo "not needed: $place exists"; else open_directory "$place"; fi
+    rollback: { run: 'rmdir --ignore-fail-on-non-empty -- "$(dirname -- ${first.config_file})"' }
+
   stop:                                     # its undo starts the first node again, with the settings it had
     act: Stop the first node, so that its data can be copied
     at: ${first}

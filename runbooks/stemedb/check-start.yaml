@@ -2,8 +2,15 @@ runbook: stemedb/check-start
 summary: Check that a member would join its cluster again. belay runs it before each start, also in a rollback.
 inputs:
   node: { type: node, help: the member that starts }
+  effect: { type: string, default: start, help: what happens to it }
 
 steps:
+  listed:                                   # it would join again, and no guard of add-node would judge that
+    diagnose: ${node} has not been removed
+    when: $inputs.effect != "start" and $before.agreed
+    expect: $before.members | any(.name == $inputs.node.name)
+    otherwise: '"No member lists \($inputs.node.name), so its start would add it to the cluster. If it was removed, make it a spare in the inventory"'
+
   joins:
     diagnose: ${node} has its cluster settings
     when: $before | if .agreed then .members else [.nodes[] | select(.spare | not)] end | length > 1 and any(.name == $inputs.node.name)

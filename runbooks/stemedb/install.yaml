@@ -29,10 +29,8 @@ steps:
     at: healthy
     empty: ok
     run: |
-      [ -e ${here.config_file} ] || exit 0
-      text=$(cat -- ${here.config_file}) && printf '%s\n' "$text" | awk '{ sub(/#.*/, ""); gsub(/[ \t\r]/, "") } /^\[+[A-Za-z_][A-Za-z0-9_.-]*\]/ { gsub(/[][]/, ""); table = $0 "."; print }
-        /^[A-Za-z0-9_.-]+=/ && table ~ /^(cluster.|replication.)?$/ { sub(/=.*/, ""); print table $0 }' |
-        sed -E '/^(cluster([.](enabled|node_id|(bind|rpc|swim)_addr|seeds))?|replication([.]factor)?)$/d'
+      all=$(toml) && printf '%s\n' "$all" | sed -E 's/=.*//; /^(cluster([.](enabled|node_id|(bind|rpc|swim)_addr|seeds))?|replication([.]factor)?)$/d' |
+        awk '/^(cluster|replication)[.]/ || !/[.]/ || last == "" || index($0, last ".") != 1 { print last = $0 }'
     expect: split("\n") - ($inputs.node.may_differ | split(",")) == []
     otherwise: |
       "belay would write settings without its [\(split("\n") | join("], ["))]. To accept that, name them in may_differ in the inventory"
@@ -46,6 +44,22 @@ steps:
       files=$(systemctl show --value -p FragmentPath -p DropInPaths -- ${here.service}) && private=$(find -L $files /dev/null ! -perm -o=r) || exit
       [ -n "$private" ] || systemctl cat -- ${here.service}
     out: { sum: '.[0:64]', unit: 'split("\n")[1:] | join("\n") + "\n"' }
+
+  optional:                                 # systemd would start the server without them, and they may hold what protects it
+    diagnose: List the optional files of variables that a member has
+    needs: []
+    at: any(members)
+    run: |
+      files=$(systemctl show -P EnvironmentFiles -- ${here.service}) || exit
+      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=yes)//p'); do [ ! -s "$file" ] || echo "$file"; done
+    out: { files: 'split("\n") - ($inputs.node.may_differ | split(",")) | join("\n")' }
+
+  variables:
+    diagnose: The node has these files too
+    needs: [optional]
+    at: ${node}
+    run: while read -r file; do [ -z "$file" ] || [ -s "$file" ] || fail "the members run with the variables in $file. Copy that file from one of them, or name it in may_differ in the inventory"; done
+    stdin: "${steps.optional.files}\n"
 
   present:
     diagnose: Check whether the node has the program and the unit
@@ -65,7 +79,7 @@ steps:
 
   aside:
     act: Set the installed program aside, if there is one
-    needs: [known, before, seeds, public]
+    needs: [known, before, seeds, public, variables]
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     move-aside: { path: "${node.binary}", missing: ok }
@@ -109,8 +123,7 @@ steps:
     act: Create the directories for data and settings
     at: ${node}
     run: |
-      mkdir -p -- "$(dirname -- ${node.config_file})" ${node.data_dir}/wal ${node.data_dir}/db || exit
-      chown -- ${node.user}: ${node.data_dir}/wal ${node.data_dir}/db
+      open_directory "$(dirname -- ${node.config_file})" && own_directory ${node.user} ${node.data_dir}/wal && own_directory ${node.user} ${node.data_dir}/db
     idempotent: true
     rollback:                               # data left by a failed join would block the next one
       run: |
@@ -132,6 +145,10 @@ steps:
         case $file in /*) [ -e "$file" ] || echo "$file" ;; esac
       done
       case $unit in *DynamicUser=[yt]*) exit 0 ;; esac
+      user=$(systemctl show -P User -- ${node.service}) || exit
+      ! id -- "$user" >/dev/null 2>&1 || for file in ${node.config_file} ${node.data_dir}/db ${node.data_dir}/wal; do
+        runuser -u "$user" -- test -r "$file" || fail "the user $user cannot read $file. Check the modes of the directories above it"
+      done
       for name in $(printf '%s\n' "$unit" | sed -n 's/^User=//p' | tail -n 1); do getent passwd "$name" >/dev/null || echo "the user $name"; done
       for name in $(printf '%s\n' "$unit" | sed -nE 's/^(Group|SupplementaryGroups)=//p'); do getent group "$name" >/dev/null || echo "the group $name"; done
     expect: . == ""

@@ -62,7 +62,7 @@ steps:
   directories:                              # a rollback removes unpacked files only if a directory was set aside
     act: Create the data directories if they are missing
     at: ${node}
-    run: for part in ${node.data_dir}/db ${node.data_dir}/wal; do [ -e "$part" ] || install -d -o ${node.user} -- "$part" || exit; done
+    run: for part in ${node.data_dir}/db ${node.data_dir}/wal; do [ -e "$part" ] || own_directory ${node.user} "$part" || exit; done
     idempotent: true
     rollback: { covered-by: stop }
 

@@ -54,12 +54,14 @@ before_run: |
   }
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
-  joins_a_cluster() {
-    [ -e ${here.config_file} ] || return 1
-    found=$(awk '{ sub(/#.*/, ""); gsub(/[ \t\r"\047]/, "") } /^\[[A-Za-z_]/ { table = $0 }
-      table == "[cluster]" && /^enabled=true/ || table == "" && /^cluster.*enabled=true/' ${here.config_file}) || exit
-    [ -n "$found" ]
+  toml() {                  # prints its settings as TABLE.KEY=VALUE, without quotes and blanks, and the name of each table
+    [ ! -e ${here.config_file} ] || awk '{ sub(/#.*/, ""); gsub(/[ \t\r"\047]/, "") }
+      /^\[+[^],]+\]+$/ { gsub(/[][]/, ""); table = $0 "."; print; next }
+      /^[^=]+=[{].*[}]$/ { name = $0; sub(/=.*/, "", name); print table name; gsub(/^[^{]*[{]|[}]$/, ""); count = split($0, parts, ",")
+        for (i = 1; i <= count; i++) if (parts[i] ~ /=/) print table name "." parts[i]; next }
+      /^[^=,]+=/ { print table $0 }' ${here.config_file}
   }
+  joins_a_cluster() { found=$(toml) || exit; printf '%s\n' "$found" | grep -qx cluster.enabled=true; }
   seeds() {                 # each gossip address in its settings: as it is written, and with a name resolved
     [ -e ${here.config_file} ] || return 0
     text=$(sed 's/#.*//' ${here.config_file}) || exit
@@ -116,14 +118,16 @@ observe:
     shards: { run: "curl -fsS --max-time 4 ${here.shards_url}", parse: json, optional: true }
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
-      run: '[ ! -e ${here.config_file} ] || sed -nE "s/^ *node_id *= *.([[:alnum:]_.-]+).*/\1/p; s/^ *factor *= *([0-9]+).*/factor=\1/p" ${here.config_file}'
+      run: |
+        all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p'
     trouble: { run: 'problem=$(data_dirs | disk_trouble && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |
     .health as $health | .quorum as $quorum | .metrics as $metrics
-    | (.id // "" | split("\n")) as $lines | ([$lines[] | select(startswith("factor=") | not)][0] // "") as $id
-    | (.members == null and $metrics != null and ($metrics | all(.name | test("cluster_members$") | not))) as $alone
+    | (.id // "" | split("\n")) as $lines | ([$lines[] | select(contains("=") | not)][0] // "") as $id
+    | (.members == null and if $metrics == null then .id != null and ($lines | all(. != "enabled=true"))
+       else $metrics | all(.name | test("cluster_members$") | not) end) as $alone
     | (if $alone then [{id: $node.node_id, status: "UP", assertion_count: $health.assertion_count}]
        else .members.members end) as $members
     | (.shards.shards | if type == "array" and all(.replicas | type == "array") then . else null end) as $shards

@@ -364,6 +364,14 @@ case_damaged_member_that_logs_to_a_file() {
   says 'corrupted log entry'
 }
 
+case_link_of_the_user_among_the_certificates() {
+  STANDIN_PROFILE=tls start 0
+  on n1 'cd /etc/centra-cloud/certs && chown chainfire . && mv ca.crt /etc/victim && chown root /etc/victim && chmod 444 /etc/victim && ln -s /etc/victim ca.crt'
+  belay 5,6 fix-certs n1 --yes
+  says 'belay does not follow it'
+  prints 'root 444' on n1 'stat -c "%U %a" /etc/victim'
+}
+
 case_start_without_an_effect_begins_a_cluster() {
   STANDIN_PROFILE=tls start 0
   on n1 "systemctl stop chainfire; sed -i 's/^bootstrap.*/bootstrap = true/' /etc/centra-cloud/chainfire.toml

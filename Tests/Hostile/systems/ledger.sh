@@ -35,6 +35,32 @@ case_old_member_cannot_come_back() {
   eventually 30 prints 3 member_count
 }
 
+case_spare_with_a_directory_and_a_link_of_its_user() {
+  start 1
+  on n4 'id ledger || useradd -r ledger; install -d -m 700 -o ledger /var/lib/ledger && echo secret > /etc/victim && ln -s /etc/victim /var/lib/ledger/peers.json'
+  belay 5 add-node n4 --yes --rehearse-failure machine.start:before
+  prints /etc/victim on n4 'readlink /var/lib/ledger/peers.json'
+  belay 0 add-node n4 --yes
+  prints 'root secret 700' on n4 '{ stat -c %U /etc/victim; cat /etc/victim; stat -c %a /var/lib/ledger; } | xargs'
+}
+
+case_spare_with_a_unit_of_another_user() {
+  start 1
+  on n1 'cat /etc/systemd/system/ledger.service' | on n4 'cat > /etc/systemd/system/ledger.service'
+  drop_in n4 user User=nobody
+  belay 4 add-node n4 --yes
+  says 'Its unit runs as nobody'
+}
+
+case_leader_whose_unit_would_not_start() {
+  start 0
+  local node
+  node=$(leader)
+  drop_in "$node" gone EnvironmentFile=/etc/gone.env
+  belay 4 transfer-leadership "$node" --yes
+  says 'needs /etc/gone.env'
+}
+
 case_backup_with_another_top_directory() {
   start 0
   for node in n1 n2 n3; do on $node 'systemctl stop ledger'; done

@@ -24,6 +24,72 @@ lose_quorum() { hold_back n1 && hold_back n2 && hold_back n3; }
 recover_all() { words=(restore n1 --set backup=/none.tar --confirm 'lose what n1 has written since the backup'); }
 restart_all() { one_by_one; }
 
+case_link_of_the_user_in_the_data_directory() {
+  start 1
+  on n4 'id stemedb || useradd -r stemedb; mkdir -p /data /etc/victim.d && chown stemedb /data && rm -rf /data/wal && ln -s /etc/victim.d /data/wal'
+  belay 5,6 replace-node n3 --with n4 --yes
+  says 'belay does not follow it'
+  prints root on n4 'stat -c %U /etc/victim.d'
+  prints 3 member_count
+}
+
+case_backup_of_a_removed_node() {
+  start 1
+  on n4 'rm -rf /etc/stemedb /data'
+  belay 0 replace-node n3 --with n4 --yes
+  inventory_says n4 member
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|&"counts":"shares",|' "$BELAY_INVENTORY"
+  belay 4 backup n3 --yes
+  says 'No member lists n3'
+  prints 3 member_count
+}
+
+case_standalone_node_that_could_not_start_again() {
+  lab 1 3
+  on n1 'cp /usr/local/bin/stemedb-api /opt/server && chmod 644 /opt/server && rm -rf /etc/stemedb'
+  drop_in n1 new ExecStart= ExecStart=/opt/server
+  belay 4 backup n1 --yes
+  says '/opt/server to be executable'
+  on n1 "rm /etc/systemd/system/$service.service.d/new.conf && systemctl daemon-reload"
+  belay 0 bootstrap n1 n2 n3 --yes
+  prints 3 member_count
+}
+
+case_cut_off_member_with_a_failing_question() {
+  start 0
+  hold_back n3
+  fault n1 drop-from n3
+  fault n2 drop-from n3
+  on n3 'standin fault answer node3 /cluster/members 500'
+  eventually 60 prints 2 member_count
+  belay 4 plan remove-node n3
+  says 'n3 may still take writes'
+  on n3 "systemctl stop $service"
+  belay 0 plan remove-node n3
+}
+
+case_settings_in_other_forms() {
+  start 1
+  local file=/etc/stemedb/cluster.toml node
+  on n1 "cp $file /root && printf '[\"auth\"]\n\"token\" = \"x\"\n' >> $file"
+  belay 4 plan replace-node n3 --with n4
+  says 'without its [auth].'
+  on n1 "cp /root/cluster.toml $file && sed -i 's/^factor.*/\tfactor = 3/' $file"
+  belay 4 plan remove-node n3
+  says 'n1 has factor 3'
+  on n1 "cp /root/cluster.toml $file && printf '[compaction]\nfactor = 10\n' | cat - /root/cluster.toml > $file"
+  belay 0 plan remove-node n3
+  on n1 "cp /root/cluster.toml $file"
+  for node in n1 n2 n3; do
+    on $node 'echo TOKEN=x > /etc/default/stemedb'
+    drop_in $node variables EnvironmentFile=-/etc/default/stemedb EnvironmentFile=-/etc/absent
+  done
+  belay 4 plan replace-node n3 --with n4
+  says 'the variables in /etc/default/stemedb'
+  on n4 'echo TOKEN=x > /etc/default/stemedb'
+  belay 0 plan replace-node n3 --with n4
+}
+
 case_late_rollback_of_a_restore() {
   lab 1 1
   belay 0 backup n1 --yes
