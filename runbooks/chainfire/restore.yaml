@@ -31,6 +31,8 @@ steps:
     out: { path: .backup, sum: .sum }
     expect: .backup != null and .sum != null
 
+  disks: { use: common/check-disks, with: { node: "${node}" } }
+
   place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
   members:                                  # the data includes the member list. With an old one, it could elect itself

@@ -24,6 +24,8 @@ steps:
     at: ["${survivor}", "${others} - ${lost}"]
     run: check_data_dir
 
+  mounted: { use: common/check-disks, with: { node: "${survivor}" } }
+
   command:
     diagnose: belay can add --single to the unit of ${survivor}
     at: ${survivor}

@@ -35,31 +35,55 @@ steps:
     otherwise: |
       "belay would write settings without its [\(split("\n") | join("], ["))]. To accept that, name them in may_differ in the inventory"
 
-  wanted:                                   # compares checksums: the document names no command that prints the version
+  programs:                                 # compares checksums: the document names no command that prints the version
     diagnose: Read the checksum of the members' program, and their unit
     needs: []
-    at: any(members)
+    at: healthy
     run: |
       sha256sum -- ${here.binary} || exit
       files=$(systemctl show --value -p FragmentPath -p DropInPaths -- ${here.service}) && private=$(find -L $files /dev/null ! -perm -o=r) || exit
+      private=$private$(find -L $(dirname -- $files /dev/null) -maxdepth 0 ! -perm -o=x) || exit
       [ -n "$private" ] || systemctl cat -- ${here.service}
     out: { sum: '.[0:64]', unit: 'split("\n")[1:] | join("\n") + "\n"' }
 
-  optional:                                 # systemd would start the server without them, and they may hold what protects it
-    diagnose: List the optional files of variables that a member has
-    needs: []
-    at: any(members)
-    run: |
-      files=$(systemctl show -P EnvironmentFiles -- ${here.service}) || exit
-      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=yes)//p'); do [ ! -s "$file" ] || echo "$file"; done
-    out: { files: 'split("\n") - ($inputs.node.may_differ | split(",")) | join("\n")' }
+  wanted:
+    diagnose: The members that stay have the same program
+    needs: [programs]
+    expect: '[$steps.programs.nodes[] | select(.node != $inputs.without).sum] | unique | length == 1'
+    otherwise: '"The members have different programs, so belay cannot tell which one to install. Finish their upgrade first"'
+    out:
+      sum: '[$steps.programs.nodes[] | select(.node != $inputs.without)][0].sum'
+      unit: '[$steps.programs.nodes[] | select(.node != $inputs.without)][0].unit'
 
-  variables:
-    diagnose: The node has these files too
-    needs: [optional]
+  variables:                                # they may hold what protects the server. A value may be a secret
+    diagnose: List the variables of each unit, and its files of variables
+    needs: []
+    at: [healthy, "${node}"]
+    run: |
+      files=$(systemctl show -P EnvironmentFiles -- ${here.service}) && own=$(systemctl show -P Environment -- ${here.service}) || exit
+      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=yes)//p'); do [ ! -s "$file" ] || echo "$file"; done
+      printf '%s\n' "$own" | grep -oE '(^| )"?[A-Z_][A-Z0-9_]*=' | tr -d '" ='
+    out: { names: split("\n") }
+
+  lacking:                                  # a node without a unit gets that of a member, but not its files
+    diagnose: Find those of the members that the node lacks
+    needs: [variables]
+    out:
+      names: |
+        [$steps.variables.nodes[] | select(.node | IN($inputs.without, $inputs.node.name) | not).names[]] | unique
+        | . - [$steps.variables.nodes[] | select(.node == $inputs.node.name).names[]] - ($inputs.node.may_differ | split(",")) | join("\n")
+
+  alike:
+    diagnose: The node would run with the variables of the members
+    needs: [lacking]
     at: ${node}
-    run: while read -r file; do [ -z "$file" ] || [ -s "$file" ] || fail "the members run with the variables in $file. Copy that file from one of them, or name it in may_differ in the inventory"; done
-    stdin: "${steps.optional.files}\n"
+    run: |
+      unit=$(systemctl show -P FragmentPath -- ${node.service}) || exit
+      while read -r name; do
+        case $unit,$name in *,) continue ;; ,/*) [ ! -s "$name" ] || continue ;; ,*) continue ;; esac
+        fail "the members run with $name, and this node would not. Give it the same unit and files of variables, or name that in may_differ in the inventory"
+      done
+    stdin: "${steps.lacking.names}\n"
 
   present:
     diagnose: Check whether the node has the program and the unit
@@ -79,7 +103,7 @@ steps:
 
   aside:
     act: Set the installed program aside, if there is one
-    needs: [known, before, seeds, public, variables]
+    needs: [known, before, seeds, public, alike]
     when: $steps.present.sum != $steps.wanted.sum
     at: ${node}
     move-aside: { path: "${node.binary}", missing: ok }

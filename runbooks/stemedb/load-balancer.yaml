@@ -127,7 +127,9 @@ steps:
     otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.envoy_file), and does not replace your file. Edit it yourself, or move it away"'
     out:
       text: |
-        split("\"lb_endpoints\": ") | "\(.[0])\"lb_endpoints\": \($steps.backends.envoy) }]\n\(.[1] | split("\n")[1:] | join("\n"))\n"
+        split("\"lb_endpoints\": ") | (.[1] // "" | split("\n")[0] // "" | rtrimstr(" }]") | fromjson) as $old    # a member keeps its marks and its weight
+        | [$steps.backends.envoy | fromjson[] | .endpoint.address as $place | [$old[] | select(.endpoint.address == $place)][0] // .] as $new
+        | "\(.[0])\"lb_endpoints\": \($new | tojson) }]\n\(.[1] | split("\n")[1:] | join("\n"))\n"
 
   running:
     act: Start nginx if it is stopped
@@ -170,7 +172,7 @@ steps:
     when: $inputs.kind == "nginx"
     at: ${balancer}
     run: |
-      curl -fsS --max-time 5 --cacert ${balancer.certificate} --resolve ${balancer.server_name}:443:127.0.0.1 \
+      curl -fsS --max-time 5 --cacert ${balancer.certificate} --resolve ${balancer.server_name}:443:127.0.0.1,${balancer.address} \
         https://${balancer.server_name}/v1/health
     parse: json
     expect: .status == "healthy"

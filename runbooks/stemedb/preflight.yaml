@@ -53,10 +53,13 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: ${node}
-    run: df -P -B1 -- ${node.data_dir} 2>/dev/null || df -P -B1 /
+    run: |
+      place=${node.data_dir}
+      for _ in $(seq 20); do [ -e "$place" ] || place=$(dirname -- "$place"); done
+      df -P -B1 -- "$place"
     parse: table
     expect: (.[0].Available | tonumber) >= $inputs.room
-    out: { free_bytes: '.[0].Available' }
+    otherwise: '"Its data disk has \(.[0].Available) bytes free, and needs \($inputs.room). Make room, or lower the limit with --set room=SIZE"'
 
   vacant:
     diagnose: StemeDB is stopped on the node, and the node has no old data

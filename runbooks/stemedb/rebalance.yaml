@@ -46,6 +46,7 @@ steps:
     timeout: 24h
     rollback:
       run: |
+        [ ${cluster.healthy} = true ] || { echo "shards can move back only in a healthy cluster. See belay status" >&2; exit 1; }
         moves=${steps.choose.moves}
         for one in $moves; do
           id=$${one%%=*} from=$${one#*=}

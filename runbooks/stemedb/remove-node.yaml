@@ -11,19 +11,7 @@ steps:
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
 
-  heard:                                    # counts prove nothing if both sides have taken writes
-    diagnose: The node does not serve apart from the others
-    expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
-    otherwise: '"\($inputs.node.name) runs, but is cut off, so it may have assertions that the others lack. Repair the network, or give them up with belay force-remove"'
-
-  silent:                                   # with one failing question, a server that is cut off would look dead
-    diagnose: The node answers belay's questions, or does not run
-    when: $before.members | any(.name == $inputs.node.name and (.answered | not))
-    at: ${node}
-    unreachable: skip
-    run: systemctl show -P SubState -- ${node.service}
-    expect: . != "running"
-    otherwise: '"\($inputs.node.name) may still take writes, and belay could not check it. Repair or stop it, or give up its assertions with belay force-remove"'
+  heard: { use: stemedb/check-heard, with: { node: "${node}" } }
 
   listed:                                   # members that restart together forget one that is down
     diagnose: The members still know what the node holds

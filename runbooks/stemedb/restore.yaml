@@ -28,6 +28,8 @@ steps:
       systemctl is-active --quiet ${node.service} || ! connects ${node.address} ${node.api_port} ||
         { echo ${node.service} "is stopped, and another server listens at its port. Correct service in the inventory" >&2; exit 1; }
 
+  disks: { use: common/check-disks, with: { node: "${node}" } }
+
   place:                                    # otherwise the server would start with its old data
     diagnose: The server keeps its data in ${node.data_dir}
     at: ${node}

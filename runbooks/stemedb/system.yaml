@@ -179,6 +179,7 @@ guard_runbooks:
   disks: { on: [add-learner, add-voter], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   seeds: { on: remove, use: stemedb/check-seeds }
+  heard: { on: remove, use: stemedb/check-heard, except: [stemedb/force-remove] }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

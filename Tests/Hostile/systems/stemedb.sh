@@ -68,6 +68,37 @@ case_cut_off_member_with_a_failing_question() {
   belay 0 plan remove-node n3
 }
 
+case_late_rollback_of_a_member_that_is_cut_off() {
+  start 1
+  local node
+  belay 0 add-node n4 --yes --set probe=false --override four_nodes --because 'a test needs four'
+  hold_back n4
+  for node in n1 n2 n3; do fault $node drop-from n4; done
+  eventually 60 prints 3 member_count
+  belay 4,6 rollback last --yes
+  says 'runs, but is cut off'
+}
+
+case_restore_below_a_disk_that_is_not_mounted() {
+  lab 1 1
+  belay 0 backup n1 --yes
+  on n1 "systemctl stop $service && echo '/srv/disk /data none bind,nofail 0 0' >> /etc/fstab"
+  belay 4 restore n1 --set "backup=$(on n1 'ls /var/backups/stemedb/*.tar')" --yes --confirm 'lose what n1 has written since the backup'
+  says '/data is not mounted'
+}
+
+case_late_rollback_of_shards_to_a_broken_disk() {
+  start 0
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|&"counts":"shares",|' "$BELAY_INVENTORY"
+  on n1 'standin fault placement shares node3'
+  belay 0 rebalance n3 --yes
+  local before
+  before=$(ask n2 18181/cluster/shards | jq -c '[.shards[].owner]')
+  on n1 'mount --bind /data/wal /data/wal && mount -o remount,bind,ro /data/wal'
+  belay 4,6 rollback last --yes
+  prints "$before" eval "ask n2 18181/cluster/shards | jq -c '[.shards[].owner]'"
+}
+
 case_settings_in_other_forms() {
   start 1
   local file=/etc/stemedb/cluster.toml node
@@ -85,9 +116,18 @@ case_settings_in_other_forms() {
     drop_in $node variables EnvironmentFile=-/etc/default/stemedb EnvironmentFile=-/etc/absent
   done
   belay 4 plan replace-node n3 --with n4
-  says 'the variables in /etc/default/stemedb'
+  says 'the members run with /etc/default/stemedb'
   on n4 'echo TOKEN=x > /etc/default/stemedb'
+  on n1 "cat /etc/systemd/system/$service.service" | on n4 "cat > /etc/systemd/system/$service.service"
+  drop_in n4 variables EnvironmentFile=-/etc/default/stemedb
   belay 0 plan replace-node n3 --with n4
+  drop_in n2 auth Environment=AUTH=on
+  belay 4 plan replace-node n3 --with n4
+  says 'the members run with AUTH'
+  belay 0 plan replace-node n2 --with n4
+  on n1 'cp /usr/local/bin/stemedb-api /opt/old && echo >> /opt/old && mv /opt/old /usr/local/bin/stemedb-api'
+  belay 4 plan replace-node n2 --with n4
+  says 'different programs'
 }
 
 case_late_rollback_of_a_restore() {
@@ -359,8 +399,9 @@ case_files_of_the_operator() {
   on n5 "grep weight=5 $file && grep $(address n3): $file && ! grep 192.0.2.3 $file"
   prints 403 on n4 "curl -sk -o /dev/null -w '%{http_code}' https://$(address n5)/v1/health"
   belay 0 load-balancer n5 --set kind=envoy --yes
-  on n5 "sed -i 's/$(address n3)/192.0.2.3/; s/3s/4s/' /etc/envoy/stemedb-cds.json"
+  on n5 "sed -i 's/$(address n3)/192.0.2.3/; s/3s/4s/; s/{.endpoint/{\"health_status\":\"DRAINING\",\"endpoint/' /etc/envoy/stemedb-cds.json"
   belay 0 load-balancer n5 --set kind=envoy --yes
+  on n5 'grep DRAINING /etc/envoy/stemedb-cds.json'
   on n5 "grep 4s /etc/envoy/stemedb-cds.json && grep $(address n3) /etc/envoy/stemedb-cds.json"
   for node in n1 n2 n3; do on $node "touch /etc/stemedb/env && sed -i '/^ExecStart=/i EnvironmentFile=/etc/stemedb/env' /etc/systemd/system/$service.service && systemctl daemon-reload"; done
   belay 5,6 replace-node n3 --with n4 --yes
