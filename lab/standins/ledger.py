@@ -808,6 +808,8 @@ def execute(words):
     inner = [w.replace("localhost:", f"{node['address']}:") for w in words[4:]]
     if program == "grpcurl":
         return Grpcurl(inner).run()
+    if [program, *inner] == ["cat", "/proc/1/cmdline"]:
+        return agent(node)["command"]
     if program != "curl":
         raise Stop(1, f'error: executable file not found in $PATH: "{program}"')
     done = run(["curl", *inner], capture_output=True, text=True)
@@ -874,7 +876,8 @@ def kubelet(_):
                     run(["systemctl", "stop", UNIT])
                     time.sleep(2)
                     run(["systemctl", "start", UNIT])
-                connection.sendall(json.dumps(state_of_this_node()).encode())
+                command = run(["systemctl", "show", "-P", "ExecStart", UNIT], capture_output=True, text=True).stdout
+                connection.sendall(json.dumps({**state_of_this_node(), "command": command}).encode())
             except OSError:
                 pass
 

@@ -15,7 +15,7 @@ steps:
   unit:
     diagnose: It runs under systemd
     at: ${node}
-    run: systemctl is-active --quiet ledger || { echo "the unit ledger does not run there" >&2; exit 1; }
+    run: '[ -z "$container$pod" ] && systemctl is-active --quiet ledger || { echo "belay backs up only a member that the unit ledger runs itself" >&2; exit 1; }'
 
   current: { use: common/check-current, with: { node: "${node}" } }
 

@@ -6,6 +6,5 @@ inputs:
 steps:
   members:
     diagnose: No member starts with --single
-    when: $inputs.node.pod == ""
     at: answering
     run: check_not_single

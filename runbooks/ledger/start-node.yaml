@@ -34,6 +34,7 @@ steps:
       case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
       user=$(systemctl show -P User ledger) || exit
       [ -z "$user" ] || [ "$user" = ${node.user} ] || fail "Its unit runs as $user. Set user to that in the inventory"
+      case $all in *${node.data_dir}/peers.json*) ;; *) check_peers ;; esac    # only its first start gets the list of belay
       check_command --join && echo yes
     expect: . == "yes" or $steps.socket.everywhere
     otherwise: '"The leader listens on one address, and the unit of belay would listen on all. Give \($inputs.node.name) a unit as on the members"'

@@ -70,6 +70,11 @@ before_run: |
     case $data,$all in ?*,*'inferadb-ledger ; argv'*) ;; *) fail "belay cannot add $1 to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
   }
   check_not_single() {
+    if [ -n "$pod" ]; then             # the script that starts a pod may give --single to the first one
+      command=$(kubectl exec "$pod" -- cat /proc/1/cmdline | tr '\0' ' ')
+      case $command in '') fail "belay could not read the command of $pod" ;; *--single*) fail "It would start a cluster of its own. Start $pod without --single" ;; esac
+      return
+    fi
     if [ -n "$container" ]; then       # a container keeps its command, and the host sees its process
       for command in $(grep -lszx -e '--singl[e]' /proc/[0-9]*/cmdline); do
         ! grep -qs ledger "$command" || fail "It would start a cluster of its own. Create its container again without --single"
@@ -80,6 +85,9 @@ before_run: |
     script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
     [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
     case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
+    [ "$(systemctl show -P NeedDaemonReload ledger)" != yes ] ||
+      ! grep -qs '^[^#]*--single' "$(systemctl show -P FragmentPath ledger)" /etc/systemd/system/ledger.service.d/*.conf ||
+      fail "After a reboot it would start a cluster of its own. Take --single out of the files of its unit, and run systemctl daemon-reload"
   }
   check_options() {         # the server has accepted those that it runs with
     process=$(systemctl show -P MainPID ledger) && next=$(systemctl show -P ExecStart ledger) || exit

@@ -70,8 +70,8 @@ steps:
     needs: [variables]
     out:
       names: |
-        [$steps.variables.nodes[] | select(.node | IN($inputs.without, $inputs.node.name) | not).names[]] | unique
-        | . - [$steps.variables.nodes[] | select(.node == $inputs.node.name).names[]] - ($inputs.node.may_differ | split(",")) | join("\n")
+        [$steps.variables.nodes[] | select(.node | IN($inputs.without, $inputs.node.name) | not).names[]?] | unique
+        | . - [$steps.variables.nodes[] | select(.node == $inputs.node.name).names[]?] - ($inputs.node.may_differ | split(",")) | join("\n")
 
   alike:
     diagnose: The node would run with the variables of the members

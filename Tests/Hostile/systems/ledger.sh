@@ -44,12 +44,27 @@ case_spare_with_a_directory_and_a_link_of_its_user() {
   prints 'root secret 700' on n4 '{ stat -c %U /etc/victim; cat /etc/victim; stat -c %a /var/lib/ledger; } | xargs'
 }
 
+case_single_in_a_file_that_is_not_loaded_and_in_a_pod() {
+  start 1
+  on n1 "sed -i '/^ExecStart/s/$/ --single/' /etc/systemd/system/ledger.service"
+  belay 4 add-node n4 --yes
+  says 'After a reboot it would start a cluster of its own'
+  on n1 'systemctl daemon-reload'
+  local number
+  for number in 1 2 3 4; do sed -i -E "/^ +n$number: /s|vars: [{][}]|vars: {pod: ledger-$((number - 1))}|" "$BELAY_INVENTORY"; done
+  belay 4 add-node n4 --yes
+  says 'Start ledger-0 without --single'
+}
+
 case_spare_with_a_unit_of_another_user() {
   start 1
   on n1 'cat /etc/systemd/system/ledger.service' | on n4 'cat > /etc/systemd/system/ledger.service'
   drop_in n4 user User=nobody
   belay 4 add-node n4 --yes
   says 'Its unit runs as nobody'
+  drop_in n4 user ExecStart= 'ExecStart=/usr/local/bin/inferadb-ledger --data /var/lib/ledger --peers /etc/absent.json'
+  belay 4 add-node n4 --yes
+  says 'may not start without /etc/absent.json'
 }
 
 case_leader_whose_unit_would_not_start() {
