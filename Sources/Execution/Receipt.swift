@@ -96,6 +96,7 @@ package struct Receipt: Sendable, Hashable {
       case ("done", _):
         Int(detail).map(State.done) ?? .unknown(reason: "its receipt does not say how it ended")
       case (_, "rebooted"): .unknown(reason: "the node was rebooted before its end was on disk")
+      case (_, "unwritten"): .unknown(reason: "the node could not write how it ended, as with a full disk")
       case (_, "forgotten"): .unknown(reason: "the node deleted its receipt after \(daysKept) days")
       default: .unknown(reason: "its process on the node died before it ended")
       }

@@ -102,16 +102,32 @@ extension RunMachine {
     }
   }
 
+  /// A node that the run has removed, and on which the clean-up has failed. It must not hold up its replacement.
+  private var brokenFormerMember: NodeName? {
+    let removed = plan.steps.filter { $0.effect?.kind == .remove && isDoneAct($0) }.compactMap(\.effect?.node)
+    return plan.steps.filter { $0.taskKeys.contains { failure(of: $0) != nil || undecided.contains($0) } }
+      .compactMap { linePause?.turns[$0.id]?.node }.first(where: removed.contains)
+  }
+
   func summaryAtTheLine(_ reason: String, undone: [String], run: RunID) -> RunSummary {
     let resume = "belay resume \(run)"
-    let spare = linePause?.joining.map {
-      ". For another spare: \(resume) --skip \($0) --because \"…\", then belay add-node SPARE"
-    }
+    let without =
+      brokenFormerMember.map {
+        ". Or stop the database on \($0) yourself, and leave that node as it is: "
+          + "\(resume) --skip \($0) --because \"…\""
+      }
+      ?? linePause?.joining.map {
+        ". For another spare: \(resume) --skip \($0) --because \"…\", then belay add-node SPARE"
+      }
     let left = actsAfterTheLine.compactMap(\.task?.step.rawValue).withoutRepetitions.joined(separator: ", ")
+    let rulings = undecided.map {
+      "find out how \($0) ended. Then add --settle \($0)=done (or failed, or never) --because \"…\""
+    }
     return RunSummary(
       happened:
         "paused: \(reason); belay does not roll back across \(firstFinalAct?.id.rawValue ?? "a final act")",
       undone: undone, stillToUndo: pendingWork.filter { $0.kind != .later }.map(\.text),
-      todo: left.isEmpty ? [] : ["the run has still to do: \(left)"], next: resume + (spare ?? ""))
+      todo: rulings + (left.isEmpty ? [] : ["the run has still to do: \(left)"]),
+      next: resume + (without ?? ""))
   }
 }

@@ -183,7 +183,13 @@ extension Runner {
         ? "the cluster works again with \(node), so belay leaves it running" : nil
     }
     if machine.reopening == nil, step.effect?.kind == .restart, member.health == .healthy {
-      return "the restart has repaired \(node), so belay leaves it running"
+      // It has brought other data. The guards cannot tell whose is right, but the cluster agreed without it.
+      if membership.divergedMembers.contains(member), before.membership?.divergedMembers == [],
+        before.reports.allSatisfy({ $0.state != .serves || now.report(of: $0.node)?.state == .serves })
+      {
+        return nil
+      }
+      return "\(node) serves since its restart, so belay leaves it running"
     }
     let stop = PlannedEffect(kind: .stop, node: node)
     if let reason = guardReason(stop, on: membership, key: key, isUndo: true) { return reason }

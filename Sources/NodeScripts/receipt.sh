@@ -57,6 +57,7 @@ report() {
     # One byte more than 1 MiB tells that something is missing.
     [ ! -s "$d.out" ] || head -c 1048577 "$d.out"
     [ ! -s "$d.err" ] || head -c 1048577 "$d.err" >&2
+  elif [ "$claimed" = "$boot" ] && [ -e "$d.exit" ]; then printf 'belay-receipt unknown unwritten\n'
   elif [ "$claimed" = "$boot" ]; then printf 'belay-receipt unknown\n'
   else printf 'belay-receipt unknown rebooted\n'; fi
   exit 0

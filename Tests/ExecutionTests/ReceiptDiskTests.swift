@@ -90,6 +90,14 @@ import Transport
     #expect(try await send(late, to: machine).state == .done(exit: 0))
   }
 
+  @Test("guarantee 4: an act that has filled the disk is not said to have died", arguments: shells)
+  func noRoomForTheOutcome(_ kind: LocalShell.Kind) async throws {
+    let machine = try LocalShell(kind)
+    let full = Receipt.State.unknown(reason: "the node could not write how it ended, as with a full disk")
+    #expect(try await run("ln -s /dev/full \(place).exit", in: machine).state == full)
+    #expect(try await ask(machine) == full)
+  }
+
   @Test("guarantee 3: a node removes a claim that it could not finish")
   func unfinishedClaim() async throws {
     let machine = try LocalShell()

@@ -35,7 +35,9 @@ extension Membership {
   }
 
   /// What each member holds, if the same log has given members different data.
-  var diverged: [String] {
+  var diverged: [String] { divergedMembers.map { "\($0.label) has \($0.content ?? "")" } }
+
+  package var divergedMembers: [Member] {
     let comparable = members.filter { $0.health == .healthy && $0.index != nil && $0.content != nil }
     return comparable.filter { one in
       comparable.contains {
@@ -43,7 +45,6 @@ extension Membership {
           || $0.lacksWrites(of: one)
       }
     }
-    .map { "\($0.label) has \($0.content ?? "")" }
   }
 
   /// Whether the revisions differ, and the indexes do not tell if new writes are the cause.
