@@ -57,6 +57,26 @@ steps:
       else "It has \(.size) bytes of data, and would start with a quota of \(.quota). That blocks the writes on all members. Raise ETCD_QUOTA_BACKEND_BYTES" end
     out: { quota: .quota | tonumber, size: .size | tonumber }
 
+  identity:                                 # two processes would take each other's connections
+    diagnose: Its data is that of ${node}, and no copy of another member's
+    when: $before.agreed and ($before.members | any(.name == $inputs.node.name and (.healthy | not)))
+    at: ${node}
+    run: find_log && own=$(cluster_of_log "$log" 3) && printf %x "$own"
+    expect: . as $id | $before.members | all(.id != $id or .name == $inputs.node.name)
+    otherwise: '. as $id | "It has a copy of the data of \($before.members[] | select(.id == $id).name), and would start as that member. Replace the node"'
+
+  restored:                                 # with its own name and token, a restored snapshot has the IDs of this cluster
+    diagnose: Its data is no snapshot that was restored since it last ran
+    when: $before.leader != null and ($before.members | any(.name == $inputs.node.name and (.healthy | not)))
+    at: ${node}
+    run: |
+      find_log
+      set -- "$data"/member/snap/0000000000000001-000000000000000?.snap
+      [ -e "$1" ] || exit 0
+      restored=$(stat -c %Y -- "$1") && times=$(data_times) || exit
+      [ "$${times#* }" -gt $((restored + 1)) ] ||
+        fail "its data is a restored snapshot, and belay cannot tell whether the others began from the same one. It would apply their log to other data. Replace the node"
+
   reach:                                    # a new rule of a firewall spares the connections that are open
     diagnose: It could connect to each healthy member again
     when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))

@@ -20,6 +20,17 @@ steps:
   join:
     use: etcd/add-node
     with: { node: "${new}", patience: "${patience}" }
+  alike:                                    # it got its data from the leader, which may leave because that is wrong
+    verify: The new member has the same data as one that stays
+    when: $before.leader == $inputs.old.name and ($before.voters | length > 1)
+    at: any(healthy - ${old} - ${new})
+    run: hashes_with ${new.client_url}
+    parse: json
+    expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
+    otherwise: '"\($inputs.new.name) got the data of \($inputs.old.name), and \($here.name) has other data. First move leadership to a member whose data is right"'
+    timeout: 9m
+    within: 30s
+    every: 2s
   living:
     use: etcd/remove-node
     when: $before.members | any(.name == $inputs.old.name and .healthy)

@@ -29,3 +29,15 @@ steps:
     every: 1s
     steady: 2
     out: { todo: 'if $cluster.members | any((.alarms // "") != "") then "An alarm still blocks the writes. Run etcdctl alarm disarm" else "" end' }
+
+  same_data:                                # while it was down, somebody may have given it other data
+    verify: It has the same data as the others
+    when: $before.leader != null and ($before.voters | any(.name == $inputs.node.name and (.healthy | not)))
+    at: any(healthy - ${node})
+    run: hashes_with ${node.client_url}
+    parse: json
+    expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
+    otherwise: '"\($inputs.node.name) has other data than \($here.name), and gives wrong answers. Stop etcd there if it still runs, and replace the node"'
+    timeout: 9m
+    within: 30s
+    every: 2s

@@ -48,7 +48,7 @@ before_run: |
   }
   start_script() {            # prints each text file that the command of the unit names
     command=$(systemctl show -P ExecStart etcd) || return
-    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./-]+' | cut -c 2- | sort -u); do
+    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do
       [ ! -f "$file" ] || ! grep -qI . "$file" || contents "$file" || return
     done
   }
@@ -65,7 +65,7 @@ before_run: |
     # A variable such as OLD_DATA_DIR or ETCDCTL_KEY_FILE names a path of etcd only if another line uses it.
     printf '%s\n' "$first" | awk -F = '{ lines[NR] = $0; names[NR] = $1; all = all " " $0 } END { for (i = 1; i <= NR; i++)
       if (names[i] !~ /^[A-Z0-9_]+_(DIR|FILE)$/ || names[i] ~ /^ETCD_(DATA_DIR|WAL_DIR|.*_FILE)$/ || all ~ "[$][{]?" names[i]) print lines[i] }'
-    contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./-]+).*|\1|Ip')
+    contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./+@-]+).*|\1|Ip')
   }
   forces_new() {              # [MANIFEST]: prints true or false
     all=$(settings "$@") || return
@@ -78,7 +78,7 @@ before_run: |
     printf '%s\n' "$1" | sed -E 's/^Environment=ETCD_/ETCD_/; /^[^#]*$/ s/ (--|ETCD_)/\n\1/g' |
       awk -F = '{ lines[NR] = $0 } /^ETCD_[A-Z_]+=/ { delete lines[last[$1] + 0]; last[$1] = NR } END { for (i = 1; i <= NR; i++) if (i in lines) print lines[i] }'
   }
-  path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
+  path_of() { printf '%s\n' "$2" | sed -nE "s|^[^#]*$1[=: ]+[^/]?(/[[:alnum:]_./+@-]+).*|\1|Ip"; }   # NAME SETTINGS; the last one wins
   authority_of() {            # CERTIFICATE. The members may have an authority of their own for each other
     all=$(settings) && all=$(one_per_line "$all") || exit
     own=$(path_of peer.trusted.ca.file "$all" | tail -n 1)
@@ -124,6 +124,9 @@ before_run: |
   hash_at() {                 # URLS REVISION. etcd hashes a revision that it has compacted only as "the newest one"
     etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv --rev="$2" -w json 2>/dev/null | grep HashKV ||
       etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv -w json | grep "revision.:$2,.*compact_revision.:$2[,}]" || fail "etcd tells no hash of revision $2"
+  }
+  hashes_with() {             # URL: of that member and this one, at the revision of that member
+    hash_at "$1,"${here.client_url} "$(etcdctl --endpoints="$1" endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3)"
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
@@ -197,12 +200,13 @@ before_run: |
       [ "$file" -ef "$1/member/snap/db" ] || fail "etcd runs with $used, and would start from other data in $1. Correct its settings and the inventory, or move the data while it is stopped"
     done
   }
-  cluster_of_log() (          # DIRECTORY: prints nothing without a whole log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
+  cluster_of_log() (          # DIRECTORY [3, for the member]: prints nothing without a whole log. Its second record has the IDs of the member and the cluster, in 7 bits a byte
+    part=$${2:-5}
     set -- "$1"/*.wal
     [ -e "$1" ] || exit 0
     bytes=$(od -An -v -tx1 -N80 -- "$1") || exit
     number='(( [89a-f].)* [0-7].)' id=0 bits=0
-    for byte in $(echo $bytes | sed -nE "s/.* 08 01 10$number 1a .. 08$number 10$number.*/\\5/p"); do
+    for byte in $(echo $bytes | sed -nE "s/.* 08 01 10$number 1a .. 08$number 10$number.*/\\$part/p"); do
       id=$((id | (0x$byte & 127) << bits)) bits=$((bits + 7))
     done
     [ "$id" = 0 ] || printf '%u\n' "$id"
@@ -387,7 +391,7 @@ guards:
     require: |
       $cluster.diverged == [] or ($effect | IN("stop", "remove", "restart"))
         and ($target.member.learner == true or ($before.members | all(.name != $target.name)))
-    because: the members have different data, and belay cannot tell whose is right. Compare them. Then replace the wrong ones with the guards same_data and same_hash overridden
+    because: the members have different data, and belay cannot tell whose is right. Compare them, and move leadership to a right one. Then replace the wrong ones with the guards same_data and same_hash overridden
     evidence: $cluster.diverged | join(", ")
   all_connected:
     on: [add-learner, add-voter]

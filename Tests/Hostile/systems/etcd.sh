@@ -2047,6 +2047,49 @@ case_empty_majority_beside_a_member_that_was_cut_off() {
   says 'n3 has revision 21'
 }
 
+case_one_member_restored_under_its_own_name() {
+  start 1
+  write_data
+  etcd n3 snapshot save /root/s.db
+  any del data/1
+  # shellcheck disable=SC2016 # the node expands it
+  on n3 'systemctl stop etcd && . /etc/default/etcd && mv $ETCD_DATA_DIR /root/broken && ETCDCTL_API=3 etcdctl snapshot restore /root/s.db --name n3 \
+    --data-dir $ETCD_DATA_DIR --initial-cluster $ETCD_INITIAL_CLUSTER --initial-advertise-peer-urls $ETCD_INITIAL_ADVERTISE_PEER_URLS && chown -R etcd: $ETCD_DATA_DIR'
+  eventually 30 takes_writes
+  belay 0 move-leader --yes
+  belay 4 restart-node n3 --yes
+  says 'is a restored snapshot'
+  belay 5,6 restart-node n3 --yes --set patience=15s --override next_start --because 'the rollback must see it too'
+  prints inactive on n3 'systemctl is-active etcd || true'
+  on n3 'systemctl start etcd'
+  eventually 30 prints 3 member_count
+  etcd "$(leader)" move-leader "$(any member list | awk -F ', ' '$3 == "n3" { print $1 }')"
+  belay 5,6 replace-node n3 --with n4 --yes --override same_data --override same_hash --because 'n3 is wrong'
+  says 'n4 got the data of n3'
+  prints 3 voters
+}
+
+case_copy_of_the_data_of_another_member() {
+  start 0
+  on n3 'cd /etc/etcd/pki && cp -p server.crt n3+2.pem && echo ETCD_CERT_FILE=/etc/etcd/pki/n3+2.pem >> /etc/default/etcd'
+  belay 0 plan restart-node n3
+  on n3 'systemctl stop etcd'
+  belay 0 plan restart-node n3
+  { on n2 'tar -C /var/lib/etcd -cSf - default' || true; } | on n3 'rm -r /var/lib/etcd/default && tar -C /var/lib/etcd -xf -'
+  belay 4 plan restart-node n3
+  says 'a copy of the data of n2'
+}
+
+case_dead_member_on_a_disk_that_is_read_only() {
+  start 1
+  on n3 'systemctl stop etcd && mount --bind /var/lib/etcd /var/lib/etcd && mount -o remount,bind,ro /var/lib/etcd'
+  eventually 30 takes_writes
+  belay 7 replace-node n3 --with n4 --yes
+  says '--skip n3'
+  belay 0 resume last --skip n3 --because 'its disk is broken'
+  prints 3 voters
+}
+
 case_majority_that_has_begun_with_empty_disks() {
   start 0
   write_data
