@@ -877,7 +877,7 @@ def kubelet(_):
                     time.sleep(2)
                     run(["systemctl", "start", UNIT])
                 command = run(["systemctl", "show", "-P", "ExecStart", UNIT], capture_output=True, text=True).stdout
-                connection.sendall(json.dumps({**state_of_this_node(), "command": command}).encode())
+                connection.sendall(json.dumps({**state_of_this_node(), "command": command.split(" ; ignore_errors")[0]}).encode())
             except OSError:
                 pass
 
