@@ -16,7 +16,7 @@ import Testing
     bash -c 'printf "%q\n" "$(cat got)"' || true
     """#
 
-  private func belay(failing: Bool = false) throws -> BelayProgram {
+  private func belay(failing: Bool = false, out: String = "length") throws -> BelayProgram {
     let belay = try BelayProgram()
     _ = try belay.scratch.write(
       """
@@ -37,12 +37,8 @@ import Testing
           run: |
       \(Self.prints.split(separator: "\n").map { "      \($0)" }.joined(separator: "\n"))
             \(failing ? "cat got >&2; exit 3" : "true")
-          out: { said: . }
+          out: { said: \(out) }
           rollback: { run: "true" }
-        keep:
-          verify: What was printed can be used, without the secret
-          at: controller
-          run: printf '%s' ${steps.tell.said} | grep -c •••• && ! printf '%s' ${steps.tell.said} | grep hunter2
       """, to: "token.yaml")
     _ = try belay.scratch.write(Self.secret + "\n", to: "secret")
     return belay
@@ -102,6 +98,14 @@ import Testing
     let shown = try await belay.run("show", "last")
     #expect(shown.exit == 0 && !shown.out.contains("hunter2"), "\(shown)")
     #expect(try await belay.run("journal", "verify", "last").exit == 0)
+  }
+
+  @Test("guarantee 13: a step that would pass a secret on fails, and leaves no form of it")
+  func outputWithASecret() async throws {
+    let belay = try belay(out: ".")
+    let result = try await belay.run("run", "./token.yaml", "--yes", "-v", "--set", "token=@secret")
+    #expect(result.exit == 5 && result.err.contains("the output said holds a secret"), "\(result)")
+    #expect(try await leaks(belay, result) == [])
   }
 
   @Test func plansHoldNoneAndAskForItAgain() async throws {
