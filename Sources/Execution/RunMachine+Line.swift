@@ -113,7 +113,7 @@ extension RunMachine {
     let resume = "belay resume \(run)"
     let without =
       brokenFormerMember.map {
-        ". Or stop the database on \($0) yourself, and leave that node as it is: "
+        ". Or make sure that \($0) cannot join again, and leave it as it is: "
           + "\(resume) --skip \($0) --because \"…\""
       }
       ?? linePause?.joining.map {

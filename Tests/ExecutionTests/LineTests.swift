@@ -105,6 +105,8 @@ import Transport
     #expect(try await bench.resume(bench.transport()) == .interrupted)
     #expect(bench.acts() == ["start"])
     #expect(try bench.replay().machine.undecided == [TaskKey(StepID("start"), 0)])
+    let todo = try bench.replay().machine.summary(exit: .interrupted, run: bench.run).todo
+    #expect(todo?.first?.contains("--settle start") == true)
   }
 
   @Test("a resume does not repeat a failed act whose effect the cluster shows")
