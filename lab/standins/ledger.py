@@ -808,7 +808,7 @@ def execute(words):
     inner = [w.replace("localhost:", f"{node['address']}:") for w in words[4:]]
     if program == "grpcurl":
         return Grpcurl(inner).run()
-    if [program, *inner] == ["cat", "/proc/1/cmdline"]:
+    if [program, *inner] == ["cat", "/proc/1/cmdline"] and assumed("pod-command"):
         return agent(node)["command"]
     if program != "curl":
         raise Stop(1, f'error: executable file not found in $PATH: "{program}"')

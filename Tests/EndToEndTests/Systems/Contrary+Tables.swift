@@ -105,6 +105,12 @@ extension Contrary {
         .run("add-node n4", exit: 6, says: "no document shows this: helm upgrade"),
       ]),
     Contrary(
+      without: ["pod-command"], stage: .ledger(in: .pods),
+      moves: [
+        .run("add-node n4", exit: 4, says: "could not read the command of ledger-"),
+        .run("add-node n4 --override no_single --because checked"),
+      ]),
+    Contrary(
       without: ["single", "backup"], stage: .ledger(),
       moves: [
         .shell("standin fault two-leaders n1 n2 n3"),

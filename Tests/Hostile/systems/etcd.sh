@@ -523,7 +523,7 @@ case_configuration_file() {
   on n3 'echo force-new-cluster: yes > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'remove all other members'
-  on n3 'echo force-new-cluster: no > /etc/etcd.yml'
+  on n3 '{ echo force-new-cluster: no; echo data-dir: /var/lib/etcd/default; } > /etc/etcd.yml'
   belay 0 plan restart-node n3
   on n4 'echo name: n4 > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
   belay 4 add-node n4 --yes

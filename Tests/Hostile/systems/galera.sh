@@ -539,7 +539,7 @@ case_replacement_that_clients_cannot_use() {
   on n4 "sed -i /^port=/d $config"
   drop_in n4 own 'ExecStartPre=+/bin/systemctl set-environment MYSQLD_OPTS=--port=3307'
   belay 5 replace-node n1 --with n4 --yes
-  says 'belay keeps n1'
+  says 'Clients could not connect to port 3306 of n4'
   sql n1 'replace into writes values (0)'
 }
 
