@@ -10,7 +10,7 @@ disk_trouble() {            # reads directories, and prints the trouble of the f
     echo "the disk of $(realpath -- "$place") $problem"; return
   done
 }
-give() {                    # OWNER PATH. Whoever can write in a directory could aim a link in it at any file
+give() {                    # OWNER PATH. The user of a server could put a link to any file into its own directory
   place=$2
   [ -z "$(stat -Lc %u,%A -- "$(dirname -- "$2")" | grep -x '0,.....-..-.')" ] || place=$(realpath -- "$2") || exit
   if [ -L "$place" ]; then

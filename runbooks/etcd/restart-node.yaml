@@ -30,7 +30,7 @@ steps:
     steady: 2
     out: { todo: 'if $cluster.members | any((.alarms // "") != "") then "An alarm still blocks the writes. Run etcdctl alarm disarm" else "" end' }
 
-  same_data:                                # while it was down, somebody may have given it other data
+  same_data:                                # an operator may have replaced its data while it was down
     verify: It has the same data as the others
     when: $before.leader != null and ($before.voters | any(.name == $inputs.node.name and (.healthy | not)))
     at: any(healthy - ${node})
