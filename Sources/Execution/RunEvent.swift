@@ -15,7 +15,7 @@ package enum RunEvent: Codable, Hashable, Sendable {
   /// The task is about to start. For an act, this record is on disk before belay sends the command.
   case intended(task: TaskKey, node: NodeName?, command: String, attempt: Int)
   case finished(task: TaskKey, outcome: TaskOutcome, output: TaskOutput)
-  /// The node of a deferred act is unreachable. The run goes on without the act, and `belay resume` does it later.
+  /// The node of a deferred act is unreachable or broken. The run goes on without the act, and `belay resume` does it later.
   case postponed(task: TaskKey, node: NodeName, why: String)
   /// belay found out an unknown outcome. `output`: from the receipt, if the act succeeded.
   case settled(task: TaskKey, as: Settlement, output: TaskOutput? = nil)

@@ -49,7 +49,23 @@ extension RunMachine {
     retries[task, default: 0] > 0 || deferred.doubtful.contains(task) || downtimes.escapes[task.step] != nil
   }
 
+  /// The dead and removed member on which this clean-up has failed, if a join is still to come. The run goes on as if
+  /// the node were off, because a pause would leave the cluster a member short.
+  func brokenNode(ofCleanUp task: TaskKey) -> NodeName? {
+    guard phase == .forward, case .failed? = tasks[task], undos[task] == nil, !plan.isRecovery,
+      let step = step(task.step), step.unreachable == .later, step.effect == nil,
+      let node = step.tasks[task.index].place.name, changes.gone.contains(node),
+      let member = plan.before?.membership?.member(of: node), member.health != .healthy,
+      plan.steps.contains(where: { $0.effect?.kind.addsAMember == true && !isPassed($0) })
+    else { return nil }
+    return node
+  }
+
   mutating func postpone(_ task: TaskKey, _ why: String) throws(IllegalEvent) {
+    if brokenNode(ofCleanUp: task) != nil {
+      deferred.tasks.insert(task)
+      return deferAgain(task)
+    }
     guard let step = step(task.step), step.unreachable == .later,
       actions.contains(.start(task)) || isDeferredAgain(task, of: step)
     else { throw IllegalEvent(reason: "\(task) cannot be deferred now") }

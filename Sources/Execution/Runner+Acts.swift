@@ -124,6 +124,9 @@ extension Runner {
 
   func finish(_ key: TaskKey, _ outcome: TaskOutcome, _ output: TaskOutput = TaskOutput()) {
     record(.finished(task: key, outcome: outcome, output: output))
+    if let node = machine.brokenNode(ofCleanUp: key), let why = machine.failure(of: key) {
+      record(.postponed(task: key, node: node, why: why))
+    }
   }
 
   func refuse(_ key: TaskKey, _ reason: String) { finish(key, .refused(reason: reason)) }

@@ -2085,9 +2085,12 @@ case_dead_member_on_a_disk_that_is_read_only() {
   on n3 'systemctl stop etcd && mount --bind /var/lib/etcd /var/lib/etcd && mount -o remount,bind,ro /var/lib/etcd'
   eventually 30 takes_writes
   belay 7 replace-node n3 --with n4 --yes
-  says '--skip n3'
-  belay 0 resume last --skip n3 --because 'its disk is broken'
+  says 'Read-only file system'
   prints 3 voters
+  prints 3 member_count
+  on n3 'mount -o remount,bind,rw /var/lib/etcd'
+  belay 0 resume last
+  on n3 'test ! -e /var/lib/etcd/default/member'
 }
 
 case_majority_that_has_begun_with_empty_disks() {
