@@ -2,6 +2,7 @@ runbook: etcd/check-ahead
 summary: Check that a member which does not serve has no more data than the cluster. Its elections hide from the guard `history` when it last got a write.
 inputs:
   node: { type: node, help: the member that starts or leaves }
+  effect: { type: string, default: start, help: what happens to it }
 
 steps:
   own:                                      # a broken node must stay removable, and its data stays on its disk
@@ -18,6 +19,16 @@ steps:
       else etcdctl --endpoints=${node.client_url} --dial-timeout=2s --command-timeout=3s endpoint status -w fields 2>/dev/null; fi |
         sed -n 's/^"Revision" : //p'
     out: { revision: tonumber? // 0 }
+
+  readable:                                 # a member that hangs needs the restart, and restart-node compares its data afterwards
+    diagnose: Its database can be read, or it has none
+    when: $inputs.effect != "remove" and $steps.own.revision == 0
+    at: ${node}
+    run: |
+      (check_stopped) 2>/dev/null && [ -s ${node.data_dir}/member/snap/db ] || exit 0
+      said=$($(command -v etcdutl || echo etcdctl) snapshot status ${node.data_dir}/member/snap/db 2>&1) ||
+        fail "belay cannot read its database, which may have more data than the cluster. If it is broken, replace the node. $(printf '%s\n' "$said" | head -n 1)"
+    timeout: 5m
 
   behind:
     diagnose: The cluster has reached that revision

@@ -18,6 +18,11 @@ steps:
       elif $inputs.to.name == $inputs.node.name then "\($inputs.to.name) is the leader already"
       else "\($inputs.to.name) is not a healthy voter" end
 
+  chosen:                                   # new members copy the data of the leader
+    diagnose: The members have the same data, or the operator has named the next leader
+    expect: $before.diverged == [] or $inputs.to != null or $before.leader != $inputs.node.name
+    otherwise: '"the members have different data: \($before.diverged | join(", ")). Compare them, and name a right one with belay move-leader --to NODE"'
+
   transfer:                                 # no `when`: in a rolling restart, another member may lead by then
     act: Move leadership away from ${node}, if it is the leader
     at: leader

@@ -223,6 +223,7 @@ before_run: |
     done
     [ -n "$log" ] && [ ! "$log" -ef ${here.data_dir}/member/wal ] || return 0
     own=$(cluster_of_log "$log") || exit
+    [ -n "$own" ] || [ -z "$(find -H "$log" -name '*.wal' 2>/dev/null)" ] || fail "belay cannot tell which cluster the unit etcd there belongs to: it cannot read its log in $log"
     [ "$${own:-$1}" = "$1" ] || fail "the unit etcd there belongs to another cluster, with its log in $log. belay cannot manage a member in another unit"
   }
   check_cluster() {           # ID. A removed member may be stopped or hang, or exit after each start

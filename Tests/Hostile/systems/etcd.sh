@@ -804,6 +804,8 @@ case_members_restored_from_different_snapshots() {
   eventually 30 prints 3 member_count
   belay 4 status
   says 'different data'
+  belay 4 move-leader --yes
+  says 'name a right one'
   belay 4 remove-node n3 --yes
   says 'n3 has revision 21'
   belay 4 run etcd/snapshot --yes
@@ -1721,6 +1723,9 @@ case_unit_of_another_cluster_beside_a_dead_member() {
   on "$node" 'systemctl is-active etcd && systemctl stop etcd'
   belay 4 remove-node "$node" --yes
   says 'belongs to another cluster'
+  on "$node" 'truncate -s 10 /var/lib/etcd/main/member/wal/*.wal'
+  belay 4 remove-node "$node" --yes
+  says 'cannot tell which cluster'
 }
 
 case_new_member_with_a_name_in_its_url() {
@@ -2105,4 +2110,13 @@ case_majority_that_has_begun_with_empty_disks() {
   says 'may have the only copy'
   belay 4 plan remove-node n1
   says 'may have the only copy'
+}
+
+case_start_from_a_database_that_cannot_be_read() {
+  start 0
+  on n3 'systemctl stop etcd && dd if=/dev/zero of=/var/lib/etcd/default/member/snap/db bs=4096 count=2 conv=notrunc'
+  eventually 30 takes_writes
+  belay 4 restart-node n3 --yes
+  says 'cannot read its database'
+  belay 0 remove-node n3 --yes
 }
