@@ -119,7 +119,9 @@ observe:
     metrics: { run: "curl -fsS --max-time 4 ${here.metrics_url}", parse: prometheus, optional: true }
     id:                     # no answer of the server tells which member it is
       run: |
-        all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p'
+        all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p' || exit
+        # With a wrong config_file, a member of a cluster would seem to have no cluster settings.
+        ! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X ${here.gossip_port}) " /proc/net/udp /proc/net/udp6 || echo enabled=true
     trouble: { run: 'problem=$(data_dirs | disk_trouble && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
@@ -190,8 +192,10 @@ guards:
     evidence: '[$cluster.members[] | select(.identified == false) | .name] | join(", ")'
   same_factor:
     on: [remove, add-voter, add-learner]
-    require: $cluster.members | all((.factor // 0) <= ($target.factor | tonumber))
-    because: the members keep more copies than `factor` in the inventory says. Correct it there
+    require: |                # a removal relies on this number, so a member must confirm it
+      [$cluster.members[].factor | values] | all(. <= ($target.factor | tonumber))
+      and (. != [] or $effect != "remove" or ($before.members | all(.name != $target.name)))
+    because: the members keep more copies than `factor` in the inventory says, or none has replication.factor in its config_file. Correct that
     evidence: '[$cluster.members[] | select(.factor != null) | "\(.name) has factor \(.factor)"] | join(", ")'
   sole_copy:
     on: [stop, remove, wipe]

@@ -537,3 +537,20 @@ case_restore_under_a_server_that_runs_again() {
   says 'n1 runs again'
   data_is_whole
 }
+
+case_factor_that_no_member_confirms() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node "sed -i /^factor/d /etc/stemedb/cluster.toml"; done
+  belay 4 remove-node n3 --yes
+  says same_factor
+  prints 3 member_count
+}
+
+case_member_that_only_seems_to_be_alone() {
+  lab 1 1
+  sed -i -E '/^ +n1: /s|vars: [{]|&"metrics_url":"http://127.0.0.1:1/metrics",|' "$BELAY_INVENTORY"
+  belay 0 status
+  on n1 "systemd-run nc -lu 18183"
+  belay 4 status
+}
