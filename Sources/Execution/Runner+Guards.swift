@@ -76,10 +76,14 @@ extension Runner {
     }
     let acts = plan.steps.filter { $0.role == .act }.flatMap { zip($0.taskKeys, $0.tasks) }
       .compactMap { key, task in machine.sentTo[key].map { (node: $0, act: task.act) } }
-    // Only an allowance of the author lets such a stop run, so it is wanted.
-    if !acts.contains(where: { node, act in units?[node].map { act?.stops($0) == true } == true }) {
-      expectation.touched = Set(acts.map(\.node))
+    // Only an allowance of the author lets such a stop run. So a member that stays stopped is wanted.
+    var stopped: Set<NodeName> = []
+    for case (let node, let act?) in acts {
+      guard let unit = units?[node] else { continue }
+      if act.starts(unit) { stopped.remove(node) }
+      if act.stops(unit) { stopped.insert(node) }
     }
+    if stopped.isEmpty { expectation.touched = Set(acts.map(\.node)) }
     return expectation
   }
 
