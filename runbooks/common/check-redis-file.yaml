@@ -31,6 +31,25 @@ steps:
         nsenter --target "$seen_by" --mount runuser -u "$${user:-root}" -- test -w "$place" ||
           fail "it cannot write to $place ($key), so it may not start. Check its owner, and ReadWritePaths in the unit"
       done
+      # Redis finds the next errors only after it has read its options.
+      [ "$(setting ${node.config_file} cluster-enabled)" != yes ] || [ -z "$(lines replicaof; lines slaveof)" ] ||
+        fail "it would not start with a replicaof line in a cluster. Delete it from" ${node.config_file}
+      case $(setting ${node.config_file} tls-port),$(setting ${node.config_file} tls-replication) in [1-9]* | *,yes)
+        for key in cert key client-cert client-key dh-params ca-cert; do
+          place=$(setting ${node.config_file} tls-$key-file) || exit
+          [ -z "$place" ] || as_server test -r "$place" || fail "it would not start: it cannot read $place (tls-$key-file)"
+        done
+      esac
+      if [ "$(setting ${node.config_file} appendonly)" = yes ]; then
+        logs=$(setting ${node.config_file} appenddirname | grep . || echo appendonlydir)
+        for place in "$logs" "$logs/$(awk '$6 == "i" { last = $2 } END { print last }' "$logs"/*.manifest 2>/dev/null)"; do
+          [ ! -e "$place" ] || as_server test -w "$place" || fail "it would not start: it cannot write to $PWD/$place. Check its owner"
+        done
+        kept=$(find -H "$logs" -type f ! -name 'temp-*' 2>/dev/null)
+      else kept=$(setting ${node.config_file} dbfilename | grep . || echo dump.rdb); fi
+      printf '%s\n' "$kept" | while read -r place; do
+        as_server test -r "$place" || [ ! -e "$place" ] || fail "it would not start: it cannot read $PWD/$place. Check its owner"
+      done || exit
       for module in $(lines loadmodule | tr -d "\"'" | awk '$2 ~ /\// { print $2 }'); do
         as_server test -r "$module" || fail "it would not start: it cannot read the module $module. Install it, or delete its loadmodule line"
       done
@@ -56,7 +75,10 @@ steps:
       info=$(redis info server 2>&1) || case $info in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "belay could not compare the rights of its users: $info" ;; esac
       its=$(ask_trial info server) && now=$(redis acl list) || exit
       [ "$(field '[a-z]*_version' "$info")" = "$(field '[a-z]*_version' "$its" | tr -d '\r')" ] || exit 0
-      rights() { printf '%s\n' "$1" | awk -v user="$name" '$2 == user { for (i = 3; i <= NF; i++) if ($i ~ /^[-+~%&(]/) print $i }' | sort; }
+      rights() {
+        own=$(printf '%s\n' "$1" | awk -v user="$name" '$2 == user')
+        { overruled "$own"; printf '%s\n' "$own" | awk -v idle="$idle_rules" '{ for (i = 3; i <= NF; i++) if ($i !~ /^(on$|nopass$|#)/ && $i !~ idle) print $i }'; } | sort
+      }
       printf '%s\n' "$now" | while read -r _ name _; do
         [ -z "$(rights "$next")" ] || [ "$(rights "$next")" = "$(rights "$now")" ] ||
           fail "after a restart, the user $name would have other rights. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it first"

@@ -46,6 +46,7 @@ steps:
       [ "$limit" != 0 ] || policy=
       points=$(values ${node.config_file} save) && events=$(setting ${node.config_file} notify-keyspace-events) || exit
       echo "events=$events"
+      echo "databases=$(setting ${node.config_file} cluster-databases | grep . || echo 1)"
       case $points in *'""' | *"''") echo saves=no ;; esac
       printf 'needs=%s\nlog=%s\npolicy=%s\n' "$${needs:-0}" "$${log:-no}" "$${policy:-noeviction}"
     parse: keys
@@ -56,6 +57,7 @@ steps:
         | [select(. != []) | (select(all(.needs != ($own.needs | tonumber))) | "min-replicas-to-write"), (select(all(.aof) and $own.log != "yes") | "appendonly"),
            (select(all(.persistent) and any(.aof | not) and $own.log != "yes" and $own.saves == "no") | "save"),
            (select(all((.events | flags) - ($own.events | flags) != [])) | "notify-keyspace-events"),
+           (select(any((.databases // 0) > ($own.databases | tonumber))) | "cluster-databases"),
            (select(all((.policy // "noeviction") != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
 
   alike:

@@ -188,17 +188,21 @@ would_follow() {            # SERVER: after its next start
   secret=$(setting ${here.config_file} masterauth && setting ${here.config_file} primaryauth) || exit
   can_follow "$(echo "$user" | tail -n 1)" "$(printf '%s\n' "$secret" | tail -n 1)" "$1"
 }
+idle_rules='^(off|resetchannels|alldbs|(skip-)?sanitize-payload)$'    # versions differ in these. Any other word of an ACL counts
+overruled() {               # ACL_LIST: each rule for commands, with a later category that contradicts it. The last one wins
+  printf '%s\n' "$1" | sed 's/ (.*//' | awk '{ for (i = 3; i <= NF; i++) for (j = i + 1; j <= NF; j++) if (substr($i, 1, 1) substr($j, 1, 2) ~ /^([+]-|-[+])@/) print $2, $i, $j }'
+}
 same_users() {              # MODEL [SERVER]: the server has the users of the model, with their passwords and rights. Redis does not replicate them
   server=$2; [ -n "$server" ] || server=${here.address}:${here.port}
   theirs=$(at "$1" acl list) && users=$(at "$server" acl list) || exit
   # A selector in brackets is one word.
-  words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted) print $2, $i }'; }
-  gives='^(on$|nopass|[#~%&+(])'
+  words() { printf '%s\n' "$1" | sed -E ':again; s/( [(][^ )]*) /\1_/; t again' | awk -v wanted="$2" -v idle="$idle_rules" '{ for (i = 3; i <= NF; i++) if ($i ~ wanted && $i !~ idle) print $2, $i }'; }
+  gives='^[^-]' takes='^(-|db=|resetdbs)'
   shared() { while read -r user word; do case $1 in *"user $user "*) echo "$user $word" ;; esac; done; }
   except() { { printf '%s\n' "$1" | sed 's/^/-/'; sed 's/^/+/'; } | awk '{ line = substr($0, 2) } /^-/ { known[line] } !(line in known) { print line }'; }   # too long for an argument
   lacking() {               # ONE OTHER: what only the first list allows
     words "$1" "$gives" | except "$(words "$2" "$gives")"
-    words "$2" '^-' | except "$(words "$1" '^-')" | shared "$1"
+    words "$2" "$takes" | except "$(words "$1" "$takes")" | shared "$1"
   }
   missing=$(lacking "$theirs" "$users")
   names() { printf '%s\n' "$1" | cut -d ' ' -f 1 | sort -u; }
@@ -207,4 +211,7 @@ same_users() {              # MODEL [SERVER]: the server has the users of the mo
   more=$(logins "$users" | except "$(logins "$theirs")")
   [ -n "$more" ] || more=$(lacking "$(printf '%s\n' "$users" | grep '^user [^ ]* on ')" "$theirs" | shared "$theirs")
   [ -z "$more" ] || fail "$server accepts logins or commands that $1 refuses. Redis does not replicate a revocation, so repeat it there for:" $(names "$more")
+  enabled=$(printf '%s\n' "$theirs" | grep '^user [^ ]* on ')
+  other=$({ overruled "$users" | except "$(overruled "$theirs")"; overruled "$theirs" | except "$(overruled "$users")"; } | shared "$enabled")
+  [ -z "$other" ] || fail "$server has ACL rules in another order than $1, so it allows other commands to:" $(names "$other")
 }

@@ -24,7 +24,19 @@ steps:
     out: { slots: '[scan("(?m)^[0-9]+")]' }
     timeout: 3m
 
+  nameless:                                 # an empty server answers in its place, so nobody takes it for failed
+    diagnose: Look for masters without an address
+    needs: []
+    at: members
+    run: redis cluster nodes
+    out: { slots: '[scan("(?m)^\\w+ :0@\\S+ master,noaddr \\S+ \\d+ \\d+ \\d+ \\w+ (.+)$")[0]]' }
+    timeout: 10s
+
 findings:
+  master_without_address:
+    severity: critical
+    when: '[$steps.nameless.nodes[] | select(.ok).slots[]] | unique'
+    means: clients cannot reach the slots ${it}, because their master has started without its nodes.conf. Stop it, and run CLUSTER FAILOVER FORCE on its replica
   no_agreement:
     severity: critical
     when: $cluster.agreed == false and $cluster.unknown == []

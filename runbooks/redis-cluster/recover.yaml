@@ -17,8 +17,8 @@ steps:
     diagnose: No lost node serves reads
     at: ${lost}
     unreachable: skip
-    run: if is_running; then redis cluster info; fi
-    expect: contains("cluster_state:ok") | not
+    run: if is_running; then redis cluster info && redis config get cluster-allow-reads-when-down; fi
+    expect: contains("cluster_state:ok") or endswith("\nyes") | not
     otherwise: '"\($here.name) still serves reads. Repair the network, or stop Redis there"'
 
   listed:                                   # a member has no address (:0) once an empty server has started in its place

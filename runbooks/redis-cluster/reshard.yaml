@@ -118,9 +118,13 @@ steps:
         elif $steps.space.short | test("allkeys|volatile") then ", or set maxmemory-policy noeviction during the move. To let it drop keys, add --set evict=true" else "" end
 
   emptied:                                  # Redis makes its nodes replicas of the second shard, so they get the checks of add-node
-    use: common/check-redis-room
     when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
-    with: { node: "${from}", beside: "${to}" }
+    for: { copy: members }
+    steps:
+      room:
+        use: common/check-redis-room
+        when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard)
+        with: { node: "${copy}", beside: "${to}" }
 
   login:
     diagnose: Without slots, the first shard could follow the second
