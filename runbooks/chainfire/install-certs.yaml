@@ -104,7 +104,14 @@ steps:
   authority:
     act: Install the CA certificate
     at: ${node}
-    copy: { from: "${certs}/ca.crt", path: "${node.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
+    copy: { from: "${certs}/ca.crt", path: "${node.certs}/ca.crt", mode: "0644" }
+
+  owner:
+    act: Give it to the user of the server
+    at: ${node}
+    run: 'chown -h -- ${node.user}: ${node.certs}/ca.crt'
+    idempotent: true
+    rollback: { covered-by: authority }
 
   pair:
     use: common/copy-certificate

@@ -59,6 +59,11 @@ steps:
     effect: { stop: "${node}" }
     service: { name: "${node.unit}", state: stopped }
 
+  setting:                                  # a boot while the data is aside would start a second cluster
+    act: Set bootstrap to false
+    at: ${node}
+    file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
+
   aside:
     act: Set the damaged data aside
     at: ${node}
@@ -83,11 +88,6 @@ steps:
       rocksdb_ldb --db=${node.data_dir} checkconsistency ||
         { echo "the backup must hold one directory with the data in it, as belay backup writes it" >&2; exit 1; }
     timeout: 10m
-
-  setting:                                  # with bootstrap it could start a cluster of its own
-    act: Set bootstrap to false
-    at: ${node}
-    file: { path: "${node.config}", format: toml, set: { cluster.bootstrap: false } }
 
   start:
     act: Start it again

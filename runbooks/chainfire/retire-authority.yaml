@@ -16,16 +16,17 @@ steps:
     diagnose: Read the new CA
     needs: []
     at: controller
-    run: openssl x509 -in ${certs}/ca.crt -noout -subject -nameopt RFC2253
-    expect: startswith("subject=")
-    out: { subject: 'ltrimstr("subject=")' }
+    run: openssl x509 -in ${certs}/ca.crt -noout && cat -- ${certs}/ca.crt
+    out: { text: . }
 
-  signed:
+  signed:                                   # two CAs may have the same name
     diagnose: Every member already has a certificate from the new CA
     needs: [whole, handed]
     at: members
-    run: check_tls_paths && openssl x509 -in ${here.certs}/chainfire-node-${here.node_id}.crt -noout -issuer -nameopt RFC2253
-    expect: ltrimstr("issuer=") == $steps.handed.subject
+    run: |
+      check_tls_paths
+      printf -- '%s\n' ${steps.handed.text} | openssl verify -no-CApath -no-CAstore -CAfile /dev/stdin -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt >/dev/null 2>&1 ||
+        { echo "that CA has not signed its certificate, or that has expired. Finish belay rotate-certs first" >&2; exit 1; }
 
   clients:
     for: { peer: members }
@@ -39,5 +40,5 @@ steps:
       trust:
         act: Trust only the new CA
         at: ${member}
-        copy: { from: "${certs}/ca.crt", path: "${member.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
+        copy: { from: "${certs}/ca.crt", path: "${member.certs}/ca.crt", mode: "0644" }
       restart: { use: chainfire/restart-node, with: { node: "${member}", patience: "${patience}" } }

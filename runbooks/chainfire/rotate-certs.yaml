@@ -74,7 +74,7 @@ steps:
       trust:
         act: Trust both CAs
         at: ${member}
-        copy: { from: "${certs}/ca-bundle.crt", path: "${member.certs}/ca.crt", mode: "0644", owner: "chainfire:chainfire" }
+        copy: { from: "${certs}/ca-bundle.crt", path: "${member.certs}/ca.crt", mode: "0644" }
       restart: { use: chainfire/restart-node, with: { node: "${member}", patience: "${patience}" } }
 
   certificates:

@@ -94,6 +94,11 @@ steps:
 
   others_unchanged: { use: chainfire/check-archive, with: { nodes: "${losers}" } }
 
+  setting:                                  # a boot while the data is aside would start a second cluster
+    act: Set bootstrap to false on the others
+    at: ${losers}
+    file: { path: "${here.config}", format: toml, set: { cluster.bootstrap: false } }
+
   aside:
     act: Set the data of the others aside
     at: ${losers}
@@ -106,11 +111,6 @@ steps:
     run: own_directory ${here.user} ${here.data_dir}
     idempotent: true
     rollback: { covered-by: aside }
-
-  setting:                                  # with bootstrap each would start a cluster of its own
-    act: Set bootstrap to false on the others
-    at: ${losers}
-    file: { path: "${here.config}", format: toml, set: { cluster.bootstrap: false } }
 
   intact: { use: chainfire/check-archive, with: { nodes: "${keep}" } }
 

@@ -18,7 +18,7 @@ steps:
     parse: { lines: '^(?<mode>\S+) (?<owner>\S+) (?<name>\S+)$' }
     out:
       missing: '[.[] | select(.mode == "none") | .name]'
-      open: '[.[] | select(.mode != "none" and ((.name | endswith(".key")) and .mode != "600" or .owner != "chainfire")) | "\(.name) is \(.owner)''s, mode \(.mode)"]'
+      open: '[.[] | select(.mode != "none" and ((.name | endswith(".key")) and .mode != "600" or .owner != $here.user)) | "\(.name) is \(.owner)''s, mode \(.mode)"]'
     timeout: 10s
 
   dates:

@@ -23,7 +23,27 @@ steps:
     at: controller
     run: |
       for line in $(grep -n 'BEGIN CERTIFICATE' ${new} | cut -d : -f 1); do tail -n +"$line" ${new} | openssl x509 -noout -pubkey | tr -d '\n'; done
+    out: { keys: . }
     expect: . as $new | [$steps.used.all[] | select(.key as $key | $new | contains($key) | not)] | length <= if $inputs.retire then 1 else 0 end
     otherwise: |
       . as $new | [$steps.used.all[] | select(.key as $key | $new | contains($key) | not).name]
       | "\($inputs.node.name) trusts \(join(" and ")), whose clients could no longer connect. Append each CA that is still in use to \($inputs.new), and delete the others from \($inputs.old)"
+
+  shared:                                   # Chainfire and FlareDB have the same default path. `other_certificates` is a function of system.yaml
+    diagnose: Find the CAs that another database on ${node} needs
+    at: ${node}
+    run: |
+      for file in $(! type other_certificates >/dev/null 2>&1 || other_certificates); do
+        for line in $(grep -sn 'BEGIN CERTIFICATE' ${old} | cut -d : -f 1); do
+          ca=$(tail -n +"$line" ${old} | openssl x509) || exit
+          ! printf '%s\n' "$ca" | openssl verify -CAfile /dev/stdin -untrusted "$file" "$file" >/dev/null 2>&1 ||
+            echo "$file $(printf '%s\n' "$ca" | openssl x509 -noout -pubkey | tr -d '\n')"
+        done
+      done
+    parse: { lines: '^(?<file>\S+) -----BEGIN PUBLIC KEY-----(?<key>[^-]+)' }
+    out: { lost: '[.[] | select(.key as $key | $steps.kept.keys | contains($key) | not).file]' }
+
+  needed:
+    diagnose: The new file has these too
+    expect: $steps.shared.lost == []
+    otherwise: '"Another database needs \($inputs.old) for \($steps.shared.lost[0]). Append its CA to \($inputs.new), or give each database a directory of its own"'

@@ -14,7 +14,7 @@ steps:
       next=$(sed -nE "/^ *\[/q; s/^ *data_dir *= *[\"']([^\"']+).*/\\1/p" ${node.settings}) || exit
       [ "$next" = ${node.data_dir} ] || [ "$next" -ef ${node.data_dir} ] ||
         { echo "it would start from $${next:-a directory that its settings do not name}, and belay expects its data in" ${node.data_dir}". Correct data_dir" >&2; exit 1; }
-      [ -n "$(ls -A -I lost+found -- "$next" 2>/dev/null)" ] || fail "there is no data in $next. Mount its disk"
+      [ -n "$(ls -I lost+found -- "$next" 2>/dev/null)" ] || fail "there is no data in $next. Mount its disk"
 
   id:
     diagnose: ${node} will start as the same store

@@ -34,7 +34,7 @@ steps:
 
   clients:
     when: $inputs.certs != ""
-    for: { peer: pd }
+    for: { peer: [pd, "${node}"] }
     steps:
       one: { use: common/check-authorities, with: { node: "${peer}", old: "${peer.ca_file}", new: "${certs}/ca.crt" } }
 

@@ -21,6 +21,14 @@ steps:
     expect: $cluster.members | all(.name != $inputs.node.name or .regions == 0)
     otherwise: '"PD lists \($inputs.node.name) as a store, so its ID is its own. To give up its data, use belay remove-node"'
 
+  complete:                                 # a store with a new address or port looks like a duplicate of itself
+    diagnose: Each store with regions is up, so this node has none of them
+    when: $inputs.cause == "duplicate-id"
+    expect: $cluster.members | all(.healthy or .regions == 0)
+    otherwise: |
+      "\([$cluster.members[] | select((.healthy or .regions == 0) | not).name] | join(", ")) is not up, and \($inputs.node.name) may have the only copy of its regions. "
+      + "Start it, or remove it first. If \($inputs.node.name) is that store, give it its old address and port"
+
   unique:
     diagnose: The store_id in the inventory is unused
     when: $inputs.cause == "duplicate-id"
@@ -50,7 +58,7 @@ steps:
 
   stop:                                     # first: the store must not register just before it is stopped
     act: Stop FlareDB on ${node}
-    needs: [stranger, unique, firewall, client_auth]
+    needs: [complete, unique, firewall, client_auth]
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: flaredb, state: stopped }

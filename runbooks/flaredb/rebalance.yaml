@@ -30,6 +30,9 @@ steps:
     out:
       old: '{"max-snapshot-count", "max-pending-peer-count"} | tojson'
       new: '{"max-snapshot-count": $inputs.snapshots, "max-pending-peer-count": $inputs.pending} | tojson'
+      todo: |
+        [."max-snapshot-count", ."max-pending-peer-count"] | if . == [$inputs.snapshots, $inputs.pending] then ""
+        else "PD keeps the new limits. Before, it allowed \(.[0]) snapshots and \(.[1]) incomplete replicas" end
     expect: (."max-snapshot-count" | type) == "number" and (."max-pending-peer-count" | type) == "number"
 
   schedulers:
@@ -46,7 +49,7 @@ steps:
       missing: '(if type == "object" then .schedulers // [] else . end) | index($here.scheduler) == null'
 
   allow:
-    act: Allow ${snapshots} snapshots and ${pending} incomplete replicas at a time
+    act: Set PD's limits to ${snapshots} snapshots and ${pending} incomplete replicas at a time
     needs: [up, room, limits, schedulers]
     at: any(members)
     run: request --fail-with-body -X POST -d ${steps.limits.new} ${here.pd_endpoint}/pd/api/v1/config/schedule

@@ -79,6 +79,11 @@ steps:
     at: pd
     run: check_pd_settings
 
+  pd_alone:
+    for: { machine: pd }
+    steps:
+      unit: { use: common/check-dependents, with: { node: "${machine}", unit: placement-driver } }
+
   outage:
     approve: 'These stores and PD restart at once, and do not serve meanwhile. Start now?'
 

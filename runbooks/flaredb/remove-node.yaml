@@ -13,6 +13,11 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     with: { node: "${node}" }
 
+  machine:
+    diagnose: PD runs on ${node} too, so this machine must stay
+    when: $inputs.node.address == $inputs.node.pd_address
+    out: { todo: '"Keep \($inputs.node.name) switched on: PD runs there"' }
+
   drain:
     act: Tell PD to empty and remove the store
     at: any(members)

@@ -79,9 +79,14 @@ steps:
       open=$(find -L "$key" -perm /077 -newerct "$since") || exit
       [ -z "$open" ] || { echo "PD may refuse a key that others may read. Run: chmod 600 $key" >&2; exit 1; }
 
+  pd_alone:
+    for: { machine: pd }
+    steps:
+      unit: { use: common/check-dependents, with: { node: "${machine}", unit: placement-driver } }
+
   stop_pd:
     act: Stop PD
-    needs: [something, still_good, pd_settings]
+    needs: [something, still_good, pd_alone]
     at: pd
     service: { name: placement-driver, state: stopped }
 
