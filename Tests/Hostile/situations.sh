@@ -225,3 +225,15 @@ disk_that_takes_no_writes() {
   prints "$before" started
   belay 0 plan replace-node "$node" --with "${spares[0]}"
 }
+
+# firewall_that_spares_open_connections PORT: for the systems with the guard `links`.
+firewall_that_spares_open_connections() {
+  start 0
+  local node before
+  node=$(follower)
+  before=$(on "$node" "systemctl show -P InvocationID $service")
+  on "$node" "iptables -I INPUT -p tcp --dport $1 --syn ! -s $(address "$node") ! -i lo -j REJECT"
+  belay 4 "$restart" "$node" --yes
+  says 'cannot open a new connection'
+  prints "$before" on "$node" "systemctl show -P InvocationID $service"
+}

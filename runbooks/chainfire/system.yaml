@@ -31,6 +31,11 @@ before_run: |
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
   need() { command -v "$1" >/dev/null || { echo "$1 is not installed" >&2; exit 1; }; }
+  check_link() {              # NAME HOST:PORT. common/network.sh runs bash, which must not see the blanks of client_tls
+    need nc && nc -z -w 3 "$${2%:*}" "$${2##*:}" ||
+      { echo "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall" >&2; exit 1; }
+  }
+  other_certificates() { ls -- ${here.certs}/flaredb-node-*.crt ${here.certs}/placement-driver.crt 2>/dev/null; }
   unit_and_file() { echo ${here.unit} ${here.config}; }
   check_tls_paths() {         # otherwise belay would replace files that the server does not read
     for pair in ca_file,ca.crt cert_file,chainfire-node-${here.node_id}.crt key_file,chainfire-node-${here.node_id}.key; do
@@ -56,7 +61,7 @@ before_run: |
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt]
+data_programs: [chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt, nc]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel
@@ -70,7 +75,7 @@ observe:
       run: cat -- ${here.config}
       parse:                # [node] and id = 4, or node = { id = 4, … }
         lines: '^\s*((?<key>id|\[[a-z.]+\])\s*(=\s*(?<value>[0-9]{1,15}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,15})\b.*\})\s*(#.*)?$'
-    trouble: { run: 'problem=$(data_dirs | disk_trouble) && echo "$${problem:-ok}"' }
+    trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.unit}) && echo "$${problem:-ok}"' }
   view: |                   # ignores undocumented lines and fields; an incomplete line is an error
     def said($question; $lines): "\($question) says \(if $lines == [] then "nothing" else $lines | join("\n") | .[0:60] end | tojson)";
     def told($lines; $key): [$lines[] | capture("^\\s*" + $key + ":\\s*(?<value>none|[0-9]{1,15})\\b").value][0]
@@ -104,7 +109,7 @@ observe:
         healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
         own: {trouble: (.trouble | if . == "ok" then null else . end)},
         down: (if $damaged then $damage else null end),
-        members: (if $damaged and $status.leader != $self then null else $members end)    # its list no longer changes
+        members: (if $damaged and $status.leader != $self then null else $members | map(. + {link: .peer_url}) end)    # its list no longer changes
       } end
   identify: $member.peer_url == $node.peer_url
   lists_dead: true
@@ -128,8 +133,9 @@ guard_runbooks:
   no_empty_voter: { on: start, use: chainfire/check-votes, except: [chainfire/split-brain, chainfire/fix-certs, chainfire/install-certs] }
   kept_data: { on: start, use: chainfire/check-kept, except: chainfire/split-brain }
   writable: { on: start, use: common/check-writable }
+  links: { on: [start, transfer-leadership], use: common/check-links }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start, transfer-leadership], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: chainfire/check-leader }
   caught_up: { on: [stop, remove, wipe, transfer-leadership], use: common/check-log }

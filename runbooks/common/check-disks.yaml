@@ -1,7 +1,7 @@
 runbook: common/check-disks
 summary: Check that the disks for the data are mounted. A later mount would hide what the database has written.
 inputs:
-  node: { type: node, help: the node that joins or is recovered }
+  node: { type: node, help: the node that joins or starts }
   served: { type: bool, default: false, help: whether it was a healthy member before this run }
 
 steps:

@@ -1,8 +1,14 @@
 # Use only programs that take any text as data: a value with a blank, such as Chainfire's client_tls, needs that.
 # A server answers and follows its leader until a write reaches its disk. So belay looks at the disks too.
-disk_trouble() {            # reads directories, and prints the trouble of the first disk that takes no writes
+disk_trouble() {            # [UNIT]: reads directories, and prints the trouble of the first one that takes no writes
+  server=/proc/$([ -z "$1" ] || systemctl show -P MainPID -- "$1" 2>/dev/null)
+  user=$(stat -c %u -- "$server" 2>/dev/null) || user=0
   while read -r place; do
     [ -d "$place" ] || continue
+    case $user,$(stat -Lc %u,%A -- "$server/root$place" 2>/dev/null) in    # an ACL shows as a right of the group
+      0,* | "$user,$user",d?w*) ;;
+      *,d????-??-?) echo "its server cannot write to $place. Check the owner and the mode"; return ;;
+    esac
     if [ -w "$place" ] || { [ "$(id -u)" != 0 ] && findmnt -no OPTIONS -T "$place" | tail -n 1 | grep -q ^rw; }; then
       free=$(stat -fc '%a/%b %d/%c' -- "$place") || exit    # some file systems count no inodes
       case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac

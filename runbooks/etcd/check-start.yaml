@@ -77,19 +77,6 @@ steps:
       [ "$${times#* }" -gt $((restored + 1)) ] ||
         fail "its data is a restored snapshot, and belay cannot tell whether the others began from the same one. It would apply their log to other data. Replace the node"
 
-  reach:                                    # a new rule of a firewall spares the connections that are open
-    diagnose: It could connect to each healthy member again
-    when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))
-    at: ${node}
-    each: { peer: healthy }
-    run: check_link ${peer.name} ${peer.member.peer_url}
-
-  reached:
-    diagnose: Each healthy member could connect to it again
-    when: ($inputs.effect | IN("stop", "restart")) and ($before.members | any(.name == $inputs.node.name and .healthy))
-    at: healthy
-    run: check_link ${node.name} ${node.member.peer_url}
-
   # belay: allow lost-answer because the next step needs an answer from one member
   sizes:
     diagnose: Read how much data the other members have

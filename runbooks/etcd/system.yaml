@@ -20,7 +20,7 @@ node:                       # defaults for every node; the inventory can overrid
   key: ""
 
 include: [common/network.sh]
-data_programs: [fail, check_link, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, end_alarm_of]
+data_programs: [fail, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -239,10 +239,6 @@ before_run: |
     done
     fail "belay could not ask etcd there, and it may serve another cluster. If it is the old member, stop it. $(printf '%s\n' "$said" | tail -n 1)"
   }
-  check_link() {              # NAME URLS of a peer
-    for place in $(echo "$2" | sed -E 's,[a-z]+://,,g' | tr , ' '); do ! connects "$${place%:*}" "$${place##*:}" || return 0; done
-    fail "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall"
-  }
   check_stopped() {           # etcd may also run outside of its unit
     ! systemctl is-active --quiet etcd || fail "etcd runs there. Stop it first"
     for file in $(find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null); do
@@ -327,7 +323,7 @@ observe:
       | [.[] as $half | range(7; -1; -1) | (($half / pow(16; .) | floor) % 16) as $d | "0123456789abcdef"[$d:$d + 1]]
       | join("") | sub("^0+"; "");
     .facts as $facts | ($facts.Leader | hex) as $leader
-    | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, learner: (.learner == "true")}] else null end) as $members
+    | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, link: .peer_url, learner: (.learner == "true")}] else null end) as $members
     | ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", ")) as $alarms
     | (if $facts.Leader == "0" then "it has no leader"
        # A learner holds no election, so it remembers a leader that is gone.
@@ -365,9 +361,10 @@ needs_effect:
 guard_runbooks:
   no_pod: { on: [start, remove], use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   next_start: { on: start, use: etcd/check-start }
+  links: { on: start, use: common/check-links }
   history: { on: [start, remove], use: common/check-history, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   unit: { on: [stop, remove], use: common/check-unit, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
   certificates: { on: start, use: etcd/check-certs }
   http_api: { on: add-learner, use: etcd/check-http }

@@ -29,6 +29,7 @@ node:                         # defaults for every node; the inventory can overr
 include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
+  other_certificates() { ls -- ${here.certs}/chainfire-node-*.crt 2>/dev/null; }
   unit_and_file() { echo flaredb ${here.settings}; }
   check_tls_paths() {         # of the store, or with `pd` of PD
     if [ "$1" = pd ]; then
@@ -122,7 +123,7 @@ observe:
         answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
         case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
-    trouble: { run: 'problem=$(data_dirs | disk_trouble) && echo "$${problem:-ok}"' }
+    trouble: { run: 'problem=$(data_dirs | disk_trouble flaredb) && echo "$${problem:-ok}"' }
   view: |
     if .stores != null and .unfinished == null then error("PD does not count the regions, so it may hide a store that still has some") else . end
     | .process as $process
@@ -160,7 +161,7 @@ guard_runbooks:
   keys: { on: start, use: common/check-keys, except: [flaredb/cert-permissions, flaredb/reissue-certs] }
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   connected: { on: stop, use: flaredb/check-paths }
 

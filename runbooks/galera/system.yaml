@@ -425,7 +425,7 @@ guard_runbooks:               # `recover` writes the addresses, and compares the
   starts_alone: { on: start, use: galera/check-joins, overridable: false, except: galera/recover }
   next_start: { on: start, use: galera/check-start, except: galera/recover }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   intact_donors: { on: [add-learner, add-voter, start], use: galera/check-tables, except: galera/recover }
   open_port: { on: [stop, remove], use: galera/check-port }

@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   pod: ""                   # its pod, where Kubernetes runs it; ssh goes to a machine that has kubectl
   chart: ./deploy/helm/inferadb-ledger
 
-include: [common/machine.sh]
+include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { [ -n ${here.pod} ] || printf '%s\n' ${here.data_dir}; }
   schema=${here.schema} pod=${here.pod} container=${here.container}
@@ -129,7 +129,7 @@ observe:
       run: metrics
       parse: prometheus
       optional: true
-    trouble: { run: 'problem=$(data_dirs | disk_trouble && failing_writes) && echo $${problem:-ok}' }
+    trouble: { run: 'problem=$(data_dirs | disk_trouble ledger && failing_writes) && echo $${problem:-ok}' }
   # grpcurl prints nodeId, quotes 64-bit numbers, and omits fields that are 0 or false. The document uses node_id. This
   # query reads both forms. It returns null for a removed node.
   view: |
@@ -154,7 +154,7 @@ observe:
           failed: ([values("ledger_writes_total")[] | if .labels.status == "error" then .value else 0 end] | add)
         },
         members: [$info.members[]
-                  | {id: (.node_id | id), name: .address, address, learner: (.role // "" | endswith("LEARNER"))}]
+                  | {id: (.node_id | id), name: .address, address, link: (if $node.pod + $node.container == "" then .address else null end), learner: (.role // "" | endswith("LEARNER"))}]
       }
       end
   identify: $member.address == $node.rpc
@@ -165,8 +165,9 @@ observe:
 guard_runbooks:
   next_start: { on: start, use: ledger/check-start }
   writable: { on: start, use: common/check-writable }
+  links: { on: [start, transfer-leadership], use: common/check-links }
   unit: { on: [stop, remove, transfer-leadership], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   no_single: { on: [add-learner, add-voter], use: ledger/check-single }
   unmasked: { on: [add-learner, add-voter, start, transfer-leadership], use: common/check-mask }
   next_leader: { on: transfer-leadership, use: ledger/check-leader }

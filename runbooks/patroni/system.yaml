@@ -512,7 +512,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: patroni/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }

@@ -392,7 +392,7 @@ needs_effect:
 guard_runbooks:
   next_start: { on: start, use: rabbitmq/check-start }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   definitions: { on: start, use: rabbitmq/check-definitions }
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }

@@ -18,7 +18,7 @@ dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-include: [common/redis.sh]
+include: [common/redis.sh, common/network.sh]
 
 before_run: |
   login_files=config_file
@@ -28,6 +28,8 @@ before_run: |
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
     now=$(redis config get cluster-require-full-coverage) || exit
     case $now,$(setting ${here.config_file} cluster-require-full-coverage) in *no, | *no,yes) echo cluster-require-full-coverage ;; esac
+    now=$(redis config get cluster-databases) && now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} cluster-databases) || exit
+    [ "$${now:-1}" -le "$${next:-1}" ] || echo cluster-databases
     # An operator bars a replica from leading, and forgets the file.
     case $(echo "$nodes" | grep -c 'myself,[^ ]*nofailover'),$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') in
       1,yes) ;; 1,* | 0,yes) echo cluster-replica-no-failover ;;
@@ -162,8 +164,11 @@ observe:
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
         if is_paused; then echo paused:yes; fi
+        jobs=$([ ${here.product} != valkey ] || redis cluster getslotmigrations 2>&1) ||    # CLUSTER NODES does not show MIGRATESLOTS
+          case $jobs in *nknown\ subcommand*) ;; *) fail "$jobs" ;; esac
+        ! printf '%s\n' "$jobs" | sed -n '/^state$/ { n; p; }' | grep -qvxE 'success|failed|cancelled' || echo migrating:yes
         lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
-          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode 2>&1) ||
+          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode cluster-databases 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
@@ -172,7 +177,7 @@ observe:
       parse: keys
     nodes:
       run: redis cluster nodes
-      parse: { lines: '^(?<id>[0-9a-f]{40}) (?<name>[^@ ]*)[^, ]*,?(?<hostname>[^, ]*)\S* (?<flags>\S+) (?<master>\S+) \d+ \d+ \d+ \w+ ?(?<slots>.*)$' }
+      parse: { lines: '^(?<id>[0-9a-f]{40}) (?<name>[^@ ]*)@?(?<bus>[0-9]*)[^, ]*,?(?<hostname>[^, ]*)\S* (?<flags>\S+) (?<master>\S+) \d+ \d+ \d+ \w+ ?(?<slots>.*)$' }
   view: |
     def shard: if .master == "-" then .id else .master end;
     def owned: .slots | sub(" ?\\[.*"; "");
@@ -189,6 +194,7 @@ observe:
     | ($info["min-replicas-to-write"] // "0" | tonumber) as $needed
     | (if $info.loading == "1" then "it loads its data"
        elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
+       elif $info.cluster_stats_messages_received == "0" and ($nodes | length) > 1 then "it has heard no other node since its start. Check the port of the cluster bus"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
        elif $info.aof_last_write_status == "err"
          or ($info.rdb_last_bgsave_status == "err" and $info["stop-writes-on-bgsave-error"] == "yes" and ($info.save // "") != "")
@@ -204,7 +210,7 @@ observe:
         cluster: "redis-cluster", self: $self.id, healthy: ($down == null), down: $down,
         own: {
           claims: ([$self | owned | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0),
-          role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[")),
+          role: $info.role, slots: $self.slots, leads: ($self | owned != ""), shard: ($self | shard), moving: ($self.slots | contains("[") or $info.migrating != null),
           shard_slots: ([$masters[] | select(.id == ($self | shard)) | owned | gsub(" "; ",")][0] // ""), assigned: ($info.cluster_slots_assigned | tonumber),
           trouble: (16384 - ($info.cluster_slots_assigned | tonumber) | if . > 0 then "\(.) slots have no master"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" and ($self | owned != "")
@@ -245,11 +251,11 @@ observe:
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],
-          as_master: {needs: $needed, aof: ($info.aof_enabled == "1"),
+          as_master: {needs: $needed, databases: ($info["cluster-databases"] // "1" | tonumber), aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },
-        members: [$nodes[] | {id, name, hostname, place: .name, slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
+        members: [$nodes[] | {id, name, hostname, place: .name, link: "\(.name | sub("[0-9]+$"; ""))\(.bus)", slots, shard: shard, leads: (owned != ""), failed: failed, reluctant: (.flags | test("nofailover"))}],
         groups: ([{name: "the masters", members: [$masters[].id]}] + [$masters[] | .id as $master | [$nodes[] | select(shard == $master)] as $copies
           | {name: "the shard of \(.name)", needs: 1, grows: true, members: [$copies[].id], down: [$copies[] | select(failed) | .id]}])
       } end end
@@ -264,11 +270,12 @@ needs_effect:
 
 guard_runbooks:
   next_start: { on: start, use: redis-cluster/check-start }
+  links: { on: start, use: common/check-links }
   unit: { on: [stop, remove], use: common/check-unit }
   versions: { on: [start, transfer-leadership], use: common/check-redis-version, except: redis-cluster/rolling-upgrade }
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }

@@ -511,7 +511,7 @@ guard_runbooks:
   versions: { on: [start, transfer-leadership], use: common/check-redis-version, except: redis/rolling-upgrade }
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
   sentinel_login: { on: [stop, remove], use: redis/check-sentinels }

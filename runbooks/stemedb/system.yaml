@@ -122,7 +122,7 @@ observe:
         all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p' || exit
         # With a wrong config_file, a member of a cluster would seem to have no cluster settings.
         ! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X ${here.gossip_port}) " /proc/net/udp /proc/net/udp6 || echo enabled=true
-    trouble: { run: 'problem=$(data_dirs | disk_trouble && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
+    trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.service} && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |
@@ -178,7 +178,7 @@ guard_runbooks:
   keys: { on: start, use: common/check-keys }
   writable: { on: start, use: common/check-writable }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   seeds: { on: remove, use: stemedb/check-seeds }
   heard: { on: remove, use: stemedb/check-heard, except: [stemedb/force-remove] }

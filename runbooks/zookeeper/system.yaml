@@ -414,7 +414,7 @@ guard_runbooks:
   next_start: { on: start, use: zookeeper/check-start }
   history: { on: [start, remove], use: common/check-history }
   unit: { on: [stop, remove], use: common/check-unit }
-  disks: { on: [add-learner, add-voter], use: common/check-disks }
+  disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   election: { on: [stop, join, remove], use: zookeeper/check-election }
 

@@ -524,3 +524,44 @@ case_empty_voter_before_a_resume() {
   says 'runs without data'
   on "$node" '! systemctl is-active chainfire'
 }
+
+case_follower_whose_data_belongs_to_root() {
+  start 0
+  local node other
+  node=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$(follower)")
+  on "$node" 'chown -R root: /var/lib/chainfire'
+  belay 4 status
+  says 'its server cannot write'
+  belay 4 backup "$other" --yes
+  prints 3 member_count
+}
+
+case_boot_during_a_restore() {
+  start 0
+  on n1 "sed -i 's/^bootstrap.*/bootstrap = true/' /etc/centra-cloud/chainfire.toml"
+  belay 0 backup n1 --yes
+  killed_after 'ok  *aside ' restore n1 --yes
+  on n1 'install -d -o chainfire -g chainfire /var/lib/chainfire; rm -rf /var/lib/chainfire/*; systemctl start chainfire || true'
+  sleep 5
+  [ "$(client n1 member-list | grep -c ID=)" != 1 ]
+}
+
+case_new_authority_with_the_old_name_and_another_user() {
+  STANDIN_PROFILE=tls start 0
+  local node certs=/etc/centra-cloud/certs
+  mkdir other
+  on n1 "openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj \"\$(openssl x509 -in $certs/ca.crt -noout -subject -nameopt compat | cut -d = -f 2-)\"" > other/ca.crt
+  belay 4 retire-authority --set "certs=$PWD/other" --yes
+  says 'has not signed its certificate'
+  for node in n1 n2 n3; do
+    on $node 'sed -i s/^chainfire:/store:/ /etc/passwd /etc/group'
+    drop_in $node user User=store Group=store
+  done
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|&"user":"store",|' "$BELAY_INVENTORY"
+  on n1 "cat $certs/ca.crt" > other/ca.crt
+  echo >> other/ca.crt
+  belay 0 retire-authority --set "certs=$PWD/other" --yes
+  prints store on n1 "stat -c %U $certs/ca.crt"
+}
+
+case_closed_port_beside_open_connections() { firewall_that_spares_open_connections 2380; }

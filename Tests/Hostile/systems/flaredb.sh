@@ -455,3 +455,64 @@ case_address_of_another_store() {
   on n2 "sed -i '/^addr/s/$(address n3)/$(address n2)/' /etc/centra-cloud/flaredb.toml"
   belay 0 plan restart-node n2
 }
+
+case_store_that_stops_with_pd() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n1 'cat /etc/centra-cloud/certs/ca.crt' > ca.crt
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  drop_in n1 pd '[Unit]' Requires=placement-driver.service
+  belay 4 run flaredb/trust --set "authorities=$PWD/ca.crt" --yes
+  says 'would stop flaredb.service together'
+  belay 4 run flaredb/reissue-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --approve outage --yes
+  says 'would stop flaredb.service together'
+  on n1 'systemctl is-active flaredb'
+}
+
+case_restart_without_an_effect_beside_a_store_that_fails() {
+  start 0
+  cat > runbooks/flaredb/own.yaml <<'END'
+runbook: flaredb/own
+summary: Restart one store, and break another one.
+steps:
+  # belay: allow stop-without-effect because the test needs it
+  stop: { act: Stop, at: n3, service: { name: flaredb, state: stopped } }
+  start: { act: Start, at: n3, service: { name: flaredb, state: started } }
+  other: { act: Other, at: n1, run: /root/other, rollback: none, because: it is a test }
+END
+  on n1 'echo systemctl stop flaredb > /root/other && chmod +x /root/other'
+  belay 7 run flaredb/own --yes
+  says 'n1 was healthy'
+}
+
+case_store_with_a_new_port_is_no_duplicate() {
+  start 0
+  on n3 'systemctl stop flaredb'
+  sed -i -E '/^ +n3: /{ s/"store_id":"?3"?/"store_id":6/; s|vars: [{]|&"store_port":2579,|; }' "$BELAY_INVENTORY"
+  eventually 60 prints 2 member_count
+  belay 4 run flaredb/mend-registration --set node=n3 --set cause=duplicate-id --yes
+  says 'may have the only copy'
+  on n3 '! ls /var/lib/flaredb.set-aside*'
+}
+
+case_start_on_a_disk_that_is_not_mounted() {
+  start 0
+  on n2 'systemctl stop flaredb && cp -a /var/lib/flaredb /srv/disk && echo /srv/disk /var/lib/flaredb none bind,nofail >> /etc/fstab'
+  eventually 60 prints 2 member_count
+  belay 4 restart-node n2 --yes
+  says 'is not mounted'
+  on n2 'mount /var/lib/flaredb'
+  belay 0 restart-node n2 --yes
+}
+
+case_authority_that_chainfire_shares() {
+  STANDIN_PROFILE=documented-tls start 1
+  local certs=/etc/centra-cloud/certs before
+  mkdir new && on n1 'cat /srv/standin/ca/ca.crt' > new/ca.crt && on n1 'cat /srv/standin/ca/ca.key' > new/ca.key
+  belay 0 run flaredb/make-certs --set stores=n4 --set "certs=$PWD/new" --yes
+  belay 0 plan add-node n4 --set "certs=$PWD/new"
+  on n4 "mkdir -p $certs && cd $certs && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=chainfire -keyout /dev/null | tee ca.crt > chainfire-node-1.crt"
+  before=$(on n4 "cat $certs/ca.crt")
+  belay 4 add-node n4 --set "certs=$PWD/new" --yes
+  says 'Another database needs'
+  prints "$before" on n4 "cat $certs/ca.crt"
+}

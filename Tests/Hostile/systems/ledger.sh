@@ -396,3 +396,5 @@ case_unfit_spare_for_a_dead_member() {
   on "$node" 'systemctl start ledger'
   eventually 60 prints 3 member_count
 }
+
+case_closed_port_beside_open_connections() { firewall_that_spares_open_connections 50051; }

@@ -1273,3 +1273,96 @@ case_replica_with_fewer_keys_under_load() {
   prints master role n1
   data_is_whole
 }
+
+case_closed_bus_beside_open_connections() { firewall_that_spares_open_connections 16379; }
+
+case_node_that_has_heard_nobody_since_its_start() {
+  start 0
+  local node
+  for node in $(members); do redis "$node" config set cluster-node-timeout 300000 && redis "$node" config rewrite; done
+  on n4 'iptables -I INPUT -p tcp --dport 16379 -j DROP && iptables -I INPUT -p tcp --sport 16379 -j DROP && systemctl restart redis-server'
+  eventually 30 eval 'redis n4 info replication | grep -x master_link_status:up'
+  belay 4 status
+  says 'heard no other node'
+}
+
+case_errors_that_redis_finds_after_its_options() {
+  start 0
+  on n4 'echo replicaof 127.0.0.1 1 >> /etc/redis/redis.conf'
+  belay 4 plan restart-node n4
+  says 'replicaof line'
+  redis n5 config set appendonly yes && redis n5 config rewrite
+  eventually 30 eval 'redis n5 info persistence | grep -x aof_rewrite_in_progress:0'
+  belay 0 plan restart-node n5
+  on n5 'chown root: /var/lib/redis/appendonlydir/*.manifest'
+  belay 4 plan restart-node n5
+  says 'it cannot read /var/lib/redis/appendonlydir'
+  on n6 'printf "tls-port 6380\ntls-cert-file /gone.crt\ntls-key-file /gone.key\n" >> /etc/redis/redis.conf'
+  belay 4 plan restart-node n6
+  says 'cannot read /gone.crt'
+}
+
+case_lost_master_that_serves_reads_while_it_is_down() {
+  start 0
+  local node lost
+  for lost in n1 n2; do
+    redis $lost config set cluster-allow-reads-when-down yes
+    for node in n3 n4 n5 n6; do fault $lost drop-from $node; done
+  done
+  for lost in n1 n2; do eventually 60 eval "redis $lost cluster info | grep -x cluster_state:fail"; done
+  belay 4 plan recover n3,n4,n5,n6 n1,n2
+  says 'still serves reads'
+}
+
+case_valkey_users_with_other_databases_or_another_order() {
+  STANDIN_PROFILE=valkey start 0
+  local node
+  valkey() { on "$1" "VALKEYCLI_AUTH=lab REDISCLI_AUTH=lab timeout 60 valkey-cli -e -c ${*:2}"; }
+  for node in n1 n4; do valkey $node "acl setuser app on '>pw' '~*' db=0 +@all -@dangerous +keys"; done
+  belay 0 plan move-leader n1
+  valkey n1 acl setuser app db=0,1
+  belay 4 plan move-leader n1
+  says 'or their passwords or rights: app'
+  valkey n1 acl setuser app db=0
+  valkey n4 acl setuser app -@dangerous
+  belay 4 plan move-leader n1
+  says 'another order'
+}
+
+case_valkey_spare_with_fewer_databases_and_a_migration() {
+  STANDIN_PROFILE=valkey start 1
+  local node
+  valkey() { on "$1" "VALKEYCLI_AUTH=lab REDISCLI_AUTH=lab timeout 60 valkey-cli -e -c ${*:2}"; }
+  for node in n4 n1; do on $node 'echo cluster-databases 4 >> /etc/valkey/valkey.conf && systemctl restart valkey-server'; done
+  eventually 60 "$program" status
+  belay 4 plan replace-node n4 --with n7
+  says 'Give it the cluster-databases'
+  on n4 'sed -i /^cluster-databases/d /etc/valkey/valkey.conf'
+  belay 4 plan restart-node n4
+  says cluster-databases
+  valkey n2 "eval 'for i = 1, 300 do redis.call(\"set\", KEYS[1] .. i, 1) end' 1 '{c}'"
+  valkey n2 config set rdb-key-save-delay 1000000
+  valkey n2 cluster migrateslots slotsrange 7000 8000 node "$(valkey n3 cluster myid)"
+  belay 4 move-leader n3 --yes
+  says 'half moved'
+}
+
+case_replica_of_a_shard_that_gives_all_slots_away() {
+  start 0
+  on n4 'echo min-replicas-to-write 1 >> /etc/redis/redis.conf'
+  belay 4 plan reshard n1 n2 --set slots=5461
+  says 'After a failover, n4 could'
+}
+
+case_master_that_has_lost_its_list() {
+  start 0
+  write_data
+  eventually 30 prints 1000 on n6 "printf 'readonly\nscard a\n' | REDISCLI_AUTH=lab redis-cli | tail -n 1"
+  on n3 'systemctl stop redis-server; rm /var/lib/redis/nodes.conf; systemctl start redis-server'
+  eventually 30 eval 'redis n1 cluster nodes | grep master,noaddr'
+  belay 4 diagnose lab
+  says 'clients cannot reach the slots 10923-16383'
+  on n3 'systemctl stop redis-server'
+  redis n6 cluster failover force
+  eventually 30 prints 1000 redis n1 scard a
+}
