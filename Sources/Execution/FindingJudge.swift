@@ -136,7 +136,9 @@ struct FindingJudge {
     let listed = membership.members.map(\.label).joined(separator: ", ")
     return zip(membership.missing, membership.absenceTexts).map { node, text in
       FoundProblem(
-        name: "missing_member", severity: membership.mayHaveLostAny ? .critical : .warning, means: text,
+        name: "missing_member",
+        severity: membership.mayHaveLostAny || membership.mayBeAnotherCluster ? .critical : .warning,
+        means: text,
         evidence: ["the cluster lists \(listed)", observation?.answer(of: node)?.text].compactMap(\.self),
         mend: nil)
     }

@@ -89,6 +89,7 @@ package struct Planner: Sendable {
     let own = runbook.inputs.compactMap { input in inputs[input.name].map { (input, $0) } }
     plan.refuseWrongNodes(own + draft.expansion.arguments)
     plan.refuseFollowers(own)
+    plan.refuseActsOnAnotherCluster()
     plan.stateFacts(facts)
     return plan
   }

@@ -13,8 +13,18 @@ package struct StatusText {
     self.paint = paint
   }
 
-  /// As `$cluster.healthy` in a runbook.
-  package var isHealthy: Bool { clusterValue(observation)["healthy"] == true }
+  /// `$cluster`. Only a run that has recovered the cluster knows why most of its members are missing.
+  private var observed: Value {
+    guard case .object(var value) = clusterValue(observation), mayBeAnotherCluster else {
+      return clusterValue(observation)
+    }
+    value["healthy"] = false
+    return .object(value)
+  }
+
+  private var mayBeAnotherCluster: Bool { observation.membership?.mayBeAnotherCluster == true }
+
+  package var isHealthy: Bool { observed["healthy"] == true }
 
   /// Whether belay could not check some members, and has no evidence of a problem.
   package var isUnknown: Bool {
@@ -29,7 +39,7 @@ package struct StatusText {
   package func json(lock: String) -> String {
     jsonLine([
       "format": 1, "cluster": cluster.name, "system": cluster.system.value, "lock": lock,
-      "observed": clusterValue(observation),
+      "observed": observed,
     ])
   }
 
@@ -47,7 +57,8 @@ package struct StatusText {
       let line = "  \(cells[0])  \(cells[1])  \(health)  \(visibleLines(row.remark, indent: 4))"
       lines.append(String(line.reversed().drop { $0 == " " }.reversed()))
     }
-    let problems = observation.disagreements + (observation.membership?.outages ?? [])
+    let missing = mayBeAnotherCluster ? observation.membership?.absenceTexts.prefix(1) : nil
+    let problems = observation.disagreements + (observation.membership?.outages ?? []) + (missing ?? [])
     lines += problems.map { "  " + paint("problem", .error) + ": \(visible($0))" }
     lines += notes.map { "  \($0.label): \(visible($0.text))" }
     return lines.joined(separator: "\n") + "\n"
@@ -84,7 +95,7 @@ package struct StatusText {
     let missing = (membership?.missing ?? []).map {
       Row(
         cells: ["\($0)", "missing", "-"], remark: "in the inventory, and not in the cluster",
-        isWell: membership?.mayHaveLostAny != true)
+        isWell: membership?.mayHaveLostAny != true && !mayBeAnotherCluster)
     }
     let shown = Set((members + missing).map { $0.cells[0] })
     let others = cluster.nodes.filter { !shown.contains($0.name.rawValue) }.map { node in

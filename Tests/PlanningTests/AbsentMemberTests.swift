@@ -41,6 +41,25 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    (["n4", "n5"], "n4", "rollback: none, because: why", true),
+    (["n2", "n3", "n4"], "n4", "rollback: none, because: why", false),
+    (["n2", "n3", "n4"], "n1", "rollback: none, because: why", true),
+    (
+      ["n2", "n3", "n4"], "n4", "effect: { add-learner: n4 }, rollback: { effect: { remove: n4 }, run: x }",
+      true
+    ),
+  ])
+  func aMissingMajorityMayBeTheRealCluster(missing: [String], node: String, act: String, isAllowed: Bool)
+    throws
+  {
+    var paper = PaperCluster(missing: missing)
+    paper.voters.removeAll(where: missing.contains)
+    paper.listsDead = true
+    let plan = try paper.plan("change: { act: Change, at: \(node), run: x, \(act) }")
+    #expect(plan.isApplicable == isAllowed, "\(plan.refusals)")
+  }
+
   /// Its own view says that it is a member, but `identify` does not find it.
   @Test func aMemberUnderAnotherNameIsNotMissing() {
     let members = ["a", "b"].map {

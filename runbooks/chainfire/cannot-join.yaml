@@ -94,7 +94,7 @@ findings:
     when: |
       [$steps.settings.nodes[] | select(.ok and .set_up and (.bootstrap | not)) | .node] as $set
       | [$steps.listening.nodes[] | select(.ok and .unit == "inactive" and (.node | IN($set[])))]
-    means: ${it.node} is ready to join; Chainfire is configured there and stopped
+    means: ${it.node} can join if it has no data; Chainfire is configured there and stopped
     mend: belay run chainfire/join --set node=${it.node}
   not_listening:
     severity: warning

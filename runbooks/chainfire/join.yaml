@@ -10,6 +10,13 @@ inputs:
   max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
 
 steps:
+  empty:                                    # the undo of the start sets aside all that it finds
+    verify: ${node} has no data
+    at: ${node}
+    run: |
+      [ -z "$(ls -I lost+found -- ${node.data_dir})" ] || status ${node.client_url} | grep -qx ' *raft_index: 0' ||
+        { echo "it has data, which may be the only copy. To set it aside: belay unbootstrap" ${node.name} >&2; exit 1; }
+
   start:                                    # as a unit, not in the foreground: a rollback must be able to stop it
     act: Start Chainfire on the node; it waits to be added
     at: ${node}

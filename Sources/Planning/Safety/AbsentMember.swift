@@ -37,6 +37,15 @@ extension Plan {
     changes.removed.formUnion((before?.membership?.absent ?? []).filter(\.isPlanned).map(\.node))
     return changes
   }
+
+  /// Refuses acts on missing members that may be the real cluster. A join checks its node, and a recovery has a phrase.
+  mutating func refuseActsOnAnotherCluster() {
+    guard let membership = before?.membership, membership.mayBeAnotherCluster, danger == nil else { return }
+    let touched = Set(activeActs.flatMap(\.tasks).compactMap(\.place.name)).subtracting(changes.added)
+    for absent in membership.absent ?? [] where touched.contains(absent.node) {
+      refuse(membership.textOfAnotherCluster(without: absent.node))
+    }
+  }
 }
 
 extension Observation {
@@ -65,6 +74,10 @@ extension Membership {
   /// If the list keeps dead members, a missing one was removed on purpose, and only the inventory is out of date.
   package var mayHaveLostAny: Bool { listsDead != true && !missing.isEmpty }
 
+  /// Whether most members of the inventory are not listed. A member that has begun a new cluster on an empty disk looks
+  /// the same as one whose peers were removed, and they may have the only copies.
+  package var mayBeAnotherCluster: Bool { listsDead == true && (absent ?? []).count > members.count }
+
   /// Missing members that count as voters that are down.
   var absentVoters: [Member] {
     (absent ?? []).filter(\.mayVote).map { absent in
@@ -83,9 +96,17 @@ extension Membership {
     }
   }
 
+  func textOfAnotherCluster(without node: NodeName) -> String {
+    let listed = members.map(\.label).joined(separator: ", ")
+    return
+      "\(node) is missing, like most members of the inventory. If \(listed) began a new cluster without the data, "
+      + "stop the database there. If \(node) was removed, add it again, or write `state: spare` for it in the inventory"
+  }
+
   /// One sentence for each missing member, with what to do about it.
   package var absenceTexts: [String] {
     missing.map { node in
+      if mayBeAnotherCluster { return textOfAnotherCluster(without: node) }
       let mayVote = (absent ?? []).contains { $0.node == node && $0.mayVote }
       let why =
         listsDead == true
