@@ -56,6 +56,7 @@ extension RunMachine {
       let step = step(task.step), step.unreachable == .later, step.effect == nil,
       let node = step.tasks[task.index].place.name, changes.gone.contains(node),
       let member = plan.before?.membership?.member(of: node), member.health != .healthy,
+      !changes.added.contains(node),
       plan.steps.contains(where: { $0.effect?.kind.addsAMember == true && !isPassed($0) })
     else { return nil }
     return node
