@@ -46,6 +46,7 @@ steps:
       [ "$limit" != 0 ] || policy=
       points=$(values ${node.config_file} save) && events=$(setting ${node.config_file} notify-keyspace-events) || exit
       echo "events=$events"
+      echo "timeout=$(setting ${node.config_file} cluster-node-timeout | grep . || echo 15000)"
       echo "databases=$(setting ${node.config_file} cluster-databases | grep . || echo 1)"
       case $points in *'""' | *"''") echo saves=no ;; esac
       printf 'needs=%s\nlog=%s\npolicy=%s\n' "$${needs:-0}" "$${log:-no}" "$${policy:-noeviction}"
@@ -58,6 +59,7 @@ steps:
            (select(all(.persistent) and any(.aof | not) and $own.log != "yes" and $own.saves == "no") | "save"),
            (select(all((.events | flags) - ($own.events | flags) != [])) | "notify-keyspace-events"),
            (select(any((.databases // 0) > ($own.databases | tonumber))) | "cluster-databases"),
+           (select(all((.timeout // 0) > ($own.timeout | tonumber))) | "cluster-node-timeout"),
            (select(all((.policy // "noeviction") != $own.policy)) | "maxmemory-policy")] - [$inputs.node.may_differ | splits("[, ]")]
 
   alike:

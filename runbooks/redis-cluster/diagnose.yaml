@@ -24,7 +24,7 @@ steps:
     out: { slots: '[scan("(?m)^[0-9]+")]' }
     timeout: 3m
 
-  nameless:                                 # an empty server answers in its place, so nobody takes it for failed
+  nameless:                                 # an empty server answers in its place, so the others do not count it as failed
     diagnose: Look for masters without an address
     needs: []
     at: members
@@ -64,6 +64,10 @@ findings:
   no_failover:
     when: '[$cluster.members | group_by(.shard)[] | select(length > 1 and all(.leads or .reluctant))[] | select(.leads)]'
     means: no replica would take over from ${it.name}, because they have cluster-replica-no-failover
+  timeouts_differ:
+    when: '[$cluster.members[].as_master.timeout | values | select(. > 0)] | unique | length > 1'
+    means: the nodes differ in cluster-node-timeout. A replica with a much shorter one would never take over
+    evidence: '[$cluster.members[] | select(.as_master != null) | "\(.name): \(.as_master.timeout)"] | join(", ")'
   slot_half_moved:
     when: '[$cluster.members[] | select(.moving == true)]'
     means: a slot of ${it.name} is half moved
@@ -86,10 +90,11 @@ findings:
     severity: critical
     when: |
       [$cluster.members[] | select(.role == "master") as $master | $cluster.members[] | select(.role == "slave" and .shard == $master.shard
-        and .maxmemory > 0 and .memory > .maxmemory and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory))]
+        and .maxmemory > 0 and .memory > .maxmemory
+        and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory or $master.evicted == "0" and $master.memory <= $master.maxmemory))]
     means: after a failover, ${it.name} would drop keys or refuse writes. Raise its maxmemory
     evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'
   memory_full:
-    when: '[$cluster.members[] | select(.leads and .as_master.policy == "noeviction" and .maxmemory > 0 and .memory > .maxmemory * 0.85)]'
+    when: '[$cluster.members[] | select(.leads and .evicts == false and .maxmemory > 0 and .memory > .maxmemory * 0.85)]'
     means: ${it.name} uses more than 85% of its maxmemory, and refuses each write that does not fit
     evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'

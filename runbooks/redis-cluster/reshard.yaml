@@ -251,10 +251,18 @@ steps:
       case $most in *%) most=$(($(field maxmemory "$info") / 100 * $${most%?})) ;; esac
       [ "$most" = 0 ] || [ $((largest * 2)) -le "$most" ] ||
         fail "its shard has a key of $largest bytes. Raise maxmemory-clients on the second shard to twice that"
-      printf '{"largest": %s, "limit": %s0000}\n' "$largest" "$(echo "$limit" | sed 1d)"
+      # In bytes for each millisecond. MIGRATE blocks the master, so half of what the link takes must be enough.
+      rate=10000 probe=$((largest < 8000000 ? largest : 8000000)) began=$(date +%s%3N)
+      if [ "$probe" -gt 1000000 ]; then
+        said=$(head -c "$probe" /dev/zero | client 60 ${from.user} "$secret" ${steps.masters.to} -x select 2>&1)
+        case $said in *ERR*) ;; *) fail "belay could not measure the link to the second shard: $${said:-no answer}" ;; esac
+        measured=$((probe / ($(date +%s%3N) - began + 1) / 2))
+        [ "$measured" -ge $rate ] || rate=$((measured + 1))
+      fi
+      printf '{"largest": %s, "limit": %s, "rate": %s}\n' "$largest" $(($(echo "$limit" | tr -dc 0-9) * rate)) $rate
     parse: json
     expect: .largest <= .limit
-    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / 10000 | ceil) on all nodes"'
+    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / .rate | ceil) on all nodes"'
     out: { batch: if .largest * 10 > .limit then 1 else 10 end }
     timeout: ${patience}
 

@@ -28,8 +28,13 @@ before_run: |
     ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
     now=$(redis config get cluster-require-full-coverage) || exit
     case $now,$(setting ${here.config_file} cluster-require-full-coverage) in *no, | *no,yes) echo cluster-require-full-coverage ;; esac
-    now=$(redis config get cluster-databases) && now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} cluster-databases) || exit
-    [ "$${now:-1}" -le "$${next:-1}" ] || echo cluster-databases
+    # With a shorter timeout than the masters, a replica thinks its data too old before they let it take over.
+    now=$(redis config get cluster-databases cluster-node-timeout cluster-replica-validity-factor) || exit
+    echo "$now" | paste - - | while read -r key value; do
+      next=$(setting ${here.config_file} "$(echo "$key" | sed 's/replica/[a-z]+/')") || exit
+      case $key,$value,$next in *databases,*,) next=1 ;; *timeout,*,) next=15000 ;; *factor,*,0) continue ;; *factor,0,*) next=-1 ;; *factor,*,) next=10 ;; esac
+      [ "$value" -le "$next" ] || echo "$key"
+    done || exit
     # An operator bars a replica from leading, and forgets the file.
     case $(echo "$nodes" | grep -c 'myself,[^ ]*nofailover'),$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') in
       1,yes) ;; 1,* | 0,yes) echo cluster-replica-no-failover ;;
@@ -157,7 +162,7 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
-        redis cluster info && info=$(redis info server replication persistence memory keyspace stats) || exit
+        redis cluster info && info=$(redis info server replication persistence memory keyspace stats errorstats) || exit
         printf '%s\n' "$info"
         file=$(field config_file "$info")
         [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
@@ -168,7 +173,7 @@ observe:
           case $jobs in *nknown\ subcommand*) ;; *) fail "$jobs" ;; esac
         ! printf '%s\n' "$jobs" | sed -n '/^state$/ { n; p; }' | grep -qvxE 'success|failed|cancelled' || echo migrating:yes
         lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
-          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode cluster-databases 2>&1) ||
+          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode cluster-databases cluster-node-timeout 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
         printf '%s\n' "$lines" | paste -d : - -
@@ -194,6 +199,7 @@ observe:
     | ($info["min-replicas-to-write"] // "0" | tonumber) as $needed
     | (if $info.loading == "1" then "it loads its data"
        elif $info.cluster_state != "ok" then "it reports cluster_state:\($info.cluster_state)"
+         + if $masters != [] and $info.cluster_slots_assigned != "16384" then ", and knows no master of some slots. After a reshard, run redis-cli --cluster fix" else "" end
        elif $info.cluster_stats_messages_received == "0" and ($nodes | length) > 1 then "it has heard no other node since its start. Check the port of the cluster bus"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
        elif $info.aof_last_write_status == "err"
@@ -228,6 +234,8 @@ observe:
             then "it sends the clients of a half-moved slot to a node that is no longer a master. Run redis-cli --cluster fix"
             elif [$self.slots | scan("([0-9]+)->-")[0] | tonumber] | any(. as $slot | [$self | owned | scan("[0-9-]+") | split("-") | map(tonumber)] | all($slot < first or $slot > last))
             then "it has lost a slot that it was still moving, so clients do not find the keys that are left. Run redis-cli --cluster fix"
+            elif $info.role == "master" and $limit > 0 and $memory > $limit * 0.95 and ($evicts | not) and $info.errorstat_OOM != null
+            then "it is nearly at its maxmemory, and has refused writes. Raise maxmemory"
             elif $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE" else null end),
           barred: (if $self.flags | test("nofailover") then "has cluster-replica-no-failover" elif $has_skipped then "has skipped writes"
             elif $info["cluster-preferred-endpoint-type"] == "hostname" and $info["cluster-announce-hostname"] == "" then "has no cluster-announce-hostname"
@@ -238,7 +246,7 @@ observe:
           has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
-          memory: $memory, maxmemory: $limit, policy: $info.maxmemory_policy, needs_replicas: $needed,
+          memory: $memory, maxmemory: $limit, evicts: $evicts, policy: $info.maxmemory_policy, needs_replicas: $needed,
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
           counts: (if $info.role != "master" or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
             | select((.lag | tonumber) <= ($info["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
@@ -251,7 +259,7 @@ observe:
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],
-          as_master: {needs: $needed, databases: ($info["cluster-databases"] // "1" | tonumber), aof: ($info.aof_enabled == "1"),
+          as_master: {needs: $needed, timeout: ($info["cluster-node-timeout"] // "0" | tonumber), databases: ($info["cluster-databases"] // "1" | tonumber), aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},
           full: ($down // "" | contains("maxmemory")), lacks_replicas: ($down // "" | contains("min-replicas"))
         },
@@ -307,14 +315,15 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.shard != $old.shard or (.maxmemory // 0) == 0
         or (.maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
-        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1)))
+        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1 and (.evicts and ($old.evicted // "0") != "0" or $old.memory > $old.maxmemory and $old.maxmemory > 0))))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.shard == $target.member.shard and .maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
   keep_room:                  # the run may have stopped the target by now
     on: remove
     require: |
-      [$cluster.members[] | select(.healthy and .shard == $target.member.shard and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
-      | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory and ($most == 0 or .maxmemory < $most)).name] as $small
+      [$cluster.members[] | select(.healthy and .shard == $target.member.shard and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0] as $master | $master.maxmemory as $most
+      | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory
+          and ($most == 0 or .maxmemory < $most or $master.evicted == "0" and $master.memory <= $most)).name] as $small
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory

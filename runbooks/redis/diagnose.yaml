@@ -115,6 +115,7 @@ findings:
     severity: critical
     when: |
       [$cluster.members[] | select(.role == "master") as $master | $cluster.members[] | select(.role == "slave" and .priority != 0
-        and .maxmemory > 0 and .memory > .maxmemory and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory))]
+        and .maxmemory > 0 and .memory > .maxmemory
+        and ($master.maxmemory == 0 or .maxmemory < $master.maxmemory or $master.evicted == "0" and $master.memory <= $master.maxmemory))]
     means: after a failover, ${it.name} would drop keys or refuse writes. Raise its maxmemory
     evidence: '"maxmemory \($it.maxmemory), in use \($it.memory)"'

@@ -458,7 +458,7 @@ observe:
           series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
-          rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
+          evicts: $evicts, evicted: $info.evicted_keys, rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
@@ -580,14 +580,15 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.priority == 0 or (.maxmemory // 0) == 0
         or (.maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
-        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1)))
+        and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1 and (.evicts and ($old.evicted // "0") != "0" or $old.memory > $old.maxmemory and $old.maxmemory > 0))))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'
   keep_room:                  # the run may have stopped the target by now
     on: remove
     require: |
-      [$cluster.members[] | select(.healthy and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0].maxmemory as $most
-      | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory and ($most == 0 or .maxmemory < $most)).name] as $small
+      [$cluster.members[] | select(.healthy and (.barred == null or .role == "master"))] as $all | [$all[] | select(.role == "master")][0] as $master | $master.maxmemory as $most
+      | [$all[] | select(.role == "slave" and .maxmemory > 0 and .memory > .maxmemory
+          and ($most == 0 or .maxmemory < $most or $master.evicted == "0" and $master.memory <= $most)).name] as $small
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory

@@ -1279,7 +1279,7 @@ case_closed_bus_beside_open_connections() { firewall_that_spares_open_connection
 case_node_that_has_heard_nobody_since_its_start() {
   start 0
   local node
-  for node in $(members); do redis "$node" config set cluster-node-timeout 300000 && redis "$node" config rewrite; done
+  for node in $(members); do redis "$node" config set cluster-node-timeout 300000; redis "$node" config rewrite; done
   on n4 'iptables -I INPUT -p tcp --dport 16379 -j DROP && iptables -I INPUT -p tcp --sport 16379 -j DROP && systemctl restart redis-server'
   eventually 30 eval 'redis n4 info replication | grep -x master_link_status:up'
   belay 4 status
@@ -1291,7 +1291,8 @@ case_errors_that_redis_finds_after_its_options() {
   on n4 'echo replicaof 127.0.0.1 1 >> /etc/redis/redis.conf'
   belay 4 plan restart-node n4
   says 'replicaof line'
-  redis n5 config set appendonly yes && redis n5 config rewrite
+  redis n5 config set appendonly yes
+  redis n5 config rewrite
   eventually 30 eval 'redis n5 info persistence | grep -x aof_rewrite_in_progress:0'
   belay 0 plan restart-node n5
   on n5 'chown root: /var/lib/redis/appendonlydir/*.manifest'
@@ -1365,4 +1366,54 @@ case_master_that_has_lost_its_list() {
   on n3 'systemctl stop redis-server'
   redis n6 cluster failover force
   eventually 30 prints 1000 redis n1 scard a
+}
+
+case_master_and_replica_that_are_nearly_full() {
+  start 0
+  local used number node
+  redis n1 setrange b 20000000 x
+  redis n1 wait 1 10000
+  used=$(redis n1 info memory | sed -n 's/^used_memory://p')
+  redis n1 config set maxmemory $((used + 600000)) maxmemory-policy volatile-lru
+  redis n4 config set maxmemory $((used + 600000)) maxmemory-policy volatile-lru
+  belay 0 plan move-leader n1
+  for number in $(seq 6); do printf 'return "%0100000d"' "$number" | on n4 'REDISCLI_AUTH=lab redis-cli -x script load'; done
+  belay 4 plan move-leader n1
+  says 'too little maxmemory'
+  for node in n1 n4; do redis $node config set maxmemory-policy allkeys-lru; done
+  belay 4 plan move-leader n1
+  says 'too little maxmemory'
+  redis n1 config set maxmemory-policy volatile-lru
+  ! on n1 'head -c 2000000 /dev/zero | REDISCLI_AUTH=lab redis-cli -e -x set {b}large' || fail 'it takes the write'
+  belay 4 status
+  says 'has refused writes'
+  belay 4 diagnose lab
+  says 'more than 85%'
+  says 'after a failover, n4 would drop keys'
+}
+
+case_large_key_on_a_slow_link() {
+  lab 3 0
+  redis n1 setrange b 6000000 x
+  belay 0 plan reshard n1 n2 --set slots=1
+  on n1 "tc qdisc add dev eth0 root tbf rate 8mbit burst 64k latency 100ms"
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'raise cluster-node-timeout'
+}
+
+case_timeout_that_only_the_running_servers_have() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4 n5; do redis $node config set cluster-node-timeout 70000; done
+  belay 4 plan restart-node n4
+  says 'cluster-node-timeout'
+  belay 4 plan replace-node n4 --with n7
+  says 'Give it the cluster-node-timeout'
+  redis n6 config set cluster-replica-validity-factor 0
+  belay 4 plan restart-node n6
+  says 'cluster-replica-validity-factor'
+  belay 0,4,10 diagnose lab
+  says 'differ in cluster-node-timeout'
+  redis n4 config rewrite
+  belay 0 plan restart-node n4
 }
