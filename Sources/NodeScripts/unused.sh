@@ -18,9 +18,9 @@ unused() {
   done
   # Redis keeps no file open, and saves into its working directory. A person's shell has a terminal, and does not count.
   # shellcheck disable=SC2044
-  for cwd in $(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$(realpath "$1")" 2>/dev/null); do
+  for cwd in $(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$(realpath "$1")" -o -lname "$(realpath "$1")/*" 2>/dev/null); do
     # shellcheck disable=SC3013
-    [ "$cwd" -ef "$1" ] || continue
+    [ "$cwd" -ef "$(readlink "$cwd")" ] || continue
     [ "$(sed 's/.*) //' "${cwd%cwd}stat" | cut -d ' ' -f 5)" = 0 ] || continue
     cwd=${cwd#/proc/} && cwd=${cwd%%/*}
     echo "process $cwd ($(cat "/proc/$cwd/comm")) works in $1: stop it first" >&2

@@ -27,6 +27,13 @@ import Testing
     #expect(try await machine.run("\(command); ls data/x").stdout.text.isEmpty)
   }
 
+  @Test func aServerBelowTheDirectoryStopsTheMove() async throws {
+    let move = NodeScript.move.command(["act", "data", "data.aside", "since", "ok"])
+    let server = "mkdir -p data/pd; cd data/pd; setsid sleep 5 >/dev/null 2>&1 & cd ../..; sleep 1"
+    let result = try await LocalShell().run("\(server); (\(move)); ls -d data*")
+    #expect(result.stdout.text == "data\n", "\(result)")
+  }
+
   @Test func anOpenFileIsNotMovedItself() async throws {
     let move = NodeScript.move.command(["act", "db", "db.aside", "since", "ok"])
     let result = try await LocalShell().run("echo x > db; exec 3< db; (\(move)); ls db*")

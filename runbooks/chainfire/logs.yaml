@@ -59,7 +59,7 @@ findings:
   healthy:
     severity: info
     when: '[$steps.hour.nodes[] | select(.ok and .count.elected + .count.committed + .count.handled > 0)]'
-    means: ${it.node} works
+    means: ${it.node} has logged normal work in the last hour
     evidence: '"\($it.count.elected) times elected, \($it.count.committed) entries, \($it.count.handled) writes in the last hour"'
   leaders:
     severity: info

@@ -42,7 +42,7 @@ steps:
     run: '[ ! -e ${steps.backup.path}.voters ] || cat -- ${steps.backup.path}.voters'
     expect: $before.agreed and . == ([$before.voters[].id] | sort | join(","))
     otherwise: |
-      if $before.agreed | not then "The cluster has no quorum, so belay cannot tell its voters. If they have not changed since the backup, add --set same_voters=true"
+      if $before.agreed | not then "The cluster has no quorum, so belay cannot tell its voters. Start the stopped members first. If the voters have not changed since the backup, add --set same_voters=true"
       elif . == "" then "belay did not write this backup, so it cannot tell. If the voters have not changed since, add --set same_voters=true"
       else "The backup has the voters \(.), so the member could start a cluster of its own" end
       + if $before.agreed then ". belay rejoin \($inputs.node.name) needs no backup" else "" end

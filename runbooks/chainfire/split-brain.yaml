@@ -62,7 +62,7 @@ steps:
     each: { peer: ["${keep}", "${losers}"] }
     run: need nc && if nc -z -w 3 ${peer.address} ${peer.raft_port}; then echo open; else echo closed; fi
     expect: . == "open" or $here.name == $each.name or [$here.peer_url, $each.peer_url] - ($steps.everybody.known | split("\n")) != []
-    otherwise: '"It does not reach the Raft port of \($each.name), so they could not elect \($inputs.keep.name). Repair the network first"'
+    otherwise: '"It does not reach the Raft port of \($each.name), so they could not elect \($inputs.keep.name). Repair the network first, or start Chainfire there"'
 
   able:
     diagnose: There is room for the archives

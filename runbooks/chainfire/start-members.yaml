@@ -79,7 +79,7 @@ steps:
   # belay: allow stop-without-effect because such a node is no part of the quorum
   strays:
     act: Stop each member that serves as a cluster of its own
-    when: '[$before.members[].name, $inputs.nodes[].name] | unique | length > 1'
+    when: '[$before.members[].name, $inputs.nodes[].name, ($before.nodes[] | select(.spare | not).name)] | unique | length > 1'
     at: ${nodes}
     run: |
       members=$(client ${here.client_url} member-list) || exit

@@ -43,8 +43,13 @@ before_run: |
       [ "$used" -ef "$own" ] || { echo "its $${pair%,*} is $${used:-not set}, but belay would replace $own. Correct certs in the inventory" >&2; exit 1; }
     done
   }
+  check_log() {               # with Storage=none, journalctl prints nothing and ends with 0
+    last=$(journalctl --quiet --lines=1) || exit
+    [ -n "$last" ] || [ -f "/proc/$(systemctl show -P MainPID ${here.unit})/fd/2" ] ||
+      { echo "the journal is empty, so belay cannot look for a corrupted log. Set Storage=volatile in journald.conf" >&2; exit 1; }
+  }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
-    journalctl --quiet --lines=1 >/dev/null || exit
+    [ "$1" != all ] || check_log
     if [ "$1" = all ]; then part=--since=-1d lines=+1; else part=--lines=$1 lines=$1; fi    # with both, systemd 252 gives the first lines
     journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
       grep -qi 'corrupted log entry' && return
@@ -75,6 +80,7 @@ observe:
       run: cat -- ${here.config}
       parse:                # [node] and id = 4, or node = { id = 4, … }
         lines: '^\s*((?<key>id|\[[a-z.]+\])\s*(=\s*(?<value>[0-9]{1,15}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,15})\b.*\})\s*(#.*)?$'
+    log: { run: check_log && echo readable }
     trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.unit}) && echo "$${problem:-ok}"' }
   view: |                   # ignores undocumented lines and fields; an incomplete line is an error
     def said($question; $lines): "\($question) says \(if $lines == [] then "nothing" else $lines | join("\n") | .[0:60] end | tojson)";

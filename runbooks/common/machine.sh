@@ -4,7 +4,10 @@ disk_trouble() {            # [UNIT]: reads directories, and prints the trouble 
   server=/proc/$([ -z "$1" ] || systemctl show -P MainPID -- "$1" 2>/dev/null)
   user=$(stat -c %u -- "$server" 2>/dev/null) || user=0
   while read -r place; do
-    [ -d "$place" ] || continue
+    if [ ! -d "$place" ]; then
+      [ -d "$server/root/" ] || continue
+      echo "its server runs, but $place is gone. Put it back, or correct data_dir in the inventory"; return
+    fi
     case $user,$(stat -Lc %u,%A -- "$server/root$place" 2>/dev/null) in    # an ACL shows as a right of the group
       0,* | "$user,$user",d?w*) ;;
       *,d????-??-?) echo "its server cannot write to $place. Check the owner and the mode"; return ;;

@@ -123,7 +123,12 @@ observe:
         answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
         case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
-    trouble: { run: 'problem=$(data_dirs | disk_trouble flaredb) && echo "$${problem:-ok}"' }
+    trouble:                  # its port and its metrics answer while its reads hang. Any other end of the read is an answer
+      run: |
+        problem=$(data_dirs | disk_trouble flaredb) || exit
+        [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || timeout 6 flaredb-client --endpoint ${here.store_url} get test-key >/dev/null 2>&1 ||
+          [ $? != 124 ] || problem="it has not answered a read for 6 s"
+        echo "$${problem:-ok}"
   view: |
     if .stores != null and .unfinished == null then error("PD does not count the regions, so it may hide a store that still has some") else . end
     | .process as $process

@@ -38,6 +38,13 @@ steps:
     at: members
     run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin -untrusted ${here.cert_file} ${here.cert_file}
 
+  pd_still_good:
+    diagnose: So is that of PD
+    when: $inputs.authorities != ""
+    at: pd
+    run: |
+      printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin -untrusted ${here.certs}/placement-driver.crt ${here.certs}/placement-driver.crt
+
   clients:
     when: $inputs.authorities != ""
     for: { peer: [pd, members] }

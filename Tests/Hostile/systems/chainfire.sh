@@ -565,3 +565,40 @@ case_new_authority_with_the_old_name_and_another_user() {
 }
 
 case_closed_port_beside_open_connections() { firewall_that_spares_open_connections 2380; }
+
+case_first_node_begins_anew_beside_stopped_members() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do on $node 'systemctl stop chainfire'; done
+  on n1 "sed -i 's/^bootstrap.*/bootstrap = true/' /etc/centra-cloud/chainfire.toml; rm -rf /var/lib/chainfire/*; systemctl start chainfire"
+  eventually 30 prints n1 leader
+  belay 4 status
+  says 'If n1 began a new cluster'
+  belay 4 start-members n2,n3 --yes
+  belay 4 unbootstrap n2 --yes
+  belay 4,5 run chainfire/join --set node=n2 --yes
+  says 'may be the only copy'
+  prints n1 running
+  for node in n2 n3; do prints 1000 on $node 'jq -r .kv.orders /var/lib/chainfire/raft.json'; done
+}
+
+case_member_without_a_journal() {
+  start 0
+  on n2 'mkdir -p /etc/systemd/journald.conf.d && printf "[Journal]\nStorage=none\n" > /etc/systemd/journald.conf.d/zz.conf &&
+    systemctl restart systemd-journald; rm -rf /run/log/journal/* /var/log/journal/*'
+  belay 4 status
+  says 'the journal is empty'
+  belay 4 plan restart-node n3
+}
+
+case_start_of_a_member_with_a_cluster_of_its_own() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n1 member-list | grep -c ID= | grep -x 1'
+  local node
+  for node in n1 n2 n3; do on $node 'systemctl stop chainfire'; done
+  belay 7 start-members n1 --yes --override kept_data --because 'all were stopped'
+  says 'a cluster of its own'
+  prints '' running
+}

@@ -507,7 +507,9 @@ case_start_on_a_disk_that_is_not_mounted() {
 case_authority_that_chainfire_shares() {
   STANDIN_PROFILE=documented-tls start 1
   local certs=/etc/centra-cloud/certs before
-  mkdir new && on n1 'cat /srv/standin/ca/ca.crt' > new/ca.crt && on n1 'cat /srv/standin/ca/ca.key' > new/ca.key
+  mkdir new
+  on n1 'cat /srv/standin/ca/ca.crt' > new/ca.crt
+  on n1 'cat /srv/standin/ca/ca.key' > new/ca.key
   belay 0 run flaredb/make-certs --set stores=n4 --set "certs=$PWD/new" --yes
   belay 0 plan add-node n4 --set "certs=$PWD/new"
   on n4 "mkdir -p $certs && cd $certs && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=chainfire -keyout /dev/null | tee ca.crt > chainfire-node-1.crt"
@@ -515,4 +517,26 @@ case_authority_that_chainfire_shares() {
   belay 4 add-node n4 --set "certs=$PWD/new" --yes
   says 'Another database needs'
   prints "$before" on n4 "cat $certs/ca.crt"
+}
+
+case_pd_inside_the_store_and_a_directory_that_is_gone() {
+  start 1
+  belay 0 add-node n4 --yes
+  belay 0 plan remove-node n1
+  says 'Keep n1 switched on'
+  on n1 "sed -i '1i data_dir = \"/var/lib/flaredb/pd\"' /etc/centra-cloud/placement-driver.toml"
+  belay 4 remove-node n1 --yes
+  says 'PD uses /var/lib/flaredb/pd'
+  on n2 'mv /var/lib/flaredb /var/lib/flaredb.old'
+  belay 4 status
+  says 'is gone'
+  belay 4 restart-node n3 --yes
+}
+
+case_store_whose_reads_hang() {
+  start 0
+  on n1 'standin fault slow n2 600'
+  belay 4 status
+  says 'has not answered a read'
+  belay 4 plan restart-node n3
 }
