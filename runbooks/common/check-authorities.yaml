@@ -32,8 +32,9 @@ steps:
   shared:                                   # Chainfire and FlareDB have the same default path. `other_certificates` is a function of system.yaml
     diagnose: Find the CAs that another database on ${node} needs
     at: ${node}
+    # belay: allow text-may-run because other_certificates gets no value
     run: |
-      for file in $(! type other_certificates >/dev/null 2>&1 || other_certificates); do
+      for file in $(! command -v other_certificates >/dev/null || other_certificates); do
         for line in $(grep -sn 'BEGIN CERTIFICATE' ${old} | cut -d : -f 1); do
           ca=$(tail -n +"$line" ${old} | openssl x509) || exit
           ! printf '%s\n' "$ca" | openssl verify -CAfile /dev/stdin -untrusted "$file" "$file" >/dev/null 2>&1 ||

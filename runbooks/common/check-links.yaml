@@ -12,7 +12,6 @@ steps:
     at: ${node}
     each: { peer: "healthy - ${node}" }
     empty: ok
-    # belay: allow text-may-run because the value is only an argument of the probe
     run: check_link ${peer.name} ${peer.member.link}
 
   reached:
@@ -20,5 +19,4 @@ steps:
     when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and .link != null))
     at: healthy - ${node}
     empty: ok
-    # belay: allow text-may-run because the value is only an argument of the probe
     run: check_link ${node.name} ${node.member.link}
