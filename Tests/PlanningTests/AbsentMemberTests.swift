@@ -60,6 +60,14 @@ import Testing
     #expect(plan.isApplicable == isAllowed, "\(plan.refusals)")
   }
 
+  @Test func sparesThatHaveJoinedDoNotEndTheDoubt() {
+    var seen = PaperCluster(voters: ["n1", "n4", "n5"]).observation
+    seen.noteAbsent(of: ["n1", "n2", "n3"].map { NodeName($0) }, listsDead: true)
+    #expect(seen.membership?.mayBeAnotherCluster == true)
+    seen.noteAbsent(of: ["n1", "n2", "n3", "n4", "n5"].map { NodeName($0) }, listsDead: true)
+    #expect(seen.membership?.mayBeAnotherCluster == false)
+  }
+
   /// Its own view says that it is a member, but `identify` does not find it.
   @Test func aMemberUnderAnotherNameIsNotMissing() {
     let members = ["a", "b"].map {

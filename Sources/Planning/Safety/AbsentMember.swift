@@ -61,6 +61,7 @@ extension Observation {
     membership.listsDead = listsDead ? true : nil
     let mayVote = membership.hasVotes && membership.isWeighted != true && !listsDead
     membership.absent = absent.isEmpty ? nil : absent.map { AbsentMember(node: $0, mayVote: mayVote) }
+    membership.lacksMost = listsDead && absent.count * 2 > expected.count ? true : nil
     membership.excuse(changes)
     self.membership = membership
   }
@@ -76,7 +77,7 @@ extension Membership {
 
   /// Whether most members of the inventory are not listed. A member that has begun a new cluster on an empty disk looks
   /// the same as one whose peers were removed, and they may have the only copies.
-  package var mayBeAnotherCluster: Bool { listsDead == true && (absent ?? []).count > members.count }
+  package var mayBeAnotherCluster: Bool { lacksMost == true }
 
   /// Missing members that count as voters that are down.
   var absentVoters: [Member] {

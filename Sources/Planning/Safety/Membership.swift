@@ -59,6 +59,8 @@ package struct Membership: Codable, Hashable, Sendable {
   package var absent: [AbsentMember]?
   /// Whether the cluster's list keeps dead members; nil means that it may drop them.
   package var listsDead: Bool?
+  /// Whether such a list lacks most members of the inventory; nil means false. Spares that have joined do not count.
+  var lacksMost: Bool?
   /// Nil in a system without groups.
   package var groups: MemberGroups?
 
