@@ -30,7 +30,7 @@ steps:
       | "\($inputs.node.name) trusts \(join(" and ")), whose clients could no longer connect. Append each CA that is still in use to \($inputs.new), and delete the others from \($inputs.old)"
 
   shared:                                   # Chainfire and FlareDB have the same default path. `other_certificates` is a function of system.yaml
-    diagnose: Find the CAs that another database on ${node} needs
+    diagnose: It also has the CAs that another database on ${node} needs
     at: ${node}
     # belay: allow text-may-run because other_certificates gets no value
     run: |
@@ -42,9 +42,7 @@ steps:
         done
       done
     parse: { lines: '^(?<file>\S+) -----BEGIN PUBLIC KEY-----(?<key>[^-]+)' }
-    out: { lost: '[.[] | select(.key as $key | $steps.kept.keys | contains($key) | not).file]' }
-
-  needed:
-    diagnose: The new file has these too
-    expect: $steps.shared.lost == []
-    otherwise: '"Another database needs \($inputs.old) for \($steps.shared.lost[0]). Append its CA to \($inputs.new), or give each database a directory of its own"'
+    expect: all(.key as $key | $steps.kept.keys | contains($key))
+    otherwise: |
+      [.[] | select(.key as $key | $steps.kept.keys | contains($key) | not).file][0]
+      | "Another database needs \($inputs.old) for \(.). Append its CA to \($inputs.new), or give each database a directory of its own"
