@@ -28,6 +28,8 @@ steps:
       [ "$(setting scope)" = ${node.scope} ] || fail ${node.config_file} "does not have the scope" ${node.scope}
       [ "$(setting name)" = ${node.member_name} ] || fail ${node.config_file} "does not have the name" ${node.member_name}
       case $(systemctl is-active ${node.service}) in inactive|failed) ;; *) fail "patroni is already running" ;; esac
+      left=$(unit_processes) || exit
+      [ -z "$left" ] || fail "process" $left "of an earlier start of Patroni still runs, and could delete the new copy. Stop it first"
       check_data_dir
       files=$([ ! -e ${node.data_dir} ] || ls -A ${node.data_dir}) && sockets=$(ss -Hltn "sport = :${node.port}") || exit
       [ -z "$files" ] || fail "there is data in" ${node.data_dir}: move it away first
@@ -63,6 +65,12 @@ steps:
         control() { as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} "$@"; }
         said=$(control status 2>&1)
         case $? in 0) control stop -m immediate || exit ;; 3 | 4) ;; *) [ ! -e ${node.data_dir}/postmaster.pid ] || fail "belay could not check whether PostgreSQL still runs: $said" ;; esac
+        for _ in $(seq 100); do
+          left=$(unit_processes) || exit
+          [ -n "$left" ] || break
+          kill $left 2>/dev/null; sleep 0.2
+        done
+        [ -z "$left" ] || fail "process" $left "of Patroni does not end. Stop it there"
         data=${node.data_dir}
         [ -e "$data" ] && ! mountpoint -q "$data" || exit 0
         [ -L "$${data%/}" ] || { mv -T -- "$data" "$${data%/}.set-aside-"${run.id}; exit; }
@@ -80,9 +88,9 @@ steps:
     every: 2s
 
   reached:                                  # a replica only connects to the leader, so a firewall would show only after a failover
-    verify: The members reach its API
+    verify: The members reach its API at the address that it announces
     at: healthy
-    run: rest --max-time 4 ${node.api}/patroni >/dev/null
+    run: rest --max-time 4 --url ${node.member.api_url} >/dev/null
     within: 15s
 
   healthy:

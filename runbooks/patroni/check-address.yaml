@@ -1,5 +1,5 @@
 runbook: patroni/check-address
-summary: Check that clients would reach PostgreSQL after its next start.
+summary: Check that clients would reach PostgreSQL, and the members Patroni, after the next start.
 inputs:
   node: { type: node, help: the member that starts }
 
@@ -26,3 +26,15 @@ steps:
       split("\n") - [$before.members[] | select(.name == $inputs.node.name) | "\(.host):\(.port)"] == []
     otherwise: |
       "It would send its clients to \(split("\n")[0]), where another server may answer. Correct postgresql.connect_address. If it is right, run patronictl reload first"
+
+  api:                                      # the members need it in a failover, and the leader in failsafe_mode
+    diagnose: Patroni would listen where it tells the members to connect
+    at: ${node}
+    run: |
+      all=$(configuration) && listen=$(configured restapi.listen "$all") && told=$(configured restapi.connect_address "$all") || exit
+      addresses() { for host in $(printf %s "$${1%:*}" | tr -d '[]'); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
+      case $listen in '*'* | 0.0.0.0* | '[::]'* | :*) own="$(hostname -I) localhost "${node.address}: ;; *) own=$listen ;; esac
+      [ -z "$told" ] || { [ "$${told##*:}" = "$${listen##*:}" ] && addresses "$own" | grep -qxF "$(addresses "$told")"; } || echo "$told"
+    expect: |                               # a proxy or NAT may lead here from the address that it announces already
+      . as $told | . == "" or ($before.members | any(.name == $inputs.node.name and (.api_url // "" | contains("//\($told)/"))))
+    otherwise: '"It would tell the members to reach Patroni at \(.), where it does not listen. Correct restapi.connect_address or restapi.listen"'

@@ -30,6 +30,12 @@ steps:
 
   own_address: { use: patroni/check-address, with: { node: "${node}" } }
 
+  api:
+    diagnose: The old leader reaches Patroni on the next one
+    at: ${node}
+    each: { next: "${to}" }
+    run: said=$(rest --max-time 4 --url ${next.member.api_url} 2>&1) || fail "$said. Check restapi.connect_address and the firewall of" ${next.name}
+
   quorum:                                   # Patroni would promote the next leader without comparing it with the other replicas
     diagnose: No write can be confirmed without the next leader
     at: ${node}
@@ -157,7 +163,9 @@ steps:
     run: |
       sql -c "select name || '=' || left(md5(case when source !~ 'user|database|client' then setting else   -- a setting of this session hides that of the server
           coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), boot_val, '') end), 8)
-        from pg_settings own where (pg_is_in_recovery() or not pending_restart and setting <> '(disabled)')   -- only the old leader restarts
+          || case when pending_restart <> pg_is_in_recovery() then   -- the next leader may already use the value that waits for a restart of the old one
+            '|' || left(md5(coalesce((select setting from pg_file_settings where lower(name) = lower(own.name) order by seqno desc limit 1), '')), 8) else '' end
+        from pg_settings own where (pg_is_in_recovery() or setting <> '(disabled)')
         and name !~ '_file$|director|^(listen_addresses|port|cluster_name|synchronous_standby_names|.*transaction_read_only|application_name|wal_buffers|wal_keep_size)$'
         and category !~ '^(Resource|Query Tuning|Reporting|Statistics|File Loc|Preset|Autovacuum|Replication / Standby|Write-Ahead Log / .*(Recovery|Checkpoints))'
         union all select name || '=' || (setting <> '') || case when name = 'ssl_ca_file' and setting <> '' and current_setting('ssl')::bool
@@ -193,7 +201,7 @@ steps:
         $steps.settings.nodes | map(select(.node == $inputs.node.name))[0].values as $old
         | map(.node as $next | [.values | to_entries[] | select(if .key == "certificate_names" then ($old[.key] // "" | split(",")) - (.value | split(",")) - [""] != []
             elif .key == "certificate_chain" then .value == "1" and ($old[.key] // "1") != "1"
-            else .value != ($old[.key] // .value) and [.key, $old[.key]] != ["certificate_issuer", "self"] end).key] - ($inputs.node.may_differ | [splits("[, ]")])
+            else ([.value, $old[.key] // .value | split("|")] | .[0][0] != .[1][0] and (.[1][1] == null or .[0][1] != .[1][1])) and [.key, $old[.key]] != ["certificate_issuer", "self"] end).key] - ($inputs.node.may_differ | [splits("[, ]")])
           | select(. != []) | "As the leader, \($next) would have other settings: \(join(", "))")
 
   same_settings:                            # many matter only on a leader, such as archive_command

@@ -41,6 +41,21 @@ steps:
 
   address: { use: patroni/check-address, with: { node: "${node}" } }
 
+  source:                                   # a start loads the tags in the file
+    diagnose: It makes no copy now, and would get its changes from the leader or from a replica that does
+    at: ${node}
+    run: |
+      copies=$(unit_processes pg_basebackup) && all=$(configuration) || exit
+      [ -z "$copies" ] || fail "pg_basebackup runs there as process" $copies", and would delete the next copy. Wait for it, or use belay remove-node"
+      configured tags.replicatefrom "$all"
+    expect: |
+      . as $tag | $inputs.node.member_name as $own
+      | ([($before.members[] | select(.id != $own) | {key: .id, value: .tags.replicatefrom}), {key: $own, value: $tag}]
+        | map(select(.key != .value and (.key | IN($before.members[] | select(.leads).id) | not))) | from_entries) as $source
+      | reduce ($before.members[], $own, $tag) as $hop ($own; $source[. // "" | tostring]) | . == null
+    otherwise: '"With replicatefrom: \(.) in its configuration, replicas would follow each other in a circle, and get no changes. Change the tag of the other replica first"'
+    out: { tag: . }
+
   own_writes:                               # Patroni would rewind it to the point where the next leader took over
     diagnose: It has no writes that the leader lacks
     at: ${node}
@@ -74,6 +89,41 @@ steps:
       [ "$own" != none ] || exit 0
       [ "$own" = "no file" ] && [ $((0x$${last%/*} * 4294967296 + 0x$${last#*/})) -lt "$fork" ] ||
         fail "it has log that the leader lacks. $remedy"
+
+  oldest:
+    diagnose: Read where the log of each member begins
+    when: $before.members | all(.name != $inputs.node.name or .running != true)
+    at: healthy
+    empty: ok
+    unreachable: skip
+    run: |
+      sql -c "select min(('x' || substr(name, 9, 8))::bit(32)::int8 * 4294967296 + ('x' || right(name, 8))::bit(32)::int8 * pg_size_bytes(current_setting('wal_segment_size')))
+        from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'"
+    out: { position: tonumber, id: $here.member.id, leads: $here.member.leads }
+
+  newest:
+    diagnose: Read where its own log ends
+    when: $before.members | all(.name != $inputs.node.name or .running != true)
+    at: ${node}
+    run: '[ ! -e ${node.data_dir}/global/pg_control ] || newest_log'
+    out:
+      has_gap: |
+        [$steps.oldest.nodes[]? | select(.position != null)] as $all
+        | (($all[] | select(.id == $steps.source.tag)) // ($all[] | select(.leads)) // {}).position as $oldest
+        | . != "" and (split(" ")[0] | tonumber) < $oldest
+
+  archive:                                  # otherwise it would serve old data for ever, and its API would say that it is well
+    diagnose: Its archive has the log that its source no longer has
+    when: $steps.newest.has_gap == true
+    at: ${node}
+    # belay: allow text-may-run because the value is a number
+    run: |
+      restore=$(restore_command) && file=$(newest_log) && file=$${file#* } || exit
+      for timeline in $([ -z "$restore" ] || seq $((0x$${file%????????????????})) ${steps.finds.timeline}); do
+        ! as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(restore_trial "$restore" "$(printf %08X "$timeline")$${file#????????}")" >/dev/null 2>&1 || exit 0
+      done
+      fail "it needs the log from $file on, which its source no longer has. It would serve old data, and never catch up. Give it a new copy: belay remove-node if it is a member, and then belay add-node"
+    timeout: 2m
 
   postgres:
     use: patroni/check-postgres

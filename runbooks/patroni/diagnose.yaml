@@ -78,6 +78,16 @@ steps:
     out: { age: .now - .dcs_last_seen, failsafe: .failsafe_mode_is_active == true, unlocked: .cluster_unlocked == true, role: .role }
     timeout: 10s
 
+  api:
+    diagnose: Each member reaches Patroni on the others, at the address that they announce
+    needs: []
+    at: healthy
+    each: { peer: healthy }
+    empty: ok
+    run: said=$(rest --max-time 4 --url ${peer.member.api_url} 2>&1) || echo ${peer.name} "$said"
+    out: { failure: . }
+    timeout: 10s
+
   etcd:
     diagnose: Every member of Patroni's etcd accepts connections
     needs: []
@@ -123,6 +133,10 @@ findings:
   etcd_member_down:
     when: '[$steps.etcd.nodes[] | select(.ok) | .down[]] | unique'
     means: the member ${it} of Patroni's etcd does not answer, so etcd tolerates one failure less. Start it, or replace it in etcd
+  api_unreachable:
+    when: '[$steps.api.nodes[]? | select(.ok and .failure != "") | {node} + (.failure | capture("^(?<peer>[^ ]+) (?<why>.*)"))] | unique_by(.peer)'
+    means: ${it.node} does not reach Patroni on ${it.peer}. A failover cannot compare them, and failsafe_mode does not keep the leader. Check restapi.connect_address and the firewall
+    evidence: $it.why
   wrong_data_dir:
     when: '[$cluster.members[] | select(.wrong_data_dir != null)]'
     means: '`data_dir` of ${it.name} in the inventory is wrong'

@@ -82,12 +82,13 @@ steps:
     service: { name: "${node.service}", state: stopped, enabled: false }
 
   postgres:
-    act: Stop PostgreSQL on it, if that runs without Patroni
+    act: Stop PostgreSQL or its copy on it, if that runs without Patroni
     when: $before.members | all(.name != $inputs.node.name or (.healthy | not))
     at: ${node}
     unreachable: later
     run: |
-      sockets=$(ss -Hltn "sport = :${node.port}") || exit
+      sockets=$(ss -Hltn "sport = :${node.port}") && copies=$(unit_processes pg_basebackup) || exit
+      [ -z "$copies" ] || { kill $copies; [ -n "$sockets" ] || exit 0; }
       [ -n "$sockets" ] || { echo "not needed: it does not run"; exit; }
       as_postgres ${node.bin_dir}/pg_ctl -D ${node.data_dir} stop -m fast -t 540
     timeout: 10m

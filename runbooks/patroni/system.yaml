@@ -82,6 +82,11 @@ before_run: |
       *) fail "belay could not read its log: $said" ;;
     esac
   }
+  newest_log() (              # prints POSITION FILE. A file begins with its position, and a recycled one keeps its old position
+    cd ${here.data_dir}/pg_wal || exit
+    as_postgres sh -c 'for file in ????????????????????????; do [ ! -f "$file" ] || echo $(od -An -tu8 -j 8 -N 8 "$file") "$file"; done' |
+      sort -k 1,1n -k 2,2 | tail -n 1 | grep '^[0-9]* ' || fail "belay finds no log in its pg_wal, so it could not start. Give it a new copy"
+  )
   log_dir() { all=$(configuration) && printf '%s\n' "$all" | sed -nE 's|^postgresql.basebackup.*waldir[^/]*(/[[:alnum:]_./-]+).*|\1|p'; }   # of the next copy
   can_make() (                # WHAT DIRECTORY, for the next copy
     place=$2
@@ -181,8 +186,10 @@ before_run: |
     variables=$(like_the_unit; printf '%s\n' "$lines" | sed -nE "s/^ *(\\w+)=[\"']?([^']*[^\"'])[\"']?\$/export \\1='\\2'/p") && cd ${here.data_dir} || exit 125
     printf '%s\n' "$variables" "$1" | timeout 20 runuser -u postgres -- sh
   )
+  restore_command() { all=$(configuration) && configured 'postgresql[.](recovery_conf|parameters)[.]restore_command' "$all" | tail -n 1; }
+  restore_trial() { printf '%s\n' "$1" | sed "s/%[fr]/$2/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g"; }   # COMMAND FILE
   check_restore() {           # after a start or a switchover, PostgreSQL asks for a history that does not exist. It stops at a status above 125
-    all=$(configuration) && restore=$(configured 'postgresql[.](recovery_conf|parameters)[.]restore_command' "$all" | tail -n 1) || exit
+    restore=$(restore_command) || exit
     [ -n "$restore" ] || restore=$(sql -c "select current_setting('restore_command', true)") || exit
     [ -n "$restore" ] || return 0
     # A member that does not stream may be on an old timeline, and then the next one is no foreign one.
@@ -190,7 +197,7 @@ before_run: |
       else ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int end + 1") || exit
     history=$(printf %08X.history "$${timeline:-2147483647}") began=$(date +%s)
     found=$(as_the_server "trap 'grep -sc ^[0-9].*/ pg_wal/belay-trial >&3; rm -f pg_wal/belay-trial' EXIT; exec 3>&1 >/dev/null; {
-      $(printf '%s\n' "$restore" | sed "s/%[fr]/$history/g; s,%p,pg_wal/belay-trial,g; s/%%/%/g")
+      $(restore_trial "$restore" "$history")
       } 3>&-" 2>/dev/null)
     [ $? -lt 124 ] || fail "its restore_command hangs or cannot run, so PostgreSQL would fail after a start or a switchover. Try it as the user postgres"
     [ $(($(date +%s) - began)) -le 5 ] || fail "its restore_command takes more than 5 s, and a promotion waits for it five times. Check its way to the archive"
@@ -284,6 +291,12 @@ before_run: |
       export "$name=$(printf '%s\n' "$lines" | sed -n "s/^ *$name=//p" | sed -E "\$!d; s/^([\"'])(.*)\\1\$/\\2/")"
     done
   }
+  unit_processes() {          # [PROGRAM]. With KillMode=process, a copy outlives Patroni. When it fails, it deletes the data directory
+    unit=$(systemctl show -P Id ${here.service}) || exit
+    for process in $(grep -lsF "/$unit" /proc/[0-9]*/cgroup | cut -d / -f 3); do
+      ! grep -qs "^[0-9]* ($${1:-.*}) [^Z]" /proc/$process/stat || echo "$process"
+    done
+  }
   setting() { sed -nE "s/^$1: *[\"']?([^\"' ]+).*/\\1/p" ${here.config_file}; }
   check_data_dir() {          # for a node on which PostgreSQL does not run
     configured=$(setting ' +data_dir') || exit
@@ -373,7 +386,7 @@ observe:
           union all select 'physical_slots=' || coalesce(string_agg(slot_name, ' ' order by slot_name), '') from pg_replication_slots where slot_type = 'physical' and not temporary
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
-          union all select 'wraps=' || min(datname::text) from pg_database where age(datfrozenxid) > 2100000000 and not pg_is_in_recovery() having count(*) > 0
+          union all select 'wraps=' || min(datname::text) from pg_database where greatest(age(datfrozenxid), mxid_age(datminmxid)) > 2100000000 and not pg_is_in_recovery() having count(*) > 0
           union all select 'pending=' || bool_or(pending_restart) from pg_settings
           union all select 'postpones=' || (current_setting('recovery_min_apply_delay') <> '0' and pg_is_in_recovery())
           union all select 'held=' || case when pg_is_in_recovery() then pg_is_wal_replay_paused() or $is_held else false end
@@ -420,6 +433,7 @@ observe:
     # Some versions also choose a replica with nofailover, and a cascade ends when its source stops.
     | (($tags.nosync | IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0) as $may_be_synchronous
     | ($may_be_synchronous and ($tags.nofailover | IN(null, false, 0, "")) and $tags.replicatefrom == null) as $can_be_synchronous
+    | ([$members[] | select(.name != $holder.name and .tags.replicatefrom != .name) | {key: .name, value: .tags.replicatefrom}] | from_entries) as $source
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
@@ -430,6 +444,7 @@ observe:
       elif $postgres.recovery != "true" then null
       elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
       elif $leader == null then "it is read-only, and has no leader"
+      elif (reduce $members[] as $hop ($name; $source[. // "" | tostring])) != null then "it gets no changes from the leader: the tags replicatefrom form a circle"
       elif $postgres.receiver != "streaming" then "it gets no changes from the leader"
       elif $self.timeline != $leader.timeline then "it is on timeline \($self.timeline), and the leader on \($leader.timeline)"
       elif $lag == null then "Patroni does not know its position yet"
@@ -479,7 +494,7 @@ observe:
           local_commits: ($postgres.local_commits // ""),
           manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),   # ALTER SYSTEM wins over Patroni
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
-          scheduled: (.cluster.scheduled_switchover != null),
+          scheduled: (.cluster.scheduled_switchover != null), will_restart: ($self.scheduled_restart != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
           last_rewind_or_copy: $file.copied, started: $self.postmaster_start_time, patroni: $self.patroni.version, postgresql: $self.server_version
         },
@@ -503,6 +518,9 @@ unsupported:
   scheduled_switchover:
     found: .scheduled
     means: A switchover is scheduled, and could happen during the run. Cancel it with `patronictl flush SCOPE switchover`
+  scheduled_restart:
+    found: .will_restart
+    means: A restart is scheduled, and could stop a second member or the next leader. Cancel it with `patronictl flush SCOPE restart`
 
 needs_effect:
   patronictl: [restart, reinit, switchover, failover, remove]

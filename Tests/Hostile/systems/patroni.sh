@@ -2289,3 +2289,109 @@ case_settings_that_are_not_in_use_yet() {
   belay 0 remove-node "$node" --yes
   prints 2 member_count
 }
+
+case_setting_that_waits_only_on_the_leader() {
+  start 0
+  local old node
+  old=$(leader) node=$(follower)
+  sql "$old" "alter system set shared_preload_libraries = auto_explain"
+  on "$old" "patronictl -c $config restart orders $old --force"
+  eventually 60 prints 3 member_count
+  sql "$old" 'alter system set shared_preload_libraries = auto_explain, pg_stat_statements'
+  sql "$old" 'select pg_reload_conf()'
+  belay 4 move-leader --to "$node" --yes
+  says 'other settings: shared_preload_libraries'
+  for node in $(followers); do
+    sql "$node" 'alter system set shared_preload_libraries = auto_explain, pg_stat_statements'
+    sql "$node" 'select pg_reload_conf()'
+  done
+  belay 0 rolling-restart --set only=pending --yes
+  prints 'auto_explain, pg_stat_statements' sql "$(leader)" 'show shared_preload_libraries'
+}
+
+case_copy_that_outlives_patroni() {
+  start 1
+  write_data
+  on n4 "sed -i '/^ *basebackup:/d; /^postgresql:/a\  basebackup: [{checkpoint: fast}, {max-rate: 32k}]' $config"
+  drop_in n4 quick TimeoutStopSec=5
+  belay 5 add-node n4 --yes --set patience=20s
+  on n4 'journalctl -u patroni | grep "pg_basebackup.*remains running"'
+  on n4 '! pgrep pg_basebackup'
+  eventually 20 prints 2 sql "$(leader)" 'select count(*) from pg_stat_replication'
+  on n4 'systemctl start patroni'
+  eventually 30 on n4 'pgrep pg_basebackup'
+  on n4 'systemctl stop patroni'
+  eventually 60 prints '' listed '.name == "n4"'
+  belay 4 add-node n4 --yes
+  says 'of an earlier start of Patroni still runs'
+}
+
+case_api_at_an_address_where_nothing_listens() {
+  start 1
+  local node each
+  node=$(follower)
+  for each in n4 "$node"; do on "$each" "sed -i -E 's/(connect_address: .*):8008/\1:8009/' $config"; done
+  belay 4 add-node n4 --yes
+  says 'Correct restapi.connect_address'
+  belay 4 restart-node "$node" --yes
+  says 'Correct restapi.connect_address'
+  on "$node" 'systemctl reload patroni'
+  eventually 30 prints "$node" listed '.api_url | contains(":8009")'
+  belay 0,4 diagnose lab
+  says "does not reach Patroni on $node"
+  belay 4 move-leader --to "$node" --yes
+  says 'Check restapi.connect_address'
+}
+
+case_late_rollback_of_a_removal_without_the_log() {
+  start 0
+  local node old run each
+  old=$(leader) node=$(follower)
+  configure '{"postgresql": {"parameters": {"wal_keep_size": "16MB"}}}'
+  belay 0 remove-node "$node" --yes
+  run=$("$program" show last --json | jq -r .run)
+  eventually 60 prints 1 sql "$old" 'select count(*) from pg_replication_slots'
+  on "$old" 'mkdir -m 777 /srv/standin/archive'
+  for each in $(seq 12); do
+    sql "$old" "create table t$each (); select pg_switch_wal()"
+    on "$old" "install -m 644 -t /srv/standin/archive $(sql "$old" 'show data_directory')/pg_wal/$(sql "$old" 'select pg_walfile_name(pg_current_wal_lsn())')"
+  done
+  sleep 5
+  sql "$old" checkpoint
+  sql "$old" checkpoint
+  belay 4,6 rollback "$run" --yes
+  says 'which its source no longer has'
+  on "$node" '! systemctl is-active patroni'
+  on "$node" "sed -i '/^postgresql:/a\  recovery_conf: { restore_command: cp /srv/standin/archive/%f %p }' $config"
+  belay 0 rollback "$run" --yes
+  eventually 30 prints 3 member_count
+}
+
+case_restart_that_would_close_a_circle() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  tag "$other" replicatefrom "\"$node\""
+  on "$node" "sed -i '/^tags:/d' $config; echo 'tags: { replicatefrom: $other }' >> $config"
+  belay 4 restart-node "$node" --yes --set patience=20s
+  says 'in a circle'
+  on "$node" 'systemctl reload patroni'
+  eventually 30 prints "$node" listed ".tags.replicatefrom == \"$other\""
+  belay 4 status
+  says 'form a circle'
+}
+
+case_scheduled_restart_and_a_setting_by_hand() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "patronictl -c $config restart orders $node --force --scheduled \"\$(date -Iseconds -d '1 hour')\""
+  belay 4 move-leader --to "$node" --yes
+  says 'A restart is scheduled'
+  on "$node" "patronictl -c $config flush orders $node restart --force"
+  on "$node" "echo \"timezone = 'Asia/Tokyo'\" >> $(sql "$node" 'show config_file')"
+  sql "$node" 'select pg_reload_conf()'
+  belay 4 restart-node "$node" --yes
+  says 'would drop timezone'
+  prints Asia/Tokyo sql "$node" 'show timezone'
+}
