@@ -120,8 +120,9 @@ steps:
     run: |
       restore=$(restore_command) && file=$(newest_log) && file=$${file#* } || exit
       for timeline in $([ -z "$restore" ] || seq $((0x$${file%????????????????})) ${steps.finds.timeline}); do
-        ! as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(restore_trial "$restore" "$(printf %08X "$timeline")$${file#????????}")" >/dev/null 2>&1 || exit 0
+        said=$(as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(restore_trial "$restore" "$(printf %08X "$timeline")$${file#????????}")" 2>&1) && exit
       done
+      [ -z "$restore" ] || fail "it needs the log from $file on, which its source no longer has, and its restore_command fails: $said"
       fail "it needs the log from $file on, which its source no longer has. It would serve old data, and never catch up. Give it a new copy: belay remove-node if it is a member, and then belay add-node"
     timeout: 2m
 

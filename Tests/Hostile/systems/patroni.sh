@@ -2348,13 +2348,14 @@ case_late_rollback_of_a_removal_without_the_log() {
   local node old run each
   old=$(leader) node=$(follower)
   configure '{"postgresql": {"parameters": {"wal_keep_size": "16MB"}}}'
+  sql "$old" 'create table t0 ()'
   belay 0 remove-node "$node" --yes
   run=$("$program" show last --json | jq -r .run)
   eventually 60 prints 1 sql "$old" 'select count(*) from pg_replication_slots'
   on "$old" 'mkdir -m 777 /srv/standin/archive'
   for each in $(seq 12); do
-    sql "$old" "create table t$each (); select pg_switch_wal()"
-    on "$old" "install -m 644 -t /srv/standin/archive $(sql "$old" 'show data_directory')/pg_wal/$(sql "$old" 'select pg_walfile_name(pg_current_wal_lsn())')"
+    sql "$old" "create table t$each ()"
+    on "$old" "install -m 644 -t /srv/standin/archive $(sql "$old" 'show data_directory')/pg_wal/$(sql "$old" 'select pg_walfile_name(pg_switch_wal())')"
   done
   sleep 5
   sql "$old" checkpoint
@@ -2363,6 +2364,9 @@ case_late_rollback_of_a_removal_without_the_log() {
   says 'which its source no longer has'
   on "$node" '! systemctl is-active patroni'
   on "$node" "sed -i '/^postgresql:/a\  recovery_conf: { restore_command: cp /srv/standin/archive/%f %p }' $config"
+  belay 6 rollback "$run" --yes
+  says 'Permission denied'
+  on "$node" 'chmod 755 /srv/standin'
   belay 0 rollback "$run" --yes
   eventually 30 prints 3 member_count
 }
