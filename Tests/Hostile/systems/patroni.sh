@@ -1443,9 +1443,13 @@ case_commands_that_only_a_start_runs() {
 case_spare_with_a_copied_api_address() {
   start 1
   on n4 "sed -i 's/connect_address: $(address n4):8008/connect_address: $(address n1):8008/' $config"
-  belay 5 add-node n4 --yes
-  says 'the same restapi.connect_address'
+  belay 4 add-node n4 --yes
+  says 'Correct restapi.connect_address'
   prints 3 member_count
+  on n2 "sed -i 's/connect_address: $(address n2):8008/connect_address: $(address n1):8008/' $config && systemctl reload patroni"
+  eventually 30 prints n2 listed ".name == \"n2\" and (.api_url | contains(\"$(address n1)\"))"
+  belay 0,4 status
+  says 'the same restapi.connect_address'
 }
 
 case_clients_of_the_log_outside_the_cluster() {
