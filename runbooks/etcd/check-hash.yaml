@@ -1,7 +1,9 @@
 runbook: etcd/check-hash
 summary: Check that the members have the same data. The guard `same_data` compares only revisions, and only at the same log index.
 inputs:
-  node: { type: node, default: none, help: the member that joins or leaves }
+  node: { type: node, default: none, help: 'the member that joins, leaves or gives up leadership' }
+  effect: { type: string, default: "", help: what happens to it }
+  to: { type: nodes, default: none, help: the members that may lead next }
   served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
@@ -10,7 +12,9 @@ steps:
     out:
       compares: |
         [$before.voters[] | select(.healthy).name] as $voters | $inputs.node.name as $name
-        | ($voters | length > 1) and ($name == null or ($before.members | all(.name != $name)) or $inputs.served and ($name | IN($voters[])))
+        | ($voters | length > 1) and if $inputs.effect == "transfer-leadership" then $before.leader == $name
+          else $name == null or ($before.members | all(.name != $name)) or $inputs.served and ($name | IN($voters[])) end
+      is_transfer: $inputs.effect == "transfer-leadership"
 
   # belay: allow lost-answer because the last step needs the hash of each healthy voter
   revisions:
@@ -41,7 +45,7 @@ steps:
 
   same:
     diagnose: The hashes are equal
-    when: $steps.scope.compares
+    when: $steps.scope.compares and ($steps.scope.is_transfer | not)
     expect: |
       ([$steps.hashes.nodes[]?.hash] | unique | length == 1)
       and [$before.voters[] | select(.healthy).name] - [$steps.hashes.nodes[].node] == []
@@ -50,13 +54,24 @@ steps:
       then "The members have different data: \([$steps.hashes.nodes[] | "\(.node) has the hash \(.hash)"] | join(", ")). Compare them with etcdctl first"
       else "belay could not compare the data of the members with etcdctl endpoint hashkv. It needs the role root, and an answer from each one. After a compaction, try again" end
 
+  heir:                                     # a leader sends its data to members that are far behind. It must be possible to leave a wrong one
+    diagnose: The next leader has the same data as most healthy voters
+    when: $steps.scope.compares and $steps.scope.is_transfer
+    expect: |
+      [$steps.hashes.nodes[]?] as $all | ([$before.voters[] | select(.healthy)] | length) as $voters
+      | [$all | group_by(.hash)[] | select(length * 2 > $voters)[].node] as $right | all($inputs.to[].name; IN($right[]))
+    otherwise: |
+      if [$steps.hashes.nodes[]?] | group_by(.since) | any(map(.hash) | unique | length > 1)
+      then "The next leader does not have the data of a majority: \([$steps.hashes.nodes[] | "\(.node) has the hash \(.hash)"] | join(", ")). Name a right one with belay move-leader --to NODE"
+      else "belay could not compare the data of the members with etcdctl endpoint hashkv. It needs the role root. After a compaction, try again" end
+
   newest:
     diagnose: Find the highest revision
     out: { revision: '[$steps.revisions.nodes[]?.number] | max // 0', node: '[$steps.revisions.nodes[]?] | max_by(.number).node // ""' }
 
   reached:                                  # equal hashes say nothing about later revisions. A read waits for all committed writes
     diagnose: Each member has reached it
-    when: $steps.scope.compares
+    when: $steps.scope.compares and ($steps.scope.is_transfer | not)
     at: healthy
     run: |
       case $(etcdctl --endpoints=${here.client_url} endpoint status) in *', false, true, '*) exit 0 ;; esac

@@ -370,7 +370,7 @@ guard_runbooks:
   http_api: { on: add-learner, use: etcd/check-http }
   spare_settings: { on: add-learner, use: etcd/check-settings, except: [etcd/add-node, etcd/replace-node, etcd/add-pod, etcd/replace-pod] }   # add-node has this step
   same_settings: { on: [promote], use: etcd/check-settings, except: [etcd/add-pod, etcd/replace-pod] }
-  same_hash: { on: [add-learner, remove], use: etcd/check-hash }
+  same_hash: { on: [add-learner, remove, transfer-leadership], use: etcd/check-hash }
   ahead: { on: [start, remove], use: etcd/check-ahead }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
