@@ -111,16 +111,19 @@ steps:
         [ -z "$files" ] || fail "the copy would fail, because there is data in the tablespace $place. Move it away first"
       done
 
-  altered:                                  # the copy includes postgresql.auto.conf, which wins over Patroni's settings
-    diagnose: Read the files and libraries that ALTER SYSTEM names on each member that may give the copy
+  altered:                                  # the copy includes postgresql.auto.conf and postgresql.base.conf
+    diagnose: Read the files and libraries that the settings name on each member that may give the copy
     at: [leader, "healthy - ${node}"]
     run: |
-      sql -c "select name || ' ' || trim(part, ' \"') from pg_file_settings, unnest(string_to_array(setting, ',')) part
-        where sourcefile like '%/postgresql.auto.conf' and (name = 'shared_preload_libraries' or part ~ '^\W*/' and strpos(part, current_setting('data_directory') || '/') = 0
-          and (name ~ '^(hba_file|ident_file|unix_socket_directories)$' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool))
-        union select 'include ' || sourcefile from pg_file_settings where sourcefile ~ '^/' and position(sourcefile in (
-          select string_agg(line[1], ' ') from regexp_matches(pg_read_file('postgresql.base.conf', 0, 1000000, true), '^\s*include[ =].*$', 'gn') line)) > 0
-          and strpos(sourcefile, current_setting('data_directory') || '/') = 0"
+      sql -c "select name || ' ' || case when name ~ '^local' and part !~ '/' then 'plugins/' else '' end || trim(part, ' \"')
+        from pg_file_settings own, unnest(string_to_array(setting, ',')) part
+        where (sourcefile like '%/postgresql.auto.conf' or strpos(sourcefile, current_setting('data_directory') || '/') = 1) and sourcefile <> current_setting('config_file')
+          and not exists (select from pg_file_settings later where later.name = own.name and later.seqno > own.seqno)
+          and (name like '%preload_libraries' or part ~ '^\W*/' and strpos(part, current_setting('data_directory') || '/') = 0
+            and (name ~ '^(hba_file|ident_file|unix_socket_directories)$' or name ~ '^ssl_.*_file$' and current_setting('ssl')::bool
+              or name = 'log_directory' and current_setting('logging_collector')::bool))
+        union select line[1] || ' ' || line[2] from regexp_matches(pg_read_file('postgresql.base.conf', 0, 1000000, true), '^\s*(include|include_dir)[\s=]+''(/[^'']*)', 'gn') line
+          where strpos(line[2], current_setting('data_directory') || '/') = 0"
     out: { lines: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
 
   named:
@@ -143,7 +146,7 @@ steps:
       while read -r setting file; do
         case $file in /*) ;; *) file=$libraries/$${file#\$libdir/} ;; esac
         can_read "$file" || can_read "$file.so" ||
-          fail "the copy would bring $setting from its source, and PostgreSQL would not start without $file. Provide that, or move the setting into Patroni's configuration"
+          fail "the copy would bring $setting from its source, and PostgreSQL would not work without $file. Provide that, or move the setting into Patroni's configuration"
       done
     stdin: "${steps.named.lines}\n"
 

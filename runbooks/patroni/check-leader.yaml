@@ -83,9 +83,11 @@ steps:
             then not active or pg_current_wal_lsn() - restart_lsn > 2 * pg_size_bytes(current_setting('wal_segment_size')) end,
             'far', case when not pg_is_in_recovery() then pg_current_wal_lsn() - restart_lsn > pg_size_bytes(coalesce(current_setting('wal_keep_size', true), '0')) / 2 end)), '[]')
           from pg_replication_slots where slot_type = 'physical' and not temporary") &&
-        all=$(configuration) && printf '[%s, %s, "%s"]' "$config" "$slots" "$(configured postgresql.use_slots "$all")"
+        all=$(configuration) && oldest=$(sql -c "$oldest_log") && printf '[%s, %s, "%s", %s]' "$config" "$slots" "$(configured postgresql.use_slots "$all")" "$oldest"
     parse: json
     out:
+      oldest: .[3]
+      needed: '[.[1][] | select(.position != null and (.name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_"))))]'
       list: |                               # an entry without a name matches by its other keys
         [(.[0].ignore_slots[]? | select(.type != "logical" and .database == null and .plugin == null).name), (select(.[2] == "False") | null)] as $ignored | (.[0].slots // {} | keys) as $permanent
         | .[1] | map(if .name | IN($before.members[].id | ascii_downcase | gsub("[-.]"; "_")) then select(.far != false)
@@ -104,8 +106,10 @@ steps:
     otherwise: '"Patroni does not move the slots in ignore_slots, nor any without use_slots. Create them on the next leader: \([$steps.slots.nodes[].list[] | select(.ignored).name] | unique | join(", "))"'
     out:
       behind: |                             # before 3.2, Patroni makes a permanent slot anew at the promotion
-        $steps.slots.nodes as $all | [$all[] | select(.node == $inputs.node.name).list[] | select(.behind and .position != null)
+        $steps.slots.nodes as $all | $all[] | select(.node == $inputs.node.name)
+        | [.list[] | select(.behind and .position != null)
           | . as $old | select($all | all(.list | any(.name == $old.name and .position != null and .position <= $old.position)) | not).name]
+        + [.needed[] | select(.position < ([$all[].oldest] | max)).name] | unique   # a new copy has no older log
 
   kept_log:
     diagnose: It keeps the log that their clients still need
@@ -143,6 +147,25 @@ steps:
     at: ${node}
     run: await_consumers
     timeout: 90s
+
+  publishers:                               # the password stays in psql
+    diagnose: Connect to the publisher of each subscription
+    at: ["${node}", "${to}"]
+    run: |
+      ids=$(sql -c 'select oid from pg_subscription where subenabled') && export PGCONNECT_TIMEOUT=5 || exit
+      for id in $ids; do
+        printf '%s\n' "select subconninfo as info from pg_subscription where oid = $id \gset" '\connect -reuse-previous=off :info' | sql -v ON_ERROR_STOP=1 >/dev/null 2>&1 ||
+          sql -c "select subname from pg_subscription where oid = $id" || exit
+      done
+    timeout: 5m
+    out: { failed: split("\n") }
+
+  subscriptions:
+    diagnose: The next leader reaches those that the old one reaches
+    expect: $steps.publishers.nodes | [.[].failed[]] - [.[] | select(.node == $inputs.node.name).failed[]] == []
+    otherwise: |
+      $steps.publishers.nodes | [.[].failed[]] - [.[] | select(.node == $inputs.node.name).failed[]] | unique
+      | "The next leader cannot log in to the publisher of \(join(", ")), so this subscription would stop. Check pg_hba.conf and the firewall of the publisher"
 
   name:                                     # PostgreSQL knows a synchronous replica only by its name
     diagnose: No other client can confirm writes in the name of the next leader

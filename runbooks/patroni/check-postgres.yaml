@@ -56,6 +56,21 @@ steps:
     expect: . == ""
     otherwise: '"PostgreSQL would not start again, or would refuse clients: \(split("\n") | join("; ")). Correct that first"'
 
+  trial:                                    # with -C, it loads its settings and TLS, and ends before it opens data or a port
+    diagnose: A second PostgreSQL on ${node} accepts the settings
+    at: ${node}
+    run: |
+      ${node.bin_dir}/pg_isready -q -p ${node.port}
+      case $? in 1 | 2) exit 0 ;; esac
+      main=$(sql -c 'show config_file') && data=$(sql -c 'show data_directory') &&
+        name=$(sql -c "select case when current_setting('server_version_num')::int < 150000 then 'port' else 'shared_memory_size' end") || exit
+      cd / && links=$(as_postgres mktemp -d) || exit
+      trap 'as_postgres rm -r "$links"' EXIT
+      as_postgres find -H "$data" -mindepth 1 -maxdepth 1 ! -name 'postmaster.*' -exec ln -st "$links" {} + || exit
+      export name links main programs=${node.bin_dir}
+      said=$(as_the_server '"$programs/postgres" -C "$name" -D "$links" --config-file="$main" --data-directory="$links" --shared-preload-libraries= --log-line-prefix=' 2>&1) ||
+        fail "PostgreSQL would not start again. Correct its settings, and reload it:" $said
+
   patroni:                                  # its open connection outlives a password, and its API a key
     diagnose: Patroni on ${node} could write its log, load its key and log in to PostgreSQL again
     at: ${node}

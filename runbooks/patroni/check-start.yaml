@@ -96,9 +96,7 @@ steps:
     at: healthy
     empty: ok
     unreachable: skip
-    run: |
-      sql -c "select min(('x' || substr(name, 9, 8))::bit(32)::int8 * 4294967296 + ('x' || right(name, 8))::bit(32)::int8 * pg_size_bytes(current_setting('wal_segment_size')))
-        from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'"
+    run: sql -c "$oldest_log"
     out: { position: tonumber, id: $here.member.id, leads: $here.member.leads }
 
   newest:
@@ -107,24 +105,31 @@ steps:
     at: ${node}
     run: '[ ! -e ${node.data_dir}/global/pg_control ] || newest_log'
     out:
-      has_gap: |
+      gap_ends: |                           # 0 without a gap
         [$steps.oldest.nodes[]? | select(.position != null)] as $all
         | (($all[] | select(.id == $steps.source.tag)) // ($all[] | select(.leads)) // {}).position as $oldest
-        | . != "" and (split(" ")[0] | tonumber) < $oldest
+        | if . != "" and (split(" ")[0] | tonumber) < $oldest then $oldest else 0 end
 
   archive:                                  # otherwise it would serve old data for ever, and its API would say that it is well
     diagnose: Its archive has the log that its source no longer has
-    when: $steps.newest.has_gap == true
+    when: ($steps.newest.gap_ends // 0) != 0
     at: ${node}
-    # belay: allow text-may-run because the value is a number
+    # belay: allow text-may-run because the values are numbers
     run: |
-      restore=$(restore_command) && file=$(newest_log) && file=$${file#* } || exit
-      for timeline in $([ -z "$restore" ] || seq $((0x$${file%????????????????})) ${steps.finds.timeline}); do
-        said=$(as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(restore_trial "$restore" "$(printf %08X "$timeline")$${file#????????}")" 2>&1) && exit
+      restore=$(restore_command) && own=$(newest_log) && size=$(as_postgres stat -c %s -- ${node.data_dir}/pg_wal/"$${own#* }") || exit
+      end=${steps.newest.gap_ends} began=$(date +%s) file=$${own#* }
+      [ -n "$restore" ] ||
+        fail "it needs the log from $file on, which its source no longer has. It would serve old data, and never catch up. Give it a new copy: belay remove-node if it is a member, and then belay add-node"
+      timelines=$(seq $((0x$${file%????????????????})) ${steps.finds.timeline})
+      for place in $((end - size)) $(seq "$${own% *}" "$size" $((end - 2 * size))); do    # the last file first: the time may not be enough for all
+        [ $(($(date +%s) - began)) -lt 60 ] || exit 0
+        for timeline in $timelines; do
+          file=$(printf %08X "$timeline" $((place / 4294967296)) $((place % 4294967296 / size)))
+          said=$(as_the_server "trap 'rm -f pg_wal/belay-trial' EXIT; $(restore_trial "$restore" "$file")" 2>&1) && continue 2
+        done
+        fail "it needs the log file $file, which its source no longer has, and its restore_command fails: $said"
       done
-      [ -z "$restore" ] || fail "it needs the log from $file on, which its source no longer has, and its restore_command fails: $said"
-      fail "it needs the log from $file on, which its source no longer has. It would serve old data, and never catch up. Give it a new copy: belay remove-node if it is a member, and then belay add-node"
-    timeout: 2m
+    timeout: 3m
 
   postgres:
     use: patroni/check-postgres

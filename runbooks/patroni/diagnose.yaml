@@ -169,7 +169,7 @@ findings:
     when: '[$cluster.members[] | select(.manual_standbys)]'
     means: ${it.name} has a synchronous_standby_names that Patroni does not manage, so writes wait if that replica fails
     evidence: 'if $it.synchronous_mode then "ALTER SYSTEM wins over synchronous_mode" else "synchronous_mode is off" end'
-    mend: Unless you want that, run ALTER SYSTEM RESET synchronous_standby_names on ${it.name}, and reload it
+    mend: Unless you want that, run ALTER SYSTEM RESET synchronous_standby_names on ${it.name}, or delete it in postgresql.base.conf. Then reload it
   not_streaming:
     severity: critical
     when: '[$cluster.members[] | select($cluster.leader != null and (.leader | not) and .receiver != null and .receiver != "streaming")]'

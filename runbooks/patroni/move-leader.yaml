@@ -53,6 +53,7 @@ steps:
       await_consumers                       # only now do they have something new to confirm
       make_synchronous ${steps.heir.next.id} || exit
       await_replica ${steps.heir.next.api_url}    # the writes in between did not wait for it
+      release_consumers </dev/null >/dev/null 2>&1 &
       said=$(rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}' 2>&1) && echo "$said" && exit
       case $said in *'answered 4'* | *'Switchover failed'*) fail "$said" ;; esac
       # Patroni may still be at work, so the replica stays synchronous.

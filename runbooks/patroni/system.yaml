@@ -152,6 +152,21 @@ before_run: |
     done
     fail "the switchover would wait for $late, which does not confirm its changes. Stop that client first"
   }
+  release_consumers() {       # in the background. A logical client may never confirm the end of the log. It gets the rest from the next leader
+    waited=0 senders=
+    for _ in $(seq 900); do
+      if now=$(sql -c "select active_pid from pg_replication_slots where slot_type = 'logical' and not pg_is_in_recovery()"); then
+        [ -n "$now$(sql -c 'select true where not pg_is_in_recovery()')" ] && kill -0 $$ || return
+        waited=0 senders=$now
+      elif grep -qx 'stopping *' ${here.data_dir}/postmaster.pid && [ $((waited += 1)) -gt 3 ]; then
+        for sender in $senders; do ! grep -qa walsender /proc/$sender/cmdline || as_postgres kill "$sender"; done
+        return
+      fi
+      sleep 1
+    done
+  }
+  oldest_log="select min(('x' || substr(name, 9, 8))::bit(32)::int8 * 4294967296 + ('x' || right(name, 8))::bit(32)::int8 * pg_size_bytes(current_setting('wal_segment_size')))
+    from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'"
   slot_without_log() {        # prints a logical slot that points to log which this replica does not have
     sql -c "select min(slot_name::text) from pg_replication_slots, int8(restart_lsn - '0/0') place
       where slot_type = 'logical' and not temporary and pg_is_in_recovery() and not exists (select from pg_ls_waldir() where lower(substr(name, 9))
@@ -219,16 +234,18 @@ before_run: |
     done
   )
   data_dirs() { printf '%s\n' ${here.data_dir}/ ${here.data_dir}/pg_wal/ ${here.data_dir}/pg_tblspc/*/; }
+  # ALTER SYSTEM wins over Patroni. A value in another file holds whenever Patroni has no synchronous replica.
+  manual_names="name = 'synchronous_standby_names' and (sourcefile like '%/postgresql.auto.conf' or sourcefile <> current_setting('config_file') and setting <> '')"
   can_commit() (              # as the leader
     problem=$(data_dirs | disk_trouble) && cd ${here.data_dir} && spaces=$(find pg_tblspc -mindepth 1 -maxdepth 1 -printf '%p/ ') || exit
     [ -z "$problem" ] || fail "$problem, so writes would fail. Repair it"
     disks=$(df --output=avail,itotal,iavail,target -m . pg_wal/ $spaces) || exit
     full=$(echo "$disks" | awk 'NR == 1 { next } $1 < 32 { print $4, "has", $1, "MiB free"; exit } $2 + 0 > 0 && $3 < 16 { print $4, "has", $3, "inodes free"; exit }')
     [ -z "$full" ] || fail "$full, so writes would fail. Make room there"
-    # ALTER SYSTEM wins over Patroni.
-    count=$(sql -c "select count(*) from (select name, sourcefile from pg_file_settings union select name, sourcefile from pg_settings) saved_or_loaded
-      where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'") || exit
-    [ "$count" = 0 ] || fail "writes could wait for a replica that does not exist. Run ALTER SYSTEM RESET synchronous_standby_names there, and reload it"
+    file=$(sql -c "select max(sourcefile) from (select name, setting, sourcefile from pg_file_settings union select name, setting, sourcefile from pg_settings) saved_or_loaded
+      where $manual_names") || exit
+    case $file in */postgresql.auto.conf) remedy="Run ALTER SYSTEM RESET synchronous_standby_names there" ;; *) remedy="Delete synchronous_standby_names in $file" ;; esac
+    [ -z "$file" ] || fail "writes could wait for a replica that does not exist. $remedy, and reload it"
   )
   check_promotion() {         # HOOKS…, besides those without which a member holds the lock and never takes writes
     can_commit && held=$(sql -c "select $is_held") || exit
@@ -393,7 +410,7 @@ observe:
           union all select 'listen=' || current_setting('listen_addresses')
           union all select 'has_standby_names=' || (current_setting('synchronous_standby_names') <> '')
           union all select 'altered_standby_names=' || (count(*) > 0 and not pg_is_in_recovery()) from pg_file_settings
-            where name = 'synchronous_standby_names' and sourcefile like '%/postgresql.auto.conf'
+            where $manual_names
           union all select 'local_commits=' || coalesce(string_agg(name, ', '), '') from (select coalesce(rolname, datname, 'all roles')::text from pg_db_role_setting
             left join pg_roles r on r.oid = setrole left join pg_database d on d.oid = setdatabase
             where array_to_string(setconfig, ' ') ~* 'synchronous_commit=(local|off|false|no|0)'
@@ -492,7 +509,7 @@ observe:
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           ahead: $ahead,
           local_commits: ($postgres.local_commits // ""),
-          manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),   # ALTER SYSTEM wins over Patroni
+          manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
           scheduled: (.cluster.scheduled_switchover != null), will_restart: ($self.scheduled_restart != null),
           paused: ($self.pause == true), pending_restart: ($self.pending_restart == true or $postgres.pending == "true"),   # Patroni misses ALTER SYSTEM
@@ -618,7 +635,7 @@ guards:                       # `stop` includes `restart`
   standby_names:              # also `join`, because its undo is a removal
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | all(.manual_standbys != true)
-    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Remove it, also with ALTER SYSTEM RESET, and use Patroni's synchronous_mode
+    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Remove it, also from postgresql.base.conf and with ALTER SYSTEM RESET, and use Patroni's synchronous_mode
     evidence: '[$cluster.members[] | select(.manual_standbys).name] | join(", ")'
   unlogged_tables:
     on: transfer-leadership

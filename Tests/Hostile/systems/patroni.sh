@@ -1160,7 +1160,7 @@ case_settings_in_the_data_directory_and_a_hook_without_its_interpreter() {
   belay 0 plan reinit-node "$node"
   on "$old" "echo work_mem=5MB > /etc/tuning.conf && echo \"include '/etc/tuning.conf'\" >> $data/postgresql.base.conf"
   belay 4 plan reinit-node "$node"
-  says 'would not start without /etc/tuning.conf'
+  says 'would not work without /etc/tuning.conf'
   on "$node" "echo 'host all report samenet trust' >> $data/pg_hba.conf && echo jit=off >> $data/postgresql.base.conf"
   belay 4 plan reinit-node "$node"
   says 'rules of its own: jit, pg_hba.conf'
@@ -2262,7 +2262,7 @@ case_copy_that_deletes_or_brings_too_much() {
   on "$old" 'install -d -o postgres /srv/sockets'
   sql "$old" "alter system set unix_socket_directories = '/var/run/postgresql', '/srv/sockets'"
   reinit 4
-  says 'would not start without /srv/sockets'
+  says 'would not work without /srv/sockets'
   on "$node" 'install -d -o postgres /srv/sockets'
   reinit 0
   prints 1000 sql "$node" 'select count(*) from archive'
@@ -2370,7 +2370,11 @@ case_late_rollback_of_a_removal_without_the_log() {
   on "$node" "sed -i '/^postgresql:/a\  recovery_conf: { restore_command: cp /srv/standin/archive/%f %p }' $config"
   belay 6 rollback "$run" --yes
   says 'Permission denied'
-  on "$node" 'chmod 755 /srv/standin'
+  # shellcheck disable=SC2016 # the node expands it
+  on "$node" 'chmod 755 /srv/standin && cd /srv/standin/archive && mv "$(ls | sed -n 5p)" ../'
+  belay 6 rollback "$run" --yes
+  says 'No such file'
+  on "$node" 'mv /srv/standin/0* /srv/standin/archive'
   belay 0 rollback "$run" --yes
   eventually 30 prints 3 member_count
 }
@@ -2402,4 +2406,101 @@ case_scheduled_restart_and_a_setting_by_hand() {
   belay 4 restart-node "$node" --yes
   says 'would drop timezone'
   prints Asia/Tokyo sql "$node" 'show timezone'
+}
+
+# It confirms only the transactions that it gets, so it never confirms the end of the log.
+case_logical_client_that_keeps_the_leader_from_stopping() {
+  start 0
+  configure '{"postgresql": {"parameters": {"wal_level": "logical"}}}'
+  eventually 30 eval "listed .pending_restart | wc -l | grep 3"
+  belay 0 rolling-restart --yes
+  local old next
+  old=$(leader) next=$(follower)
+  sql "$old" 'create table sent (); create table kept (); create publication cdc for table sent'
+  configure '{"slots": {"cdc": {"type": "logical", "database": "postgres", "plugin": "pgoutput"}}}'
+  eventually 90 prints 1 sql "$next" "select count(*) from pg_replication_slots where slot_name = 'cdc'"
+  eventually 60 prints 3 member_count
+  on "$old" 'cat > /tmp/client.py' <<'END'
+import psycopg2.extras, struct
+cursor = psycopg2.connect("dbname=postgres", connection_factory=psycopg2.extras.LogicalReplicationConnection).cursor()
+cursor.start_replication("cdc", options={"proto_version": "1", "publication_names": "cdc"})
+def confirm(message):
+    if message.payload[:1] == b"C":     # all but its last byte: psycopg2 would then confirm each later position by itself
+        cursor.send_feedback(flush_lsn=struct.unpack(">Q", message.payload[10:18])[0] - 1, force=True)
+cursor.consume_stream(confirm)
+END
+  on "$old" 'systemd-run -u client --uid postgres python3 /tmp/client.py'
+  on "$old" "systemd-run --uid postgres sh -c 'for _ in \$(seq 900); do psql -c \"insert into sent default values\" -c \"insert into kept default values\"; sleep 0.3; done'"
+  eventually 20 prints t sql "$old" "select active from pg_replication_slots where slot_name = 'cdc'"
+  belay 0 move-leader --to "$next" --yes
+  prints "$next" leader
+  takes_writes
+  prints 1 sql "$next" "select count(*) from pg_replication_slots where slot_name = 'cdc'"
+}
+
+case_settings_below_those_of_patroni() {
+  start 0
+  local old node base
+  old=$(leader) node=$(follower)
+  base=$(sql "$old" 'show data_directory')/postgresql.base.conf
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints 1 sql "$old" "select count(*) from pg_stat_replication where sync_state = 'sync'"
+  on "$old" "echo \"synchronous_standby_names = 'standby1'\" >> $base"
+  belay 4 restart-node "$node" --yes
+  says 'postgresql.base.conf'
+  on "$old" "sed -i '\$d' $base; mkdir /etc/extra.d; echo \"include_dir '/etc/extra.d'\" >> $base"
+  belay 4 plan reinit-node "$node"
+  says 'would not work without /etc/extra.d'
+  on "$node" 'mkdir /etc/extra.d'
+  on "$old" 'cd /usr/lib/postgresql/*/lib && cp auto_explain.so /etc/extra.d/hints.so'
+  sql "$old" "alter system set session_preload_libraries = '/etc/extra.d/hints'"
+  belay 4 plan reinit-node "$node"
+  says 'session_preload_libraries'
+}
+
+case_setting_for_tls_that_only_a_start_rejects() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "cd $(sql "$node" 'show data_directory') && runuser -u postgres -- openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=lab -keyout server.key -out server.crt 2>&1"
+  sql "$node" 'alter system set ssl = on'
+  sql "$node" 'select pg_reload_conf()'
+  belay 0 plan restart-node "$node"
+  sql "$node" "alter system set ssl_ecdh_curve = 'X25519'"
+  sql "$node" 'select pg_reload_conf()'
+  belay 4 restart-node "$node" --yes
+  says ECDH
+  prints 3 member_count
+  prints '' on "$node" 'find /tmp -name PG_VERSION'
+}
+
+case_next_leader_without_the_log_that_a_replica_needs() {
+  start 0
+  local old next away
+  old=$(leader) next=$(follower) away=$(followers | tail -n 1)
+  fault "$away" drop-from "$old"
+  sql "$old" "select pg_terminate_backend(pid) from pg_stat_replication where application_name = '$away'"
+  sql "$old" 'create table orders as select generate_series(1, 1000)'
+  on "$next" "patronictl -c $config reinit orders $next --force --wait"
+  eventually 60 prints 1000 sql "$next" 'select count(*) from orders'
+  eventually 60 prints "$next" listed ".name == \"$next\" and .lag == 0"
+  belay 4 move-leader --to "$next" --yes
+  says "Only the old leader keeps the log for the slot $away"
+}
+
+case_publisher_that_admits_only_the_old_leader() {
+  start 1
+  local old next
+  old=$(leader) next=$(follower)
+  on n4 "cd /tmp && runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb -D /tmp/feed && echo 'host all all $(address "$old")/32 trust' >> /tmp/feed/pg_hba.conf &&
+    systemd-run -u feed --uid postgres /usr/lib/postgresql/15/bin/postgres -D /tmp/feed -h '*' -c wal_level=logical"
+  eventually 20 sql n4 'create publication feed'
+  sql "$old" "create subscription feed connection 'host=$(address n4) dbname=postgres password=unseen' publication feed with (synchronous_commit = on)"
+  belay 4 move-leader --to "$next" --yes
+  says 'the publisher of feed'
+  never_says unseen
+  on n4 "echo 'host all all $(address "$next")/32 trust' >> /tmp/feed/pg_hba.conf"
+  sql n4 'select pg_reload_conf()'
+  belay 0 move-leader --to "$next" --yes
+  eventually 30 prints "$(address "$next")" sql n4 'select client_addr from pg_stat_replication'
 }
