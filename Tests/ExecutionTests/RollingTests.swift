@@ -10,6 +10,7 @@ import Testing
     summary: Move leadership.
     inputs: { node: node }
     steps:
+      check: { use: mini/check }
       transfer:
         act: Move it
         at: leader
@@ -31,7 +32,11 @@ import Testing
           look: { verify: It is well, run: test ! -e ill }
       """
     var bench = try Bench(
-      "all: { use: mini/change }", library: ["mini/change": change, "mini/move-leader": Self.moveLeader])
+      "all: { use: mini/change }",
+      library: [
+        "mini/change": change, "mini/move-leader": Self.moveLeader,
+        "mini/check": "summary: Check it.\nsteps: { look: { verify: It is there, expect: 'true' } }",
+      ])
     bench.clock = HastyClock()
     let log = try #require(bench.machines[NodeName("n1")]).home + "/acts"
     let views = bench.machines.values.map { $0.home + "/view.json" }.joined(separator: " ")

@@ -162,7 +162,7 @@ struct RollingReader {
   /// does nothing, and whose undo moves leadership. Nil if the first act of that runbook is something else.
   private func asUndo(_ step: Step) -> Step? {
     guard case .call(var call) = step.kind,
-      let index = call.runbook.steps.firstIndex(where: { $0.role == .act })
+      let index = call.runbook.steps.firstIndex(where: containsAnAct)
     else { return nil }
     let transfer = call.runbook.steps[index]
     guard transfer.effect?.kind == .transferLeadership, transfer.stdin == nil, transfer.each == nil,
@@ -189,6 +189,15 @@ struct RollingReader {
     var step = step
     step.kind = .call(call)
     return step
+  }
+
+  /// A loop or a call has the role `act`, even if it only checks.
+  private func containsAnAct(_ step: Step) -> Bool {
+    switch step.kind {
+    case .loop(let loop): loop.steps.contains(where: containsAnAct)
+    case .call(let call): call.runbook.steps.contains(where: containsAnAct)
+    case .run, .builtIn, .query: step.role == .act
+    }
   }
 
   private func text(_ text: String) -> YAMLNode { YAMLNode(text: text, at: place) }
