@@ -1049,7 +1049,7 @@ def snapshot(_):
         print("member", member["id"], member["address"], member["role"])
     print("replicas", truth.get("replicas"), "chart", truth.get("chart"))
     for node in place()["nodes"]:
-        print(node["name"], json.dumps({k: v for k, v in agent(node).items() if k != "log"}, sort_keys=True))
+        print(node["name"], json.dumps({k: v for k, v in agent(node).items() if k not in ("log", "command")}, sort_keys=True))
     return 0
 
 
