@@ -195,6 +195,8 @@ steps:
           then md5(pg_read_binary_file(setting)) else '' end from pg_settings where name in ('ssl_ca_file', 'ssl_crl_file')
         union all select 'custom_settings=' || left(md5(coalesce(string_agg(name || '=' || setting, ',' order by name), '')), 8)
         from pg_file_settings where applied and name like '%.%' and lower(name) not in (select lower(name) from pg_settings)" || exit
+      all=$(configuration) || exit        # a callback may move the address of the clients
+      echo callbacks=$(printf '%s\n' "$all" | sed -nE 's/^postgresql[.](callbacks[.][a-z_]+|pre_promote)=.+/\1/p' | sort).
       file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
       [ -n "$file" ] || exit 0
       names=$(openssl x509 -noout -subject_hash -issuer_hash -in "$file") && text=$(openssl x509 -noout -text -in "$file") || exit

@@ -67,8 +67,12 @@ steps:
       cd / && links=$(as_postgres mktemp -d) || exit
       trap 'as_postgres rm -r "$links"' EXIT
       as_postgres find -H "$data" -mindepth 1 -maxdepth 1 ! -name 'postmaster.*' -exec ln -st "$links" {} + || exit
-      export name links main programs=${node.bin_dir}
-      said=$(as_the_server '"$programs/postgres" -C "$name" -D "$links" --config-file="$main" --data-directory="$links" --shared-preload-libraries= --log-line-prefix=' 2>&1) ||
+      # Patroni writes its parameters at the start. It checks numbers and keywords itself, and no text.
+      all=$(configuration) && texts=$(sql -c "select '^postgresql.parameters.' || name || '=' from pg_settings where vartype = 'string'") || exit
+      { echo "include=$main"; printf '%s\n' "$all" | grep -i "$texts" | cut -d . -f 3-; } |
+        sed -E "s/['\\]/&&/g; s/=(.*)/ '\\1'/" | as_postgres tee "$links/belay-trial.conf" >/dev/null || exit
+      export name links programs=${node.bin_dir}
+      said=$(as_the_server '"$programs/postgres" -C "$name" -D "$links" --config-file="$links/belay-trial.conf" --data-directory="$links" --shared-preload-libraries= --log-line-prefix=' 2>&1) ||
         fail "PostgreSQL would not start again. Correct its settings, and reload it:" $said
 
   patroni:                                  # its open connection outlives a password, and its API a key

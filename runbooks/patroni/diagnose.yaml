@@ -114,8 +114,9 @@ steps:
 findings:
   none_synchronous:
     severity: warning
-    when: $cluster.members | any(.leads and .synchronous_mode) and all(.role | IN("sync_standby", "quorum_standby") | not)
-    means: synchronous_mode is on, but no replica is synchronous, so none can take over. See the log of Patroni on the leader
+    when: $cluster.members | any(.leads and .synchronous_mode) and all(.barred != null or (.role | IN("sync_standby", "quorum_standby") | not))
+    evidence: '[$cluster.members[] | select(.barred != null) | "\(.name) \(.barred)"]'
+    means: synchronous_mode is on, but no replica is synchronous and may lead, so none can take over. See the log of Patroni on the leader
   store_refuses_writes:
     severity: critical
     when: '[$steps.writable.nodes[] | select(.ok and .refusal != "").refusal][:1]'

@@ -83,8 +83,8 @@ steps:
     run: last_copy
     expect: . == $steps.copied.time
     otherwise: |
-      "The connection broke during the switchover, and Patroni has discarded the end of this log. Each write that waited for a replica is safe. "
-      + "Sessions with synchronous_commit = off or local may have lost their last writes: check them"
+      "The connection broke during the switchover, and Patroni has discarded the end of this log. "
+      + "Sessions may have lost their last writes if they have cancelled a commit, for example at a timeout, or have synchronous_commit = off or local. Check them"
 
   archives:                                 # a replica never runs archive_command, so belay cannot try it earlier
     diagnose: Check whether the new leader archives its log

@@ -6,6 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   left: { type: nodes, help: "all remaining members: db2,db3" }
   lost: { type: nodes, help: "the members that are permanently lost: db1" }
+  clients_checked: { type: bool, default: false, help: whether you have made sure that no client of a logical slot is ahead of the next leader }
 
 # Only one member can hold the leader lock in etcd, so that there are never two leaders.
 steps:
@@ -88,13 +89,13 @@ steps:
       known=$(sql -c "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'") && more=$(next_transaction "$timeline" "$known") || exit
       [ "$more" != found ] || fail "it has log that it has not applied, so belay cannot compare it. Wait, or end its recovery_min_apply_delay or its pause"
       slot=$(slot_without_log) && echo "broken_slot=$slot" || exit
-      sql -c "select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots" || exit
+      sql -c "select 'ends=' || greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())" -c "select 'slots=' || coalesce(string_agg(slot_name, ' '), '') from pg_replication_slots" || exit
       sql -v ON_ERROR_STOP=1 -v timeline="$timeline" && sql -c "$access union all $read_only"
     stdin: |
       select line[1] || '=' || (line[2]::pg_lsn - '0/0')
       from regexp_matches(pg_read_file('pg_wal/' || lpad(upper(to_hex(:timeline)), 8, '0') || '.history', 0, 1000000, true), '^(\d+)\s+(\S+)', 'gn') line
     parse: keys
-    out: { slots: .slots | split(" "), broken_slot: .broken_slot, clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
+    out: { ends: .ends, slots: .slots | split(" "), broken_slot: .broken_slot, clients: '[.access, .read_only]', forks: 'with_entries(select(.key | test("^[0-9]"))) | map_values(tonumber)' }
 
   one_history:                              # a replica that was promoted by hand has the highest timeline, and old data
     diagnose: It has all that the others have
@@ -119,6 +120,14 @@ steps:
     otherwise: |
       "\($steps.first.name) has no copy of the slot \($steps.plain.slots - ($steps.histories.nodes[] | select(.node == $steps.first.name).slots) | join(", ")), so the client of this slot would lose changes. "
       + "To accept that, remove the slot with patronictl edit-config, and let its client copy the data anew afterwards"
+
+  slot_clients:                             # only the client knows its position. PostgreSQL sends it nothing that lies before
+    diagnose: No client of a logical slot is ahead of it
+    expect: $steps.plain.slots == [] or $inputs.clients_checked
+    otherwise: |
+      "A client of the slot \($steps.plain.slots | join(", ")) may have got changes that \($steps.first.name) lacks. It would then skip new changes. "
+      + "Read the position of each client. If it is after \($steps.histories.nodes[] | select(.node == $steps.first.name).ends), stop that client, and let it copy the data anew afterwards. "
+      + "Then add --set clients_checked=true"
 
   hooks:
     diagnose: It could commit, and has the scripts for its promotion
@@ -151,6 +160,11 @@ steps:
     otherwise: |
       "\($steps.first.name) would lead, but the nodes differ in pg_hba.conf, pg_ident.conf or default_transaction_read_only. "
       + "Make them equal, or name pg_hba in the variable may_differ of the inventory"
+
+  follow:
+    use: patroni/check-login
+    when: $inputs.left | length > 1
+    with: { from: "${left}", to: "${left}" }
 
   orders:
     diagnose: Sort sample texts with each collation that is in use
@@ -209,7 +223,8 @@ steps:
     out:
       todo: |
         [$inputs.lost[] | select(.member_name | ascii_downcase | gsub("[^a-z0-9_]"; "_") | IN($cluster.members[].slots[]?))
-          | "The slot of \(.name) keeps log until the disk is full. Remove it from `slots` with patronictl edit-config"] | join(". ")
+          | "The slot of \(.name) keeps log until the disk is full. Remove it from `slots` with patronictl edit-config"]
+        + ["If \([$inputs.lost[].name] | join(" or ")) returns, it may serve old data. Keep clients away from it until belay status calls it healthy"] | join(". ")
 
   databases:                                # last, so that the other databases serve meanwhile
     verify: They can open each database

@@ -65,7 +65,9 @@ steps:
     diagnose: Read the settings and rules that each has in its data directory
     at: ["${node}", leader, "healthy - ${node}"]
     run: |
-      for file in postgresql.auto.conf postgresql.base.conf pg_hba.conf pg_ident.conf; do
+      included=$([ ! -e ${here.data_dir}/postgresql.base.conf ] || { cd ${here.data_dir} && as_postgres sed -nE \
+        "s,^\\s*include_dir[ =]+'([^/'][^']*)'.*,\\1/*.conf,p; s,^\\s*include(_if_exists)?[ =]+'([^/'][^']*)'.*,\\2,p" postgresql.base.conf; }) || exit
+      for file in postgresql.auto.conf postgresql.base.conf pg_hba.conf pg_ident.conf $([ -z "$included" ] || { cd ${here.data_dir} && echo $included; }); do
         [ -e ${here.data_dir}/$file ] || continue
         lines=$(cd / && as_postgres cat ${here.data_dir}/$file) || exit
         case $lines in *'overwritten by Patroni'*) continue ;; esac

@@ -248,6 +248,7 @@ before_run: |
     [ -z "$file" ] || fail "writes could wait for a replica that does not exist. $remedy, and reload it"
   )
   check_promotion() {         # HOOKS…, besides those without which a member holds the lock and never takes writes
+    check_restore
     can_commit && held=$(sql -c "select $is_held") || exit
     [ "$held" = f ] || fail "it does not apply its log, and would stay read-only as the leader. End its long queries"
     all=$(configuration) && user=$(systemctl show -P User ${here.service}) && at_the_end=$(sql -c "select current_setting('recovery_end_command', true)") || exit

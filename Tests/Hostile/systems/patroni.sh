@@ -2504,3 +2504,67 @@ case_publisher_that_admits_only_the_old_leader() {
   belay 0 move-leader --to "$next" --yes
   eventually 30 prints "$(address "$next")" sql n4 'select client_addr from pg_stat_replication'
 }
+
+case_successors_that_could_not_lead() {
+  start 0
+  local old node other
+  old=$(leader) node=$(follower) other=$(followers | tail -n 1)
+  on "$old" "sed -i '/^postgresql:/a\  callbacks: { on_role_change: /bin/true }' $config"
+  belay 4 move-leader --to "$node" --yes
+  says 'other settings: callbacks'
+  on "$other" "sed -i '/^postgresql:/a\  recovery_conf: { restore_command: /usr/local/bin/fetch %f %p }' $config"
+  belay 4 remove-node "$node" --yes
+  says 'its restore_command hangs or cannot run'
+  belay 0,4 diagnose lab
+  says "$other could not take over"
+  on "$other" "sed -i '/restore_command/d' $config"
+  tag "$node" nosync true
+  configure '{"synchronous_mode": true}'
+  eventually 30 prints "$other" listed '.role == "sync_standby"'
+  on "$other" "echo 'watchdog: { mode: required, device: /dev/none }' >> $config; systemctl restart patroni"
+  eventually 90 prints "$other" listed '.role == "sync_standby"'
+  belay 0,4 diagnose lab
+  says 'no replica is synchronous and may lead'
+}
+
+case_settings_in_files_that_a_start_or_a_copy_replaces() {
+  start 0
+  local node each data
+  node=$(follower) data=$(sql "$node" 'show data_directory')
+  for each in $(members); do on "$each" "cd $data && install -do postgres conf.d && echo \"include_dir 'conf.d'\" >> postgresql.base.conf"; done
+  belay 0 plan reinit-node "$node"
+  on "$node" "echo 'work_mem = 77MB' > $data/conf.d/reporting.conf"
+  belay 4 plan reinit-node "$node"
+  says 'of its own: work_mem'
+  on "$node" "sed -i '/^postgresql:/a\  parameters: { lc_monetary: de_DE.UTF-8 }' $config"
+  belay 4 restart-node "$node" --yes
+  says lc_monetary
+  on "$node" "sed -i 's/lc_monetary: de_DE.UTF-8/log_line_prefix: \"a=\\x27b\\\\\\\\\"/' $config"
+  belay 0 plan restart-node "$node"
+}
+
+case_recover_with_a_logical_client_and_a_missing_rule() {
+  start 0
+  configure '{"postgresql": {"parameters": {"wal_level": "logical"}}}'
+  eventually 30 eval "listed .pending_restart | wc -l | grep 3"
+  for node in $(followers) $(leader); do on "$node" "patronictl -c $config restart orders $node --force"; done
+  eventually 60 prints 3 member_count
+  local old node rules
+  old=$(leader)
+  configure '{"slots": {"cdc": {"type": "logical", "database": "postgres", "plugin": "pgoutput"}}}'
+  for node in $(followers); do eventually 90 prints 1 sql "$node" "select count(*) from pg_replication_slots where slot_name = 'cdc'"; done
+  eventually 60 prints 3 member_count
+  rules=$(sql "$node" 'show hba_file')
+  on "$node" "sed -i.all '/^host.* replication /d' $rules; sed -i '1i host replication all $(address "$node")/32 trust' $rules"
+  sql "$node" 'select pg_reload_conf()'
+  lose_the_leader "$old"
+  belay 4 "${words[@]}" --yes
+  says 'It would then skip new changes'
+  belay 4 "${words[@]}" --yes --set clients_checked=true
+  says "could not follow $node"
+  on "$node" "cat $rules.all > $rules"
+  sql "$node" 'select pg_reload_conf()'
+  belay 0 "${words[@]}" --yes --set clients_checked=true
+  says 'it may serve old data'
+  takes_writes
+}
