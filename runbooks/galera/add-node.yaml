@@ -4,6 +4,7 @@ verb: add-node
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
   patience: { type: duration, default: 1h, max: 2d, help: how long copying the data may take }
+  leaving: { type: node, state: member, default: none, help: a member that leaves next. It does not need the new address }
 
 steps:
   whole:
@@ -82,7 +83,14 @@ steps:
   addresses:                                # otherwise a member cannot start after the others were replaced
     for: { member: [healthy, "${node}"] }
     steps:
-      one: { use: galera/write-addresses, with: { node: "${member}", more: "${node}" } }
+      one:
+        use: galera/write-addresses
+        when: $inputs.member.name != $inputs.leaving.name or ($before.members | map(select(.healthy and .arbitrator != true)) | length < 2)
+        with: { node: "${member}", more: "${node}" }
+      old:                                  # a rollback starts it again, and it would keep the address of a node that is gone
+        use: galera/write-addresses
+        when: $inputs.member.name == $inputs.leaving.name and ($before.members | map(select(.healthy and .arbitrator != true)) | length > 1)
+        with: { node: "${member}" }
 
   aside:                                    # a copy replaces everything there
     act: Set its data directory aside

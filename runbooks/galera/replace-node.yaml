@@ -25,7 +25,7 @@ steps:
     otherwise: '"It would be one more writer. Write read_only=ON into its configuration, or name read_only in the variable may_differ of the inventory"'
   join:
     use: galera/add-node
-    with: { node: "${new}", patience: "${patience}" }
+    with: { node: "${new}", patience: "${patience}", leaving: "${old}" }
   leave:
     use: galera/remove-node
     with: { node: "${old}" }
