@@ -154,18 +154,23 @@ steps:
     run: |
       ids=$(sql -c 'select oid from pg_subscription where subenabled') && export PGCONNECT_TIMEOUT=5 || exit
       for id in $ids; do
-        printf '%s\n' "select subconninfo as info from pg_subscription where oid = $id \gset" '\connect -reuse-previous=off :info' | sql -v ON_ERROR_STOP=1 >/dev/null 2>&1 ||
-          sql -c "select subname from pg_subscription where oid = $id" || exit
+        said=$(printf '%s\n' "select subconninfo as info from pg_subscription where oid = $id \gset" '\connect -reuse-previous=off :info' | sql -v ON_ERROR_STOP=1 2>&1) && continue
+        # An open connection outlives a password that has changed.
+        echo "select json_build_object('name', subname, 'error', split_part(:'said', chr(10), 1),
+          'runs', exists (select from pg_stat_subscription where subid = $id and received_lsn is not null)) from pg_subscription where oid = $id" |
+          sql -v ON_ERROR_STOP=1 -v said="$${said#*connect: }" || exit
       done
     timeout: 5m
-    out: { failed: split("\n") }
+    out: { failed: 'split("\n") | map(fromjson)' }
 
   subscriptions:
-    diagnose: The next leader reaches those that the old one reaches
-    expect: $steps.publishers.nodes | [.[].failed[]] - [.[] | select(.node == $inputs.node.name).failed[]] == []
+    diagnose: The next leader reaches those that work on the old one
+    expect: |
+      [$steps.publishers.nodes[] | select(.node == $inputs.node.name).failed[] | select(.runs | not).name] as $broken
+      | [$steps.publishers.nodes[] | select(.node != $inputs.node.name).failed[].name] - $broken == []
     otherwise: |
-      $steps.publishers.nodes | [.[].failed[]] - [.[] | select(.node == $inputs.node.name).failed[]] | unique
-      | "The next leader cannot log in to the publisher of \(join(", ")), so this subscription would stop. Check pg_hba.conf and the firewall of the publisher"
+      [$steps.publishers.nodes[] | select(.node != $inputs.node.name).failed[] | "\(.name) (\(.error))"] | unique
+      | "The next leader cannot log in to the publisher of \(join(", ")), so this subscription would stop. Check its password, and pg_hba.conf and the firewall of the publisher"
 
   name:                                     # PostgreSQL knows a synchronous replica only by its name
     diagnose: No other client can confirm writes in the name of the next leader

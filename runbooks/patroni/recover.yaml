@@ -45,6 +45,7 @@ steps:
     within: 40s
     every: 2s
     steady: 8
+    out: { place: 'first(.members[] | select(.name == $here.member_name) | {host, port}) // {host: "", port: 0}' }
 
   plain:                                    # the guards for unsupported features need a leader
     diagnose: It is neither a standby cluster, nor does it use Citus or Patroni's own Raft
@@ -129,11 +130,11 @@ steps:
       + "Read the position of each client. If it is after \($steps.histories.nodes[] | select(.node == $steps.first.name).ends), stop that client, and let it copy the data anew afterwards. "
       + "Then add --set clients_checked=true"
 
-  hooks:
+  hooks:                                    # a slow promotion is better than none
     diagnose: It could commit, and has the scripts for its promotion
     at: ${left}
     # belay: allow text-may-run because the function gets no value
-    run: '[ ${here.name} != ${steps.first.name} ] || check_promotion'
+    run: '[ ${here.name} != ${steps.first.name} ] || { restore_seconds=20; check_promotion; }'
 
   own_files:
     diagnose: Patroni can write the settings of each node
@@ -161,10 +162,16 @@ steps:
       "\($steps.first.name) would lead, but the nodes differ in pg_hba.conf, pg_ident.conf or default_transaction_read_only. "
       + "Make them equal, or name pg_hba in the variable may_differ of the inventory"
 
+  address:                                  # without a leader, the members may not agree on their list
+    diagnose: Read its address
+    out:
+      host: $steps.lost_leader.nodes[] | select(.node == $steps.first.name).place.host
+      port: $steps.lost_leader.nodes[] | select(.node == $steps.first.name).place.port
+
   follow:
-    use: patroni/check-login
-    when: $inputs.left | length > 1
-    with: { from: "${left}", to: "${left}" }
+    diagnose: The other nodes could follow it
+    at: ${left}
+    run: '[ ${here.name} = ${steps.first.name} ] || can_follow ${steps.first.name} ${steps.address.host} ${steps.address.port} false false'
 
   orders:
     diagnose: Sort sample texts with each collation that is in use

@@ -20,7 +20,7 @@ node:                         # defaults for every node; the inventory can overr
   may_differ: ""              # settings in which the next leader may differ from the old one, with commas between them
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
-data_programs: [rest, fail, can_make, can_read]
+data_programs: [rest, fail, can_make, can_read, can_follow]
 include: [common/machine.sh]
 before_run: |
   rest() {                    # curl's own --fail hides what Patroni says
@@ -69,6 +69,32 @@ before_run: |
       show([], config.copy())' ${here.config_file} </dev/null
   )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
+  can_follow() (              # NODE HOST PORT RESTARTS COPIES. It logs in as Patroni would, and the password stays on this node
+    [ -n "$2" ] || fail "Patroni lists no address of $1"
+    reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null)
+    like_the_unit
+    export PGHOST="$2" PGPORT="$3"
+    said=$(with_patroni -c 'if True:
+      import os, re, subprocess, sys
+      from patroni.config import Config
+      file, restarts, copies, reloaded, own, other = sys.argv[1:]
+      config = Config(file, validator=None)
+      login = config["postgresql"]["authentication"]["replication"]
+      names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
+      # This file has the password with which it has last connected. A reload of Patroni also reloads PostgreSQL.
+      kept = config["postgresql"].get("pgpass") or os.path.expanduser("~/pgpass")
+      if restarts == "false" and os.path.isfile(kept) and os.stat(file).st_ctime > float(reloaded or 0):
+          fields = [re.sub(r"\\(.)", r"\1", field) for field in re.findall(r"(?:\\.|[^:\n])+", open(kept).readline())]
+          if fields[3:-1] == [names["PGUSER"]] and fields[-1] != names.get("PGPASSWORD", fields[-1]):
+              sys.exit("Patroni has not loaded the password in its configuration. Run patronictl reload")
+      if own == other:
+          sys.exit()
+      result = subprocess.run(["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"],
+                              env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
+      # A cascading replica may have no way to the leader. But all members have the same passwords.
+      if result.returncode and (copies == "true" or "password" in result.stderr or not (config.get("tags") or {}).get("replicatefrom")):
+          sys.exit(result.stderr)' ${here.config_file} "$4" "$5" "$reloaded" ${here.name} "$1" 2>&1 </dev/null) || fail "it could not follow $1: $said"
+  )
   next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
     dump() { cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1; }
     said=$(dump "$@")
@@ -156,7 +182,7 @@ before_run: |
     waited=0 senders=
     for _ in $(seq 900); do
       if now=$(sql -c "select active_pid from pg_replication_slots where slot_type = 'logical' and not pg_is_in_recovery()"); then
-        [ -n "$now$(sql -c 'select true where not pg_is_in_recovery()')" ] && kill -0 $$ || return
+        [ "$(sql -c 'select pg_is_in_recovery()')" != t ] && kill -0 $$ || return
         waited=0 senders=$now
       elif grep -qx 'stopping *' ${here.data_dir}/postmaster.pid && [ $((waited += 1)) -gt 3 ]; then
         for sender in $senders; do ! grep -qa walsender /proc/$sender/cmdline || as_postgres kill "$sender"; done
@@ -215,7 +241,7 @@ before_run: |
       $(restore_trial "$restore" "$history")
       } 3>&-" 2>/dev/null)
     [ $? -lt 124 ] || fail "its restore_command hangs or cannot run, so PostgreSQL would fail after a start or a switchover. Try it as the user postgres"
-    [ $(($(date +%s) - began)) -le 5 ] || fail "its restore_command takes more than 5 s, and a promotion waits for it five times. Check its way to the archive"
+    [ $(($(date +%s) - began)) -le "$${restore_seconds:-5}" ] || fail "its restore_command takes more than 5 s, and a promotion waits for it five times. Check its way to the archive"
     [ "$${found:-0}" = 0 ] || fail "its archive has $history from another server, and PostgreSQL would try to follow that timeline. Move the files of that timeline out of the archive"
   }
   check_own_files() (         # Patroni rewrites them for each start, each new leader and each synchronous replica

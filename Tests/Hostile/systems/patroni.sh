@@ -2503,6 +2503,14 @@ case_publisher_that_admits_only_the_old_leader() {
   sql n4 'select pg_reload_conf()'
   belay 0 move-leader --to "$next" --yes
   eventually 30 prints "$(address "$next")" sql n4 'select client_addr from pg_stat_replication'
+  # Now no member can log in, but the open connection still works.
+  on n4 "sed -i '/^host/s/trust/reject/' /tmp/feed/pg_hba.conf"
+  sql n4 'select pg_reload_conf()'
+  eventually 60 prints 3 member_count
+  sleep 6
+  belay 4 move-leader --to "$old" --yes
+  says 'pg_hba.conf rejects'
+  never_says unseen
 }
 
 case_successors_that_could_not_lead() {
