@@ -1,6 +1,7 @@
 import Loading
 import Model
 import Planning
+import TestSupport
 import Testing
 
 /// Refused plans and their reasons.
@@ -55,6 +56,21 @@ import Testing
     let absent = try EtcdScenario("etcd/remove-node", ["node": "n5"]).plan()
     #expect(absent.refusals.contains { $0.reason == "n5 is not a member of the cluster" })
     #expect(absent.refusals.contains { $0.reason.contains("n5 is not a member") && $0.verdict != nil })
+  }
+
+  @Test("without an agreed list, a member's value is unknown, and not missing from the inventory")
+  func aValueOfAMemberWithoutAgreement() throws {
+    let scratch = ScratchDirectory()
+    let path = try scratch.write(
+      """
+      runbook: etcd/greet
+      summary: Greet a member.
+      inputs: { node: { type: node, help: the member } }
+      steps:
+        greet: { diagnose: Greet it, at: "${node}", run: "echo ${node.member.id}" }
+      """, to: "greet.yaml")
+    let plan = try EtcdScenario(path, ["node": "n1"]).changed { $0.unreachable = ["n2", "n3"] }.plan()
+    #expect(plan.refusals.contains { $0.step == StepID("greet") && $0.reason.contains("only 1 of 3 voters") })
   }
 
   @Test func aDiagnosisThatFailedWhilePlanningRefuses() throws {

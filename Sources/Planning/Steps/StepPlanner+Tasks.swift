@@ -118,9 +118,11 @@ extension StepPlanner {
       } else if let value {
         command.fixed[reference.text] = value
       } else if path.count > 2, path[1] == "member", let name = local.text(at: [path[0], "name"]),
-        let membership = local.before?.membership, membership.member(of: NodeName(name)) == nil
+        let before = local.before, before.membership?.member(of: NodeName(name)) == nil
       {
-        problems.refuse(step.id, "\(name) is not a member of the cluster")
+        problems.refuse(
+          step.id,
+          before.membership == nil ? before.reasonForNoMembership : "\(name) is not a member of the cluster")
       } else {
         problems.reportMissing(reference, in: local, at: text)
       }
