@@ -88,6 +88,18 @@ steps:
     out: { failure: . }
     timeout: 10s
 
+  login:                                    # an open connection outlives a password that has expired or changed
+    diagnose: Each replica could connect to the leader again
+    needs: []
+    at: healthy
+    each: { peer: healthy }
+    empty: ok
+    run: |
+      [ ${peer.member.leads} = true ] && [ ${peer.name} != ${here.name} ] || exit 0
+      said=$(can_follow ${peer.name} ${peer.member.host} ${peer.member.port} false false 2>&1) || echo "$${said:-belay could not try its login}"
+    out: { failure: . }
+    timeout: 30s
+
   etcd:
     diagnose: Every member of Patroni's etcd accepts connections
     needs: []
@@ -138,6 +150,10 @@ findings:
     when: '[$steps.api.nodes[]? | select(.ok and .failure != "") | {node} + (.failure | capture("^(?<peer>[^ ]+) (?<why>.*)"))] | unique_by(.peer)'
     means: ${it.node} does not reach Patroni on ${it.peer}. A failover cannot compare them, and failsafe_mode does not keep the leader. Check restapi.connect_address and the firewall
     evidence: $it.why
+  cannot_reconnect:
+    when: '[$steps.login.nodes[]? | select(.ok and .failure != "")]'
+    means: ${it.node} streams only as long as its connection lasts. Check the replication password and pg_hba.conf
+    evidence: $it.failure
   wrong_data_dir:
     when: '[$cluster.members[] | select(.wrong_data_dir != null)]'
     means: '`data_dir` of ${it.name} in the inventory is wrong'

@@ -510,8 +510,13 @@ case_replication_password_has_expired() {
   says 'password authentication failed'
   belay 4 restart-node "$(follower)" --yes
   says 'password authentication failed'
+  belay 0,4 diagnose lab
+  says 'streams only as long as its connection lasts'
   prints "$old" leader
   prints 3 member_count
+  sql "$old" "alter role replicator valid until 'infinity'"
+  belay 0,4 diagnose lab
+  never_says 'streams only as long'
 }
 
 case_restart_with_a_namespace_in_the_unit() {
