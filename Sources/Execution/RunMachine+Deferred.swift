@@ -171,9 +171,9 @@ extension RunMachine {
       finding = "belay cannot find out whether \(node) is a member again"
     }
     return
-      "\(finding), and this act could harm it. If the act is no longer needed, add "
-      + "--settle \(task.step)=done --because \"…\". To run it anyway, add "
-      + "--settle \(task.step)=never --because \"…\""
+      "\(finding), and this act could harm it. If the acts on \(node) are no longer needed, add "
+      + "\(plan.settling(waiting(on: node), as: .done)) --because \"…\". To run this one anyway, add "
+      + "\(plan.settling([task], as: .never)) --because \"…\""
       + (wasRemoved ? ". If it has joined by itself, use belay remove-node \(node)" : "")
   }
 

@@ -121,7 +121,7 @@ extension RunMachine {
       }
     let left = actsAfterTheLine.compactMap(\.task?.step.rawValue).withoutRepetitions.joined(separator: ", ")
     let rulings = undecided.map {
-      "find out how \($0) ended. Then add --settle \($0)=done (or failed, or never) --because \"…\""
+      "find out how \(plan.name(of: $0)) ended. Then add \(plan.settling([$0], as: .done)) (or failed, or never) --because \"…\""
     }
     return RunSummary(
       happened:

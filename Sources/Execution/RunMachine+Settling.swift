@@ -1,5 +1,5 @@
 import Model
-import Planning
+package import Planning
 
 /// Outcomes that became known later: from a receipt, or from an operator.
 extension RunMachine {
@@ -40,5 +40,28 @@ extension RunMachine {
     case .neverStarted: tasks[task] = .pending
     case .undecidable(let reason): tasks[task] = .undecidable(reason: reason)
     }
+  }
+}
+
+extension Plan {
+  /// The name of exactly this task for `--settle`: `STEP`, or `STEP@NODE` if the step has several.
+  /// `STEP.2` is for a node with several tasks.
+  package func name(of task: TaskKey) -> String {
+    guard let tasks = step(task.step)?.tasks, tasks.count > 1 else { return task.step.rawValue }
+    guard tasks.indices.contains(task.index), let node = tasks[task.index].place.name,
+      tasks.count(where: { $0.place.name == node }) == 1
+    else { return task.description }
+    return "\(task.step)@\(node)"
+  }
+
+  /// The options that settle these tasks, and no others.
+  package func settling(_ tasks: [TaskKey], as ruling: Ruling) -> String {
+    tasks.map { "--settle \(name(of: $0))=\(ruling.rawValue)" }.joined(separator: " ")
+  }
+}
+
+extension RunMachine {
+  func waiting(on node: NodeName) -> [TaskKey] {
+    waiting.filter { plan.step($0.step)?.tasks[$0.index].place == .node(node) }
   }
 }

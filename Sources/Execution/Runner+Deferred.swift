@@ -19,9 +19,7 @@ extension Runner {
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
     // An act that stays open would run as soon as the other database is stopped.
-    let rulings = machine.waiting.filter { plan.step($0.step)?.tasks[$0.index].place == .node(node) }
-      .map { "--settle \($0)=done" }
-    let close = "close all its acts with \(rulings.joined(separator: " ")) --because \"why\""
+    let close = "close all its acts with \(plan.settling(machine.waiting(on: node), as: .done)) --because \"why\""
     do {
       return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, of: step, now: observation) }
         .map {

@@ -82,7 +82,7 @@ package struct ProgressText: Sendable {
     case .paused(let reason):
       return paint("interrupted: ", .warning) + lines(reason) + "; completed acts are kept"
     case .ruled(let task, let ruling, let by, let because):
-      return "  settled \(task.step): \(ruling.rawValue), says \(visible(by)): \(lines(because))"
+      return "  settled \(plan.name(of: task)): \(ruling.rawValue), says \(visible(by)): \(lines(because))"
     case .skipped(let turn, let by, let because):
       return "  skip   \(turn): \(visible(by)) left it out: \(lines(because))"
     case .locked(let fence, let after):

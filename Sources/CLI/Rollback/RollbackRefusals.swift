@@ -110,7 +110,7 @@ extension RollbackPlan {
   }
 
   private func settling(_ undos: [Undo]) -> String {
-    undos.map(\.task.step).withoutRepetitions.map { "--settle \($0)=undone " }.joined() + "--because \"…\""
+    plan.settling(undos.map(\.task).withoutRepetitions, as: .undone) + " --because \"…\""
   }
 
   func refuseToUndoARecovery(of machine: RunMachine) throws {

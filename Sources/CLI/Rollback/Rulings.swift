@@ -8,7 +8,7 @@ extension Flag {
     name: "settle", value: "STEP=done|failed|never|undone", isRepeatable: true,
     help:
       "tell belay the outcome of an act that it could not find out, or that an act needs no undo any more; "
-      + "needs --because")
+      + "STEP@NODE names one of its nodes; needs --because")
 }
 
 /// The operator's answers about unknown outcomes (`--settle`).
@@ -37,15 +37,23 @@ struct Rulings: Sendable {
       if ruling == .undone, !isRollback {
         throw UsageError("--settle STEP=undone works only with belay rollback")
       }
-      for task in try Self.tasks(parts[0], ruling, replay.machine) {
-        byTask[task] = OperatorRuling(ruling: ruling, by: Host.userName, because: because)
+      let open = try Self.tasks(parts[0], ruling, replay.machine)
+      // What an operator knows about one node says nothing about the others.
+      guard open.count == 1 else {
+        throw Stop(
+          .usage, "\(parts[0]) is open in \(open.count) places; nothing was changed",
+          help: "name each one that you mean: \(replay.machine.plan.settling(open, as: ruling))")
       }
+      byTask[open[0]] = OperatorRuling(ruling: ruling, by: Host.userName, because: because)
     }
   }
 
-  /// `STEP` means all its tasks with an unknown outcome, `STEP.2` only one task.
+  /// The tasks with an unknown outcome that `STEP`, `STEP@NODE` or `STEP.2` can mean.
   private static func tasks(_ text: String, _ ruling: Ruling, _ machine: RunMachine) throws -> [TaskKey] {
-    let named = machine.tasks.keys.filter { $0.step.rawValue == text || $0.description == text }.sorted()
+    let named = machine.tasks.keys.filter { task in
+      let node = machine.sentTo[task] ?? machine.plan.step(task.step)?.tasks[task.index].place.name
+      return [task.step.rawValue, task.description, node.map { "\(task.step)@\($0)" }].contains(text)
+    }.sorted()
     guard !named.isEmpty else {
       let acts = machine.plan.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id.rawValue)
       let near = didYouMean(text, among: acts)

@@ -89,7 +89,7 @@ extension [RunLog.Replay] {
     throw Stop(
       .changed, "run \(later.start.run) has rebuilt the cluster with \(node) since; nothing was changed",
       help:
-        "the acts on \(node) must not run. Close each with --settle STEP=done --because \"why\"; `belay runs --pending` lists them"
+        "the acts on \(node) must not run. Close each with --settle STEP@\(node)=done --because \"why\"; `belay runs --pending` lists them"
     )
   }
 
