@@ -162,8 +162,8 @@ import Transport
     (Scenario(used: ["n1": 84, "n3": 85]), ["disk_full"]),
     (Scenario(sizes: ["n2": 1_717_986_919]), ["near_quota"]), (Scenario(sizes: ["n2": 1_717_986_917]), []),
     (Scenario(versions: ["n3": "3.5.9"]), ["mixed_versions"]),
-    (Scenario(clocks: ["n3": "1700000003.5"]), ["clock_skew"]),
-    (Scenario(clocks: ["n3": "1700000003.2"]), []),
+    (Scenario(clocks: ["n3": "1700000005.25"]), ["clock_skew"]),
+    (Scenario(clocks: ["n3": "1700000001.25"]), []),
   ])
   private func eachIsFoundAlone(scenario: Scenario, names: [String]) async throws {
     let report = try await diagnose(scenario)

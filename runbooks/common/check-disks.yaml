@@ -14,8 +14,10 @@ steps:
       list() { found=$("$@" 2>&1) || [ -z "$found" ] || { echo "$found" >&2; exit 1; }; echo "$found"; }   # both fail if they find nothing
       others=$(! type other_data_dirs >/dev/null 2>&1 || other_data_dirs) || exit
       places=$([ ! -e /etc/fstab ] || list findmnt --fstab --list --noheadings --output TARGET) || exit
-      units=$([ ! -d /run/systemd/system ] || list systemctl list-unit-files --plain --no-legend --type mount --state enabled) || exit
-      for unit in $(echo "$units" | cut -d ' ' -f 1); do places=$(echo "$places" && systemctl show -P Where -- "$unit") || exit; done
+      units=$([ ! -d /run/systemd/system ] || list systemctl list-unit-files --plain --no-legend --type mount) || exit
+      # A service can start a mount unit that is not enabled. Generated units come from /etc/fstab.
+      units=$(echo "$units" | awk '$2 !~ /^(masked|generated|transient)/ { print $1 }')
+      [ -z "$units" ] || places=$(echo "$places" && systemctl show -P Where -- $units) || exit
       for data in ${here.data_dir} $others; do
         data=$(realpath -m -- "$data")/ || exit
         echo "$places" | while read -r place; do
@@ -24,4 +26,4 @@ steps:
         done
       done
     expect: . == ""
-    otherwise: '"\(split("\n") | join(", ")) is not mounted on \($here.name). It may hold data: mount it. If that disk is lost, take it out of /etc/fstab"'
+    otherwise: '"\(split("\n") | join(", ")) is not mounted on \($here.name). It may hold data: mount it. If that disk is lost, take it out of /etc/fstab, or mask its mount unit"'

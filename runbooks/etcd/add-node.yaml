@@ -25,6 +25,8 @@ steps:
   seeds:
     diagnose: Build the initial member list for the new node
     needs: []
+    expect: $inputs.node.member_name | IN($before.members[] | select(.healthy and .name != $inputs.node.name) | .name, .etcd_name) | not
+    otherwise: '"A running member has the name \($inputs.node.member_name) already. Give \($inputs.node.name) another member_name in the inventory"'
     out:
       initial_cluster: >-
         [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")

@@ -9,7 +9,8 @@ steps:
     at: ${node}
     each: { peer: healthy }
     run: |
-      all=$(settings) && theirs=$(metrics ${peer.client_url}) || exit
+      all=$(settings) || exit
+      theirs=$(metrics ${peer.client_url} 2>&1) || fail "$theirs. It must reach" ${peer.name} at ${peer.client_url}": check the firewall, and client_url in the inventory"
       quota_in() { printf '%s\n' "$1" | awk '$1 == "etcd_server_quota_backend_bytes" { printf "%.0f", $2 }'; }
       own=$(quota_of "$all") && wanted=$(quota_in "$theirs") || exit
       # Before its promotion it runs, and knows better than its files.

@@ -45,8 +45,7 @@ steps:
     needs: []
     at: members
     run: date +%s.%N
-    out:
-      now: tonumber
+    out: { ahead: tonumber - now }          # of belay's clock: one login may take longer than another
     timeout: 10s
 
   start:
@@ -142,9 +141,9 @@ findings:
     severity: warning
     when: |
       [$steps.clock.nodes[] | select(.ok)] | length > 1
-      and (map(.now) | max - min) > $inputs.skew_limit
+      and (map(.ahead) | max - min) > $inputs.skew_limit
     means: the clocks of the members differ, so leases and certificates may end too early
-    evidence: '[$steps.clock.nodes[] | select(.ok) | "\(.node): \(.now)"]'
+    evidence: '[$steps.clock.nodes[] | select(.ok) | "\(.node): \(.ahead * 10 | round / 10) s ahead of this machine"]'
   mixed_versions:
     severity: warning
     when: '[$steps.status.nodes[] | select(.ok) | .version] | unique | length > 1'

@@ -34,7 +34,7 @@ steps:
     verify: It has the same data as the others
     when: $before.leader != null and ($before.voters | any(.name == $inputs.node.name and (.healthy | not)))
     at: any(healthy - ${node})
-    run: hashes_with ${node.client_url}
+    run: hashes_with ${node.client_url} ${node.member.client_url}
     parse: json
     expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
     otherwise: '"\($inputs.node.name) has other data than \($here.name), and gives wrong answers. Stop etcd there if it still runs, and replace the node"'

@@ -20,7 +20,7 @@ node:                       # defaults for every node; the inventory can overrid
   key: ""
 
 include: [common/network.sh]
-data_programs: [fail, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, end_alarm_of]
+data_programs: [fail, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, hashes_with, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}
   unset ETCDCTL_ENDPOINTS ETCDCTL_WRITE_OUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT   # etcdctl refuses a variable beside its flag
@@ -34,9 +34,15 @@ before_run: |
     curl "$@"
   }
   # systemd ignores lines with `;` or `export`. A start script may read the latter, so a forced start still counts.
+  # A `#` inside of a word or of quotes begins no comment, and becomes `_`.
   contents() {
     for file; do
-      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force|CONFIG_FILE)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":"); print }' "$file" || return
+      [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force|CONFIG_FILE)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":")
+        while (!/^ *ETCD_(NAME|DATA_DIR|WAL_DIR)=/ && match($0, /#/)) {
+          head = substr($0, 1, RSTART - 1)
+          if ((head == "" || head ~ / $/) && gsub(/["\047]/, "", head) % 2 == 0) break
+          sub(/#/, "_") }
+        print }' "$file" || return
     done
   }
   variables() {               # FILES of variables. A flag or the line of a unit has no effect there, unless it continues a value
@@ -125,17 +131,35 @@ before_run: |
     etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv --rev="$2" -w json 2>/dev/null | grep HashKV ||
       etcdctl --endpoints="$1" --command-timeout=4m endpoint hashkv -w json | grep "revision.:$2,.*compact_revision.:$2[,}]" || fail "etcd tells no hash of revision $2"
   }
-  hashes_with() {             # URL: of that member and this one, at the revision of that member
-    hash_at "$1,"${here.client_url} "$(etcdctl --endpoints="$1" endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3)"
+  hashes_with() {             # URLS of another member: prints its hash and that of this one, at its revision
+    own=$(etcdctl --endpoints=${here.client_url} endpoint status -w fields) || exit
+    for url in $(echo "$@" | tr , ' '); do    # a loopback address leads to this member
+      its=$(etcdctl --endpoints="$url" endpoint status -w fields) || continue
+      case $own in *"$(printf '%s\n' "$its" | grep '^"MemberID"')"*) continue ;; esac
+      hash_at "$url,"${here.client_url} "$(printf '%s\n' "$its" | grep '^"Revision"' | cut -d ' ' -f 3)"
+      return
+    done
+    fail "belay reaches no other member at $1, so it could not compare the data. Check client_url in the inventory"
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
-    all=$(settings) || exit
-    for other in $(path_of data.dir "$all"); do
+    all=$(settings) && home=$(systemctl show -P WorkingDirectory etcd) && command=$(systemctl show -P ExecStart etcd) || exit
+    named=$(one_per_line "$all" | sed -nE "s/^[^#]*data.dir[=: ]+[\"']?([^ \"']+).*/\\1/Ip") unclear=
+    # By default, etcd keeps its data in NAME.etcd. Beside a config-file, it ignores all else.
+    if printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?/' && ! printf '%s\n' "$all" | grep -qE '^[^#]*data-dir.?:'; then named=; fi
+    for other in $(path_of data.dir "$all") $${named:-/$${home#*/}/*.etcd}; do
+      case $other in
+        '$ETCD_DATA_DIR' | '$${ETCD_DATA_DIR}') ;;
+        *'$'*) unclear=$other ;;
+        /*) ;;
+        *) case $command in *'/etcd ; argv'*) other=/$${home#*/}/$other ;; *) unclear=$other ;; esac ;;   # a script may change its directory
+      esac
       [ ! -d "$other/member" ] || { echo yes; return; }
     done
+    [ -z "$unclear" ] || fail "belay cannot tell whether $unclear has data. Give data-dir as a full path there, without a variable"
     echo no
   }
+  other_data_dirs() { all=$(settings) && all=$(one_per_line "$all") && path_of data.dir "$all" && path_of wal.dir "$all"; }
   one_manifest() {            # DIRECTORY: the kubelet reads every file in it, with any extension
     for file in "$1"/*; do
       [ -f "$file" ] && [ "$file" != "$1/etcd.yaml" ] || continue
@@ -264,11 +288,13 @@ before_run: |
     for url in ${here.listen_peer_url} ${here.listen_client_url}; do
       case $${url#*//} in localhost:* | '['*) ;; *[a-zA-Z]*) fail "etcd cannot listen on the name in $url. Set listen_peer_url and listen_client_url in the inventory, with its IP address" ;; esac
     done
+    case ${here.client_url} in *//${here.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*) fail "it would tell clients a loopback address. Correct client_url in the inventory" ;; esac
     check_start
     check_env_file
     check_log_dir
     [ ! -e ${here.data_dir}/member ] || fail "there is data of another membership in" ${here.data_dir}
-    [ "$(is_member)" = no ] || fail "its settings name a directory with the data of another membership. See ETCD_DATA_DIR there"
+    has_data=$(is_member) || exit
+    [ "$has_data" = no ] || fail "its settings name a directory with the data of another membership. See ETCD_DATA_DIR there"
   }
 
 wipe:

@@ -2125,3 +2125,80 @@ case_start_from_a_database_that_cannot_be_read() {
   says 'cannot read its database'
   belay 0 remove-node n3 --yes
 }
+
+case_recover_beside_data_that_is_hard_to_find() {
+  start 0
+  local mount=/etc/systemd/system/var-lib-etcd-default.mount
+  fault n3 stop-host
+  on n2 "systemctl stop etcd && mv /var/lib/etcd/default /srv/disk && mkdir /var/lib/etcd/default &&
+    printf '[Mount]\nWhat=/srv/disk\nWhere=/var/lib/etcd/default\nOptions=bind\n' > $mount && systemctl daemon-reload"
+  eventually 30 eval '! takes_writes'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says '/var/lib/etcd/default is not mounted on n2'
+  on n2 "rm $mount && mv /srv/disk /var/lib/etcd/n2.etcd && echo ETCD_DATA_DIR=n2.etcd >> /etc/default/etcd && mkdir -p /etc/systemd/system/etcd.service.d &&
+    printf '[Service]\nWorkingDirectory=/var/lib/etcd\n' > /etc/systemd/system/etcd.service.d/home.conf && systemctl daemon-reload"
+  belay 4 "${words[@]}" --yes
+  says 'a majority of the members still has its data'
+  on n2 "sed -i /ETCD_DATA_DIR/d /etc/default/etcd && printf 'ExecStart=\nExecStart=/usr/bin/etcd --data-dir=\${PLACE}\n' >> /etc/systemd/system/etcd.service.d/home.conf && systemctl daemon-reload"
+  belay 4 "${words[@]}" --yes
+  says 'belay cannot tell whether'
+}
+
+case_forced_start_after_a_hash_sign() {
+  start 0
+  on n3 "sed -i /CLUSTER_TOKEN/d /etc/default/etcd && echo 'DAEMON_ARGS=\"--initial-cluster-token=prod#1 --force-new-cluster\"' >> /etc/default/etcd"
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  on n3 "sed -i 's/prod#1/\x27a #1\x27/' /etc/default/etcd"
+  belay 4 restart-node n3 --yes
+  says 'would remove all other members'
+  on n3 "sed -i 's/^DAEMON_ARGS/# &/' /etc/default/etcd"
+  belay 0 restart-node n3 --yes
+  prints 3 voters
+}
+
+case_wrong_data_behind_a_loopback_address() {
+  start 1
+  local node
+  node=$(follower)
+  set_variable client_url https://127.0.0.1:2379
+  belay 4 plan add-node n4
+  says 'client_url in the inventory'
+  on "$node" 'systemctl stop etcd'
+  belay 0 restart-node "$node" --yes
+  says 'same_data'
+  any put owner ALICE_ALICE
+  eventually 10 eval "etcd $node get owner | grep ALICE"
+  on "$node" 'systemctl stop etcd && LC_ALL=C sed -i s/ALICE_ALICE/MALLO_MALLO/ /var/lib/etcd/default/member/snap/db'
+  belay 5,6 restart-node "$node" --yes
+  says "$node has other data than"
+}
+
+case_one_of_two_lost_machines_is_settled() {
+  start 0
+  fault n2 stop-host
+  fault n3 stop-host
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  recover_all
+  belay 7 "${words[@]}" --yes
+  belay 2 resume last --settle aside=done --because 'n2 is scrapped'
+  says '--settle aside@n2=done --settle aside@n3=done'
+  belay 7 resume last --settle={same_cluster,stop_others,never_new,aside}@n2=done --because 'n2 is scrapped'
+  says 'settled aside@n2'
+  fault n3 start-host
+  belay 0 resume last
+  on n3 '! systemctl is-enabled etcd && [ ! -e /var/lib/etcd/default/member ]'
+}
+
+case_slow_login_and_a_name_that_is_taken() {
+  start 1
+  on n3 "sed -i '1i sleep 4' /root/.bashrc"
+  belay 0,4 diagnose lab
+  never_says clock_skew
+  on n3 'sed -i 1d /root/.bashrc'
+  sed -i '/^ *n4: /s|vars: {|&member_name: n1, |' "$BELAY_INVENTORY"
+  grep -q member_name "$BELAY_INVENTORY" || sed -i '/^ *n4: /s|{|{ vars: { member_name: n1 },|' "$BELAY_INVENTORY"
+  belay 4 replace-node n1 --with n4 --yes
+  says 'has the name n1 already'
+}

@@ -2262,7 +2262,7 @@ case_copy_that_deletes_or_brings_too_much() {
   on "$node" 'rm -r /srv/space/*'
   sql "$node" "alter system set work_mem = '1MB'"
   reinit 4
-  says 'has set there: work_mem'
+  says 'of its own: work_mem'
   sql "$node" 'alter system reset work_mem'
   on "$old" 'install -d -o postgres /srv/sockets'
   sql "$old" "alter system set unix_socket_directories = '/var/run/postgresql', '/srv/sockets'"
