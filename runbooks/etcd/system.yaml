@@ -40,7 +40,8 @@ before_run: |
       [ ! -e "$file" ] || awk '!/^[ \t]*(;|export )/ || /^[ \t]*export .*(FORCE|force|CONFIG_FILE)/ { gsub(/[\t\r]/, " "); sub(/ *= */, "="); gsub(/["\047] *:/, ":")
         while (!/^ *ETCD_(NAME|DATA_DIR|WAL_DIR)=/ && match($0, /#/)) {
           head = substr($0, 1, RSTART - 1)
-          if ((head == "" || head ~ / $/) && gsub(/["\047]/, "", head) % 2 == 0) break
+          gsub(/"[^"]*"|\047[^\047]*\047/, "_", head)
+          if (head == "" || head ~ /^[^"\047]* $/) break
           sub(/#/, "_") }
         print }' "$file" || return
     done

@@ -83,10 +83,10 @@ before_run: |
     fi
     check_data_dir
     script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
-    [ -n "$data" ] || ! grep -qsI '^[^#]*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
+    [ -n "$data" ] || ! grep -qsIE '^([^#]|[^ #]#)*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
     case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
     [ "$(systemctl show -P NeedDaemonReload ledger)" != yes ] ||
-      ! grep -qs '^[^#]*--single' "$(systemctl show -P FragmentPath ledger)" /etc/systemd/system/ledger.service.d/*.conf ||
+      ! grep -qsE '^([^#]|[^ #]#)*--single' "$(systemctl show -P FragmentPath ledger)" /etc/systemd/system/ledger.service.d/*.conf ||
       fail "After a reboot it would start a cluster of its own. Take --single out of the files of its unit, and run systemctl daemon-reload"
   }
   check_options() {         # the server has accepted those that it runs with

@@ -2161,10 +2161,12 @@ case_forced_start_after_a_hash_sign() {
 case_wrong_data_behind_a_loopback_address() {
   start 1
   local node
+  for node in n1 n2 n3; do on $node "sed -i '/LISTEN_CLIENT/ s|\$|,https://127.0.0.1:2379|' /etc/default/etcd; systemctl restart etcd"; done
+  eventually 30 prints 3 member_count
   node=$(follower)
   set_variable client_url https://127.0.0.1:2379
   belay 4 plan add-node n4
-  says 'client_url in the inventory'
+  says 'it would tell clients a loopback address'
   on "$node" 'systemctl stop etcd'
   belay 0 restart-node "$node" --yes
   says 'same_data'
@@ -2193,12 +2195,11 @@ case_one_of_two_lost_machines_is_settled() {
 
 case_slow_login_and_a_name_that_is_taken() {
   start 1
-  on n3 "sed -i '1i sleep 4' /root/.bashrc"
+  on n3 'echo sleep 4 > /root/.bashrc'
   belay 0,4 diagnose lab
   never_says clock_skew
-  on n3 'sed -i 1d /root/.bashrc'
+  on n3 'rm /root/.bashrc'
   sed -i '/^ *n4: /s|vars: {|&member_name: n1, |' "$BELAY_INVENTORY"
-  grep -q member_name "$BELAY_INVENTORY" || sed -i '/^ *n4: /s|{|{ vars: { member_name: n1 },|' "$BELAY_INVENTORY"
   belay 4 replace-node n1 --with n4 --yes
   says 'has the name n1 already'
 }
