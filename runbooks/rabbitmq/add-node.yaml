@@ -169,8 +169,8 @@ steps:
         Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]
           ++ [{Q, mirrored, Nodes -- Down, node()} || {Q, mirrored, Nodes, Down} <- Now(), lists:member(node(), Down), Nodes /= Down]),
         Resize(fun(Nodes) -> lists:member(node(), Nodes) end),
-        [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
-        [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down],
+        Watched(fun() -> [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
+          [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down] end),
         Until(60, fun() -> Has = maps:from_list([{Name(Q), true} || {Q, _, Nodes, Down} <- Now(), lists:member(node(), Nodes -- Down)]),
           [[Name(Q), " has no copy here yet"] || {Q, stream, _, []} <- Wanted, not is_map_key(Name(Q), Has)] end),
         Sync()' ${steps.peer.like}

@@ -6,7 +6,7 @@ inputs:
 steps:
   # RabbitMQ does not show which message has its own `expiration`, or which one a consumer will reject. So each one counts.
   expiring:                                 # where the bindings do not name the target, it may be any queue
-    diagnose: No queue with messages sends dead letters from or to ${node}
+    diagnose: No queue in use sends dead letters from or to ${node}
     when: $before.members | any(.name == $inputs.node.name and .answered)
     at: ${node}
     run: |
@@ -17,7 +17,7 @@ steps:
         #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down,
         SendsOnce(Q, Kind), Exchange <- [Choice("dead-letter-exchange", Q)], Own <- [amqqueue:get_name(Q)],
         lists:any(IsHere, [Own | Targets(Own, Exchange, Choice("dead-letter-routing-key", Q))]),
-        [{messages, 0}] /= (catch Counts(Q, [messages]))]}'
+        InUse(Q)]}'
     parse: json
     expect: .names == []
-    otherwise: '"Messages that are rejected or expire in \(.names[:5] | join(", ")) during this change may not reach their dead-letter queue. Wait until it is empty, or use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish"'
+    otherwise: '"Messages that are rejected or expire in \(.names[:5] | join(", ")) during this change may not reach their dead-letter queue. Use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish. Or stop its publishers, wait until it is empty, and override this guard"'

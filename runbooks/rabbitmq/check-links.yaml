@@ -6,7 +6,7 @@ inputs:
 
 steps:
   # A link deletes its queue on the upstream when it stops. That queue is named after this cluster, by default after one node.
-  # A shovel that reads an exchange has an exclusive queue.
+  # A shovel that reads an exchange has a queue of its own for each start. It may connect through another node than it runs on.
   links:
     diagnose: Each federation link and shovel keeps the messages that it has not delivered
     when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
@@ -15,15 +15,19 @@ steps:
       ask 'Each = fun(Kind) -> [{Host, Own, fun(Key, Default) -> proplists:get_value(list_to_binary(Key), rabbit_data_coercion:to_proplist(Value), Default) end}
           || P <- rabbit_runtime_parameters:list_component(list_to_binary(Kind)), #{vhost := Host, name := Own, value := Value} <- [maps:from_list(P)]] end,
         Uses = fun(Host, Own) -> lists:any(fun(X) -> rabbit_policy:get(<<"federation-upstream">>, X) == Own
-          orelse rabbit_policy:get(<<"federation-upstream-set">>, X) /= undefined end, rabbit_exchange:list(Host)) end,
+          orelse [] /= [Key || Key <- [<<"federation-upstream-set">>, <<"federation-upstream-pattern">>], rabbit_policy:get(Key, X) /= undefined] end, rabbit_exchange:list(Host)) end,
         Upstreams = [{Own, Get} || {Host, Own, Get} <- Each("federation-upstream"), Uses(Host, Own)],
+        Source = fun(Get) -> case re:run(Get("src-address", <<>>), "^(?:/queues?/|/amq/queue/)?([^/]+)\\z", [{capture, [1], binary}]) of
+          {match, [Queue]} -> Queue; nomatch -> Get("src-queue", none) end end,
         Safe = #{<<"ack-mode">> => <<"on-confirm">>, <<"resource-cleanup-mode">> => <<"never">>},
         #{remedies => lists:map(fun erlang:iolist_to_binary/1,
           [["Give the upstream ", Own, " resource-cleanup-mode never"] || {Own, Get} <- Upstreams, Get("resource-cleanup-mode", none) /= <<"never">>]
           ++ [["Delete ", Key, " from the upstream set ", Own] || P <- rabbit_runtime_parameters:list_component(<<"federation-upstream-set">>),
             #{name := Own, value := Set} <- [maps:from_list(P)], One <- Set, {Key, Value} <- rabbit_data_coercion:to_proplist(One), maps:get(Key, Safe, Value) /= Value]
           ++ ["Name the cluster with rabbitmqctl set_cluster_name" || Upstreams /= [], rabbit_runtime_parameters:value_global(cluster_name) == not_found]
-          ++ [["Give the shovel ", Own, " a src-queue instead of src-exchange"] || {_, Own, Get} <- Each("shovel"), Get("src-exchange", none) /= none]
+          ++ [["Give the shovel ", Own, " a queue as its source"] || {_, Own, Get} <- Each("shovel"), Source(Get) == none]
+          ++ [["Let the shovel ", Own, " read a queue without auto-delete, instead of ", Name(Q)] || {_, Own, Get} <- Each("shovel"), Queue <- [Source(Get)],
+            Q <- rabbit_amqqueue:list(), amqqueue:is_auto_delete(Q), element(4, amqqueue:get_name(Q)) == Queue]
           ++ ["Give each shovel in advanced.config a named queue and ack_mode on_confirm"
             || nomatch /= re:run(io_lib:format("~w", [application:get_env(rabbitmq_shovel, shovels, [])]), "queue,<<>>|no_ack|on_publish")]
           ++ [["Give ", Own, " ack-mode on-confirm"] || {_, Own, Get} <- Each("shovel") ++ Each("federation-upstream"), Get("ack-mode", <<"on-confirm">>) /= <<"on-confirm">>])}'

@@ -17,7 +17,10 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: df -P -- ${here.data_dir} && df -Pi -- ${here.data_dir} | sed 's/$/ (inodes)/'
+    run: |
+      others=$(other_data_dirs) && set -- ${here.data_dir} || exit
+      for place in ${here.data_dir}/mnesia ${here.data_dir}/mnesia/${here.rabbit_name}/* $others; do [ ! -d "$place" ] || set -- "$@" "$place"; done
+      df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
       used: max_by(.used | tonumber).used | tonumber
@@ -51,6 +54,11 @@ findings:
     means: ${it.name} has too few copies to survive a failure
     evidence: '"copies: \($it.members | join(", "))"'
     mend: rabbitmq-queues grow NODE all, or /usr/lib/rabbitmq/bin/rabbitmq-streams add_replica STREAM NODE
+  single_node:
+    severity: info
+    when: '[$cluster.members | select(length > 1)[] | select((.classic // []) != [])]'
+    means: ${it.name} has classic queues without mirrors. They fail with it
+    evidence: $it.classic[:5]
   copy_down:
     when: '[$cluster.groups[] | select(.down - $cluster.unknown != [])]'
     means: not all copies of ${it.name} run and are in sync

@@ -57,7 +57,7 @@ steps:
           refused => [Name(Q) || {Q, Kind, _, _} <- Found, Kind == stream orelse Kind == other]
             ++ [<<"the stream coordinator, which stays when the last stream is deleted">> || lists:keymember(node(), 2, Coordinators(Raft()))],
           senders => [Name(Q) || {Q, Kind, Nodes, Down} <- Found, lists:member(node(), Nodes), SendsOnce(Q, Kind),
-            Kind == quorum andalso Down /= [] orelse [{messages, 0}] /= (catch Counts(Q, [messages]))],
+            Kind == quorum andalso Down /= [] orelse InUse(Q)],
           gone => lists:sort([Name(Q) || {Q, Kind, Nodes, _} <- Found,
             not lists:member(node(), Nodes) orelse (Kind == mirrored andalso node(amqqueue:get_pid(Q)) /= node())])}'
     parse: json
@@ -106,12 +106,12 @@ steps:
       $steps.survey.found.gone | "Queues without a copy on \($inputs.keep.name): \(if . == [] then "none" else join(", ") end). To delete them, add --set discard=\(length)"
 
   dead_letters:                             # a queue without a majority cannot count its messages
-    diagnose: No queue with messages sends dead letters
+    diagnose: No queue in use sends dead letters
     when: $inputs.lose_dead_letters | not
     expect: $steps.survey.found.senders == []
     otherwise: |
       "Messages that expire in \($steps.survey.found.senders[:5] | join(", ")) during the restart may not reach their dead-letter queue. "
-      + "Consume them first, or accept that with --set lose_dead_letters=true"
+      + "Empty it and stop its clients, or accept that with --set lose_dead_letters=true"
 
   consumers: { use: rabbitmq/check-consumers, with: { node: "${keep}", effect: recover } }
 

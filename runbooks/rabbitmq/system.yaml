@@ -15,9 +15,11 @@ node:                         # defaults for every node; the inventory can overr
 before_run: |
   # Erlang. Queues() gives {Queue, Kind, Nodes, Down} for each durable or mirrored queue, also if its node is down.
   # Counts() asks the leader, because each other node says that a quorum queue is empty.
+  # InUse() knows that a queue with a consumer, a short message-ttl or no room can be empty and busy.
   # Rejects() needs the policy and the argument to agree, because the kind of the queue decides which one wins.
   # Strays() is true if a policy leaves out the node of the master. RabbitMQ stops that master as soon as a mirror is full.
   # Cancel() remembers a filling that has met an alarm, so that no retry and no undo raises that alarm again.
+  # The alarm for the disk watches only the directory of the node. Fit() also measures those of quorum queues and streams.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
   reading='
     Members = fun() -> try rabbit_nodes:list_members() catch error:undef -> mnesia:system_info(db_nodes) end end,
@@ -31,6 +33,8 @@ before_run: |
     Rejects = fun(Q) -> <<"reject-publish">> == rabbit_queue_type_util:args_policy_lookup(<<"overflow">>, fun(Same, Same) -> Same; (_, _) -> conflict end, Q) end,
     SendsOnce = fun(Q, Kind) -> is_binary(Choice("dead-letter-exchange", Q)) andalso {Kind, Choice("dead-letter-strategy", Q), Rejects(Q)} /= {quorum, <<"at-least-once">>, true} end,
     Counts = fun(Q, Items) -> rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, Items], 5000) end,
+    InUse = fun(Q) -> Setting("message-ttl", Q) < 600000 orelse Setting("max-length", Q) == 0 orelse Setting("max-length-bytes", Q) == 0
+      orelse [{messages, 0}, {consumers, 0}] /= (catch Counts(Q, [messages, consumers])) end,
     DeadLetters = fun(Q) ->
       Own = amqqueue:get_name(Q), Key = Choice("dead-letter-routing-key", Q), Kind = fun(X) -> element(3, rabbit_exchange:lookup_or_die(X)) end,
       Keeps = fun(To) -> case rabbit_amqqueue:lookup(To) of {ok, Next} ->
@@ -103,6 +107,10 @@ before_run: |
     Fill = fun(Q) -> {_, Ref} = spawn_monitor(rabbit_mirror_queue_misc, sync_queue, [amqqueue:get_name(Q)]),
       (fun Watch() -> receive {_, Ref, process, _, _} -> ok after 200 -> case Alarm() of false -> Watch(); true -> Cancel(),
         throw(["an alarm began, so belay has stopped filling the mirrors of ", Name(Q), ". Lower its ha-sync-batch-size, or make room"]) end end end)() end,
+    Watched = fun(Work) -> {Pid, Ref} = spawn_monitor(fun() -> exit({result, try {ok, Work()} catch Class:Why -> {Class, Why} end}) end),
+      (fun Watch(20) -> exit(Pid, kill), throw("for 20 s there was an alarm, or its log of quorum queues did not run. Check the memory and the disks of this node");
+        Watch(Seconds) -> receive {_, Ref, process, _, {result, {ok, _}}} -> ok; {_, Ref, process, _, {result, {Class, Why}}} -> erlang:Class(Why); {_, Ref, process, _, Other} -> exit(Other)
+          after 1000 -> Watch(case Alarm() orelse whereis(ra_log_wal) == undefined of true -> Seconds + 1; false -> 0 end) end end)(0) end,
     Files = fun(N, Path) -> lists:sum([rpc:call(N, filelib, file_size, [File]) || File <- rpc:call(N, filelib, wildcard, [filename:join(Path)])]) end,
     Bytes = fun
       (Q, stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]), Files(N, [Place, maps:get(name, amqqueue:get_type_state(Q)), "*"]);
@@ -110,13 +118,25 @@ before_run: |
       (Q, quorum, N) -> Id = element(1, amqqueue:get_pid(Q)), #{data_dir := Place} = rpc:call(N, ra_system, fetch, [quorum_queues]),
         Files(N, [Place, binary_to_list(rpc:call(N, ra_directory, uid_of, [quorum_queues, Id])), "**"]);
       (_, log, N) -> #{data_dir := Place} = System = rpc:call(N, ra_system, fetch, [quorum_queues]), Files(N, [maps:get(wal_data_dir, System, Place), "*.wal"]) end,
+    Space = fun(N, Place) ->
+      [_, Line | _] = string:split(rpc:call(N, os, cmd, [lists:flatten(["df -Pk ", [[92, C] || C <- unicode:characters_to_list(Place)]])]), [10], all),
+      {match, [Blocks]} = re:run(Line, " ([0-9]+) +[0-9]+% ", [{capture, [1], list}]), list_to_integer(Blocks) * 1024 end,
+    Places = fun
+      (stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]), [Place || rpc:call(N, filelib, is_dir, [Place])];
+      (quorum, N) -> maps:values(maps:with([data_dir, wal_data_dir], rpc:call(N, ra_system, fetch, [quorum_queues]))) end,
     Fit = fun(Copies) -> [begin
       Log = lists:sublist([{Q, log, From, To} || {Q, quorum, From, Target} <- Copies, Target == To], 1),
-      Needed = lists:sum([case [B || N <- From, B <- [catch Bytes(Q, Kind, N)], is_integer(B)] of
-        [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end || {Q, Kind, From, Target} <- Log ++ Copies, Target == To]),
+      Parts = [{case Kind of log -> quorum; _ -> Kind end, case [B || N <- From, B <- [catch Bytes(Q, Kind, N)], is_integer(B)] of
+        [] -> throw(["belay could not read the size of ", Name(Q)]); Sizes -> lists:max(Sizes) end} || {Q, Kind, From, Target} <- Log ++ Copies, Target == To],
+      Needed = lists:sum([Size || {_, Size} <- Parts]),
       Room = (catch rpc:call(To, rabbit_disk_monitor, get_disk_free, []) - rpc:call(To, rabbit_disk_monitor, get_disk_free_limit, [])),
       is_number(Room) orelse throw([atom_to_list(To), " does not know its free disk space"]),
       Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"]),
+      [case catch Space(To, Place) of
+        Left when is_integer(Left), Left > Size * 1.2 -> ok;
+        Left when is_integer(Left) -> throw([atom_to_list(To), " has no room in ", Place, " for ", integer_to_list(Size), " bytes of copies. A full disk there would block all publishers"]);
+        _ -> throw(["belay could not read the free space in ", Place, " on ", atom_to_list(To)]) end
+        || Kind <- [quorum, stream], lists:keymember(Kind, 1, Parts), Size <- [lists:sum(proplists:get_all_values(Kind, Parts))], Place <- Places(Kind, To)],
       Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(Needed, 1 bsl 29)
         orelse throw([atom_to_list(To), " has too little free memory to copy the quorum queues. Its alarm would block all publishers. Raise its vm_memory_high_watermark"])
       end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
@@ -153,6 +173,11 @@ before_run: |
     [ ! -e $file ] || other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' -- $file) || exit
     for place in ${here.data_dir}/mnesia $other; do [ ! -e "$place" ] || found=$found$(find -H "$place" -maxdepth 2 -name schema.DAT) || exit; done
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
+  }
+  other_data_dirs() {         # those of quorum queues and streams, if they have their own
+    all=$(settings) && settings >/dev/null || exit
+    printf '%s\n' "$all" | sed -nE 's/^raft[.]data_dir *= *([^ #]+).*/\1/p; s/^erlang: [^%]*wal_data_dir *, *"([^"]*)".*/\1/p'
+    for kind in MNESIA_BASE MNESIA_DIR QUORUM_DIR STREAM_DIR; do place $kind ''; done
   }
   settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config and of Erlang's arguments
     contents() (
@@ -223,6 +248,7 @@ before_run: |
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
   # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first.
   # That also holds for a quorum queue that a client declares meanwhile.
+  # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
       Old = binary_to_atom(_1, utf8),
@@ -231,19 +257,22 @@ before_run: |
       length(Given) =< binary_to_integer(_2) orelse throw([_1, " has the only copy of a queue that the plan does not name. Plan again"]),
       Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
       Planned = maps:from_list([{Name(Q), true} || {Q, _, _, _} <- Held()]),
+      HasNoLog = fun Ask(0) -> true; Ask(Tries) -> lists:keymember(Old, 1, Raft()) andalso undefined == rpc:call(Old, erlang, whereis, [ra_log_wal], 5000)
+        andalso ok == timer:sleep(500) andalso Ask(Tries - 1) end,
       Shrink = fun() ->
         [Must(Q, case rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), Old) of {ok, Reply, _} -> Reply; Error -> Error end)
           || {Q, stream, [_, _ | _], _} <- Kept()],
+        HasNoLog(10) andalso begin rpc:cast(Old, erlang, halt, [0]), Until(30, fun() -> [[_1, " hangs. Stop it"] || lists:member(Old, nodes())] end) end,
         [begin [Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]) || not is_map_key(Name(Q), Planned), length(Nodes) rem 2 == 1, Down -- [Old] == [],
             [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]],
           Call(rabbit_quorum_queue, delete_member, Q, [Old]) end || {Q, quorum, Nodes = [_, _ | _], Down} <- Kept()] end,
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
-      Ran = lists:keymember(Old, 1, Raft()), NewCopies = Refills(Old), Fit(NewCopies),
+      NewCopies = Refills(Old), Fit(NewCopies),
       [case Kind of quorum -> Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]); stream -> Call(rabbit_stream_queue, add_replica, Q, [Free]) end
         || {Q, Kind, _, Free} <- NewCopies],
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
-      [ok = rpc:call(Old, rabbit, stop, []) || Ran],
+      Ran = lists:keymember(Old, 1, Raft()), [ok = rpc:call(Old, rabbit, stop, []) || Ran],
       try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
       [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return

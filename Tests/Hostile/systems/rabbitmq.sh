@@ -1028,7 +1028,7 @@ case_federation_and_shovels() {
     $ctl set_parameter shovel move '{\"src-uri\":\"amqp://\",\"src-exchange\":\"amq.topic\",\"dest-uri\":\"amqp://\",\"dest-queue\":\"orders\",\"ack-mode\":\"no-ack\"}'"
   belay 4 restart-node n2 --yes
   says 'up resource-cleanup-mode never. Name the cluster'
-  says 'instead of src-exchange. Give move ack-mode on-confirm'
+  says 'a queue as its source. Give move ack-mode on-confirm'
   on n1 "$ctl set_parameter federation-upstream up '{$upstream,\"resource-cleanup-mode\":\"never\"}' && $ctl set_cluster_name near && $ctl clear_parameter shovel move"
   belay 0 plan restart-node n2
   on n1 "$ctl set_parameter federation-upstream-set fast '[{\"upstream\":\"up\",\"ack-mode\":\"no-ack\"}]'"
@@ -1132,4 +1132,48 @@ case_empty_directory_and_a_follower_that_hangs() {
   on n3 "systemctl stop $service && mkdir /root/data && mv /var/lib/rabbitmq/mnesia/rabbit@n3/* /root/data"
   belay 4 restart-node n3 --yes
   says 'n3 has no data where it would look'
+}
+
+case_links_in_other_spellings_and_an_empty_busy_queue() {
+  start 0
+  local node
+  shovel() { on n1 "$ctl set_parameter shovel move '{\"src-uri\":\"amqp://127.0.0.1\",\"dest-uri\":\"amqp://\",\"dest-queue\":\"orders\",$1}'"; }
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_federation rabbitmq_shovel'; done
+  on n1 "$ctl set_parameter federation-upstream up '{\"uri\":\"amqp:///far\"}' && $ctl set_policy --apply-to exchanges fed ^amq.fanout '{\"federation-upstream-pattern\":\"^u\"}'"
+  shovel '"src-protocol":"amqp10","src-address":"/exchange/amq.topic/events"'
+  belay 4 plan restart-node n2
+  says 'up resource-cleanup-mode never'
+  says 'Give the shovel move a queue as its source'
+  on n1 "$ctl clear_policy fed"
+  shovel '"src-protocol":"amqp10","src-address":"/amq/queue/probe"'
+  belay 0 plan restart-node n2
+  client n1 "c.queue_declare('mirrored.short', durable=True, auto_delete=True)"
+  shovel '"src-queue":"mirrored.short"'
+  belay 4 plan restart-node n2
+  says 'without auto-delete, instead of queue mirrored.short'
+  on n1 "$ctl clear_parameter shovel move"
+  client n2 "c.queue_declare('mirrored.now', durable=True, arguments={'x-message-ttl': 0, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'orders'})"
+  belay 4 plan restart-node n1
+  says 'expire in queue mirrored.now'
+  write_invoices n2
+  belay 0 diagnose lab
+  says 'n2 has classic queues without mirrors'
+}
+
+case_new_node_with_a_small_disk_for_quorum_queues() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on $node "$ctl set_vm_memory_high_watermark absolute 900MB"; done
+  for _ in 1 2 3; do client n1 "[c.basic_publish('', 'orders', b'x' * 1000000) for _ in range(20)]"; done
+  on n4 "mkdir -p /srv/quorum && mount -t tmpfs -o size=30m none /srv/quorum && chown rabbitmq: /srv/quorum && echo QUORUM_DIR=/srv/quorum >> /etc/rabbitmq/rabbitmq-env.conf &&
+    sed -i 's/^vm_memory_high_watermark.*/vm_memory_high_watermark.absolute = 900MB/' /etc/rabbitmq/rabbitmq.conf"
+  belay 5 add-node n4 --yes --set patience=3m
+  says 'has no room in /srv/quorum'
+  takes_writes
+  # As if the disk had filled after the check. The undo must not wait for a node that is sick and runs.
+  sed -i 's/Left > Size \* 1.2/Left > 0/' runbooks/rabbitmq/system.yaml
+  belay 5 add-node n4 --yes --set patience=4m
+  never_says 'it took longer'
+  prints 3 member_count
+  takes_writes
 }
