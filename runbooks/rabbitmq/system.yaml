@@ -118,10 +118,10 @@ before_run: |
       (Q, quorum, N) -> Id = element(1, amqqueue:get_pid(Q)), #{data_dir := Place} = rpc:call(N, ra_system, fetch, [quorum_queues]),
         Files(N, [Place, binary_to_list(rpc:call(N, ra_directory, uid_of, [quorum_queues, Id])), "**"]);
       (_, log, N) -> #{data_dir := Place} = System = rpc:call(N, ra_system, fetch, [quorum_queues]), Files(N, [maps:get(wal_data_dir, System, Place), "*.wal"]) end,
-    Space = fun(N, Place) ->
+    FreeBytes = fun(N, Place) ->
       [_, Line | _] = string:split(rpc:call(N, os, cmd, [lists:flatten(["df -Pk ", [[92, C] || C <- unicode:characters_to_list(Place)]])]), [10], all),
       {match, [Blocks]} = re:run(Line, " ([0-9]+) +[0-9]+% ", [{capture, [1], list}]), list_to_integer(Blocks) * 1024 end,
-    Places = fun
+    DataDirs = fun
       (stream, N) -> {ok, Place} = rpc:call(N, application, get_env, [osiris, data_dir]), [Place || rpc:call(N, filelib, is_dir, [Place])];
       (quorum, N) -> maps:values(maps:with([data_dir, wal_data_dir], rpc:call(N, ra_system, fetch, [quorum_queues]))) end,
     Fit = fun(Copies) -> [begin
@@ -132,11 +132,11 @@ before_run: |
       Room = (catch rpc:call(To, rabbit_disk_monitor, get_disk_free, []) - rpc:call(To, rabbit_disk_monitor, get_disk_free_limit, [])),
       is_number(Room) orelse throw([atom_to_list(To), " does not know its free disk space"]),
       Room > Needed * 1.2 orelse throw([atom_to_list(To), " has no room above its disk_free_limit for ", integer_to_list(Needed), " bytes of copies. Its alarm would block all publishers"]),
-      [case catch Space(To, Place) of
+      [case catch FreeBytes(To, Place) of
         Left when is_integer(Left), Left > Size * 1.2 -> ok;
         Left when is_integer(Left) -> throw([atom_to_list(To), " has no room in ", Place, " for ", integer_to_list(Size), " bytes of copies. A full disk there would block all publishers"]);
         _ -> throw(["belay could not read the free space in ", Place, " on ", atom_to_list(To)]) end
-        || Kind <- [quorum, stream], lists:keymember(Kind, 1, Parts), Size <- [lists:sum(proplists:get_all_values(Kind, Parts))], Place <- Places(Kind, To)],
+        || Kind <- [quorum, stream], lists:keymember(Kind, 1, Parts), Size <- [lists:sum(proplists:get_all_values(Kind, Parts))], Place <- DataDirs(Kind, To)],
       Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(Needed, 1 bsl 29)
         orelse throw([atom_to_list(To), " has too little free memory to copy the quorum queues. Its alarm would block all publishers. Raise its vm_memory_high_watermark"])
       end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
