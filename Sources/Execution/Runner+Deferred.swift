@@ -19,7 +19,8 @@ extension Runner {
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
     // An act that stays open would run as soon as the other database is stopped.
-    let close = "close all its acts with \(plan.settling(machine.waiting(on: node), as: .done)) --because \"why\""
+    let rulings = plan.settling(machine.waiting(on: node), as: .done)
+    let close = "close all its acts with \(rulings) --because \"why\""
     do {
       return try await observer?.view(of: node).flatMap { plan.stranger(in: $0, of: step, now: observation) }
         .map {

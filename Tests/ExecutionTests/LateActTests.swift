@@ -104,6 +104,17 @@ import Transport
     #expect(run.actions == [.start(stop)])
   }
 
+  @Test("the advice to settle an act names its node, if the step has several")
+  func namesOfTasks() throws {
+    let steps = """
+      one: { act: Stop it, at: n3, run: "true", rollback: none, because: it is gone }
+      two: { act: Stop them, at: [n2, n3], run: "true", rollback: none, because: they are gone }
+      """
+    let plan = try Bench.planner(steps).plan(PlanningFacts(observation: Bench.observation))
+    let tasks = [TaskKey(StepID("one"), 0), TaskKey(StepID("two"), 1)]
+    #expect(plan.settling(tasks, as: .done) == "--settle one=done --settle two@n3=done")
+  }
+
   @Test("an operator can settle the deferred acts of a scrapped machine")
   func scrapped() async throws {
     let bench = try Bench(Self.steps)

@@ -38,7 +38,7 @@ struct Rulings: Sendable {
         throw UsageError("--settle STEP=undone works only with belay rollback")
       }
       let open = try Self.tasks(parts[0], ruling, replay.machine)
-      // What an operator knows about one node says nothing about the others.
+      // The operator may have checked only one of the nodes.
       guard open.count == 1 else {
         throw Stop(
           .usage, "\(parts[0]) is open in \(open.count) places; nothing was changed",
