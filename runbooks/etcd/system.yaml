@@ -144,7 +144,8 @@ before_run: |
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
-    all=$(settings) && home=$(systemctl show -P WorkingDirectory etcd) && command=$(systemctl show -P ExecStart etcd) || exit
+    all=$(settings) && command=$(systemctl show -p WorkingDirectory -p ExecStart etcd) || exit
+    home=$(printf '%s\n' "$command" | sed -n 's/^WorkingDirectory=//p')
     named=$(one_per_line "$all" | sed -nE "s/^[^#]*data.dir[=: ]+[\"']?([^ \"']+).*/\\1/Ip") unclear=
     # By default, etcd keeps its data in NAME.etcd. Beside a config-file, it ignores all else.
     if printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?/' && ! printf '%s\n' "$all" | grep -qE '^[^#]*data-dir.?:'; then named=; fi
