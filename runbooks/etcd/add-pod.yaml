@@ -113,9 +113,7 @@ steps:
   same_data:                                # it may have replayed a log that does not match the leader's data. A learner tells no hash
     verify: It has the same data as the leader
     at: leader
-    run: |
-      revision=$(etcdctl --endpoints=${node.client_url} endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3)
-      hash_at ${node.client_url},${leader.client_url} "$revision"
+    run: hashes_with ${node.client_url}
     parse: json
     expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
     otherwise: '"etcdctl endpoint hashkv does not show the same data on both. A forced start can cause this: restore the cluster from a snapshot of the leader"'
