@@ -175,9 +175,8 @@ before_run: |
     if [ -n "$found" ] || [ -e ${here.data_dir}/mnesia/${here.rabbit_name} ]; then echo yes; else echo no; fi
   }
   other_data_dirs() {         # those of quorum queues and streams, if they have their own
-    all=$(settings) && settings >/dev/null || exit
-    printf '%s\n' "$all" | sed -nE 's/^raft[.]data_dir *= *([^ #]+).*/\1/p; s/^erlang: [^%]*wal_data_dir *, *"([^"]*)".*/\1/p'
-    for kind in MNESIA_BASE MNESIA_DIR QUORUM_DIR STREAM_DIR; do place $kind ''; done
+    all=$(settings && for kind in MNESIA_BASE MNESIA_DIR QUORUM_DIR STREAM_DIR; do echo "place: $(place $kind '')"; done) || exit
+    printf '%s\n' "$all" | sed -nE 's/^place: //p; s/^raft[.]data_dir *= *([^ #]+).*/\1/p; s/^erlang: [^%]*wal_data_dir *, *"([^"]*)".*/\1/p'
   }
   settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config and of Erlang's arguments
     contents() (

@@ -1158,6 +1158,9 @@ case_links_in_other_spellings_and_an_empty_busy_queue() {
   write_invoices n2
   belay 0 diagnose lab
   says 'n2 has classic queues without mirrors'
+  on n3 'mkdir -p /srv/quorum && mount -t tmpfs -o size=1m none /srv/quorum && head -c 1000000 /dev/zero > /srv/quorum/full && echo QUORUM_DIR=/srv/quorum >> /etc/rabbitmq/rabbitmq-env.conf'
+  belay 4 diagnose lab
+  says '% of /srv/quorum'
 }
 
 case_new_node_with_a_small_disk_for_quorum_queues() {
