@@ -22,6 +22,10 @@ package struct ClusterSystem: Sendable {
   package var beforeRun: String? {
     beforeRunParts.isEmpty ? nil : beforeRunParts.map(\.text).joined(separator: "\n")
   }
+  /// Whether `beforeRun` has a shell function of this name.
+  package func defines(_ function: String) -> Bool {
+    beforeRunParts.contains { $0.text.split(separator: "\n").contains { $0.hasPrefix("\(function)()") } }
+  }
   /// The versions of the system, if they differ. The first is the default.
   package var dialects: [SystemDialect]
   package var location: SourceLocation

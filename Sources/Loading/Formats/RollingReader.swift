@@ -5,6 +5,8 @@ import YAML
 /// guards apply to it.
 struct RollingReader {
   let system: SystemName?
+  /// Whether `before_run` defines the function `after_start`.
+  let hasAfterStart: Bool
   /// The position of the key. belay's own steps have it too.
   let place: SourceLocation
   let problems: Problems
@@ -144,9 +146,10 @@ struct RollingReader {
   /// After several failed starts, systemd refuses the next one until `reset-failed`.
   private func service(_ verb: String, _ unit: String, _ within: YAMLNode) -> Entries {
     let reset = verb == "start" ? "systemctl reset-failed \(unit) 2>/dev/null || true\n" : ""
+    let then = verb == "start" && hasAfterStart ? " && after_start" : ""
     return [
-      ("run", text("\(reset)systemctl \(verb) \(unit)")), ("effect", mapping([(verb, text("${member}"))])),
-      ("timeout", within),
+      ("run", text("\(reset)systemctl \(verb) \(unit)\(then)")),
+      ("effect", mapping([(verb, text("${member}"))])), ("timeout", within),
     ]
   }
 

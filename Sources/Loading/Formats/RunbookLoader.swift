@@ -74,7 +74,8 @@ struct RunbookReader {
     var steps = keys.node("steps").map { readSteps($0, problems, surroundings) } ?? []
     if let node = keys.node("rolling") {
       let reader = RollingReader(
-        system: name.flatMap { RunbookName($0.value).system }, place: keys.location(of: "rolling"),
+        system: name.flatMap { RunbookName($0.value).system },
+        hasAfterStart: context.system?.defines("after_start") == true, place: keys.location(of: "rolling"),
         problems: problems, surroundings: surroundings)
       if let loop = reader.read(node, after: steps) { steps.append(loop) }
     }
