@@ -14,7 +14,8 @@ steps:
       type rabbitmqctl >/dev/null || fail "rabbitmq-server is missing"
       case $(systemctl is-active ${node.service}) in inactive | failed) ;; *) fail "RabbitMQ is already running" ;; esac
       [ ! -e ${node.data_dir}/mnesia/${node.rabbit_name} ] || fail "there is data in" ${node.data_dir}/mnesia: set it aside first
-      all=$(settings) || exit
+      all=$(settings) && old=$(queue_files) || exit
+      [ -z "$old" ] || fail "there are old queues or streams. Set these aside first:" $old
       ! printf '%s\n' "$all" | grep -q '^[^#]*pause_if_all_down' || fail "belay does not support pause_if_all_down, and could not take this node out again. Use pause_minority"
 
   discovery:                                # with peer discovery, the start itself joins
@@ -109,7 +110,7 @@ steps:
     # belay: allow stop-without-effect because it is not a member then
     rollback:
       run: |
-        systemctl disable --now ${node.service} || exit
+        systemctl disable --now ${node.service} && transfer_queues mv .set-aside-${run.id} || exit
         data=${node.data_dir}/mnesia aside=${node.data_dir}/mnesia.set-aside-${run.id}
         if mountpoint -q "$data"; then transfer mv "$aside"
         elif [ -e "$data" ]; then mv -T -- "$data" "$aside"; fi

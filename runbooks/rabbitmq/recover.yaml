@@ -121,6 +121,17 @@ steps:
     use: common/check-room
     with: { node: "${keep}", data: "${keep.data_dir}/mnesia", to: "${keep.data_dir}", copies: "2" }
 
+  queue_room:
+    diagnose: So is there for the queues that lie elsewhere
+    at: ${keep}
+    run: |
+      files=$(queue_files) || exit
+      for disk in $(for file in $files; do stat -c %m -- "$file"; done | sort -u); do
+        bytes=$(for file in $files; do [ "$(stat -c %m -- "$file")" != "$disk" ] || du -sB1 -- "$file"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
+        [ $(df -B1 --output=avail -- "$disk" | tail -n 1) -gt $((bytes * 2)) ] || fail "there is no room for a copy of its queues: it needs $((bytes * 2)) bytes in $disk"
+      done
+    timeout: 10m
+
   # If they came back together, they would have a majority of their own, and there would be two clusters.
   # belay: allow stop-without-effect because there is no majority that a guard could judge
   stop_others:
@@ -144,7 +155,7 @@ steps:
     act: Copy its data, and start it without the others
     at: ${keep}
     run: |
-      transfer 'cp -a' ${keep.data_dir}/mnesia.before-${run.id} && sync -f ${keep.data_dir} &&
+      transfer 'cp -a' ${keep.data_dir}/mnesia.before-${run.id} && sync -f ${keep.data_dir} && transfer_queues 'cp -a' .before-${run.id} &&
         rabbitmqctl force_boot && systemctl start ${keep.service}
     timeout: ${patience}
     rollback: { covered-by: stop }

@@ -178,6 +178,18 @@ before_run: |
     all=$(settings && for kind in MNESIA_BASE MNESIA_DIR QUORUM_DIR STREAM_DIR; do echo "place: $(place $kind '')"; done) || exit
     printf '%s\n' "$all" | sed -nE 's/^place: //p; s/^raft[.]data_dir *= *([^ #]+).*/\1/p; s/^erlang: [^%]*wal_data_dir *, *"([^"]*)".*/\1/p'
   }
+  queue_files() {             # the data of quorum queues and streams that lies outside `mnesia`
+    places=$(other_data_dirs) && inside=$(realpath -m -- ${here.data_dir}/mnesia) || exit
+    for place in $(printf '%s\n' "$places" | sort -u); do
+      case $(realpath -m -- "$place")/ in "$inside"/*) continue ;; esac
+      [ ! -e "$place" ] || find -H "$place" -mindepth 1 -maxdepth 1 \( -name ${here.rabbit_name} -o -name '*.wal' -o -regextype egrep -regex '.*_[0-9]{16,}' \) || exit
+    done
+  }
+  transfer_queues() (         # PROGRAM SUFFIX: as `transfer`, but each of `queue_files` stays on its disk
+    files=$(queue_files) && owner=$(stat -Lc %U -- ${here.data_dir}) && cd / || exit
+    # belay: allow write-in-check because only acts call this function
+    for file in $files; do runuser -u "$owner" -- $1 -T -- "$file" "$file$2" && sync -f -- "$file$2" || exit; done
+  )
   settings() {                # the lines of rabbitmq.conf and conf.d, as its next start reads them; then those of advanced.config and of Erlang's arguments
     contents() (
       [ $((depth += 1)) -lt 9 ] || { echo "$1 includes itself" >&2; exit 1; }

@@ -1180,3 +1180,34 @@ case_new_node_with_a_small_disk_for_quorum_queues() {
   prints 3 member_count
   takes_writes
 }
+
+queues_elsewhere() {
+  on "$1" 'install -d -o rabbitmq /srv/quorum /srv/streams && printf "%s\n" QUORUM_DIR=/srv/quorum STREAM_DIR=/srv/streams >> /etc/rabbitmq/rabbitmq-env.conf'
+}
+
+case_spare_with_queues_outside_its_directory() {
+  start 1
+  write_data
+  queues_elsewhere n4
+  belay 5 add-node n4 --yes --rehearse-failure grow:after
+  on n4 'ls -d /srv/quorum/rabbit@n4.set-aside-* && [ ! -e /srv/quorum/rabbit@n4 ]'
+  on n4 'mkdir /srv/streams/__events_1700000000000000000 /srv/quorum/rabbit@n4'
+  belay 4 add-node n4 --yes
+  says /srv/streams/__events_1700000000000000000
+  says /srv/quorum/rabbit@n4
+  on n4 'rmdir /srv/streams/__events_1700000000000000000 /srv/quorum/rabbit@n4'
+  belay 0 add-node n4 --yes
+  data_is_whole
+}
+
+case_recover_with_queues_outside_its_directory() {
+  lab 2 0
+  on n1 "$ctl -s list_queues name | xargs -rn 1 $ctl delete_queue"
+  queues_elsewhere n2
+  on n2 "systemctl restart $service"
+  client n2 "c.queue_declare('own', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1}); publish('own', 100)"
+  on n1 "systemctl stop $service && rm -r /var/lib/rabbitmq/mnesia"
+  belay 0 recover n2 n1 --yes --confirm 'go on with n2 alone and lose what only n1 have'
+  on n2 'find /srv/quorum/rabbit@n2.before-* -name "*.wal" | grep .'
+  prints 100 client n2 "print(count('own'))"
+}
