@@ -179,10 +179,10 @@ steps:
       timeout: 5m
 
   start:
-    act: Start and enable Redis and its sentinel
+    act: Start and enable Redis and its sentinel. Until it has the data, Sentinel cannot elect it
     at: ${node}
     effect: { join: "${node}" }
-    run: systemctl enable --now ${node.service} && systemctl enable --now ${node.sentinel_service}
+    run: systemctl enable --now ${node.service} && systemctl enable --now ${node.sentinel_service} && after_start
     timeout: ${patience}
     idempotent: true
     rollback:

@@ -14,6 +14,15 @@ steps:
       said=$(redis save now please 2>&1)
       case $said in *'wrong number'*) ;; *) fail "belay needs SAVE to keep its data if the failover goes wrong: $said" ;; esac
 
+  same_data:
+    diagnose: The next master has taken no writes of its own
+    at: ${to}
+    run: redis config get replica-read-only
+    expect: endswith("yes")
+    otherwise: |
+      "\($here.name) has replica-read-only no, so it may have other data than the master. Choose another one with --to. "
+      + "Or set it to yes there, remove that node, and add it again"
+
   sentinels:                                # an open link outlives a changed password, and a failover opens a new one
     diagnose: Each sentinel can log in to it
     at: answering

@@ -35,7 +35,7 @@ steps:
     diagnose: Try the passwords of each sentinel
     needs: []
     at: members
-    run: stale_logins
+    run: stale_logins all
     out: { servers: split("\n") }
     timeout: 20s
 
@@ -78,6 +78,9 @@ findings:
     when: $cluster.leader != null and ($cluster.members | all(.leader or .priority == 0))
     means: Sentinel has no replica to elect if the master fails
     evidence: '[$cluster.members[] | select(.leader | not) | "\(.name) has replica-priority 0"]'
+  writable_replica:
+    when: '[$cluster.members[] | select(.role == "slave" and .always_writable and .priority != 0)]'
+    means: ${it.name} has replica-read-only no, so it may have other data than the master, and Sentinel may elect it
   sentinel_stopped:
     when: '[$cluster.members[] | select(.sentinel == "stopped")]'
     means: the sentinel on ${it.name} does not run

@@ -69,9 +69,11 @@ steps:
     idempotent: true
     rollback:
       effect: { join: "${node}" }
+      # belay: allow text-may-run because the value is true or false
       run: |
         [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
-        systemctl start ${node.service}
+        systemctl start ${node.service} && after_start
+      timeout: 10m
       verify: $cluster.members | any(.name == $inputs.node.name and .healthy)
       within: 10m
 

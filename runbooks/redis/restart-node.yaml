@@ -17,6 +17,14 @@ steps:
     service: { name: "${node.service}", state: restarted }
     timeout: ${patience}
 
+  copy:
+    act: Keep Sentinel from electing it until it has the data
+    at: ${node}
+    run: after_start
+    timeout: ${patience}
+    idempotent: true
+    rollback: { covered-by: restart }
+
   serves:
     verify: It follows the master again, and so do all others
     expect: '[$inputs.node.name, ($before.members[] | select(.healthy) | .name)] - [$cluster.members[] | select(.healthy) | .name] == []'

@@ -131,6 +131,31 @@ before_run: |
     done
     exit "$status"
   }
+  after_start() (             # Sentinel elects a replica that has no copy yet, and all others would then take its old data
+    end=$(($(date +%s) + 30))
+    until info=$(redis info replication 2>&1); do
+      [ "$(date +%s)" -lt "$end" ] || fail "$info"
+      sleep 0.1
+    done
+    wanted=$(setting ${here.config_file} '[a-z]+-priority') || exit
+    [ "$(field role "$info")" = slave ] && [ "$${wanted:=100}" != 0 ] || exit 0
+    case $(field master_link_status "$info"),$(field slave_priority "$info") in up,[1-9]*) exit 0 ;; esac
+    barred="belay has left its replica-priority at 0, so Sentinel cannot elect it. When it has the data, or to give up what it lacks, run there: CONFIG SET replica-priority $wanted"
+    trap 'fail "it has no copy of the data yet. $barred"' HUP INT TERM
+    redis config set replica-priority 0 >/dev/null || exit
+    end=$(($(date +%s) + 60))
+    # belay: allow unbounded-loop because the timeout of the act ends it
+    until [ "$(field master_link_status "$info")" = up ]; do
+      sleep 0.3
+      its=$(redis info replication 2>/dev/null) && info=$its
+      [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
+      [ "$(field master_sync_in_progress "$info")" = 0 ] || end=$(($(date +%s) + 60))
+      [ "$(date +%s)" -lt "$end" ] || fail "for a minute it has got no copy from $(field master_host "$info"). Check that server, masterauth and the log of Redis here. $barred"
+    done
+    redis config set replica-priority "$wanted" >/dev/null || fail "$barred"
+    # A failover meanwhile has saved the 0.
+    [ "$(setting ${here.config_file} '[a-z]+-priority')" != 0 ] || redis config rewrite >/dev/null
+  )
   await_sentinel() {          # HEIR: until the sentinel can elect it, and knows the new priorities
     for _ in $(seq 60); do
       seen=$(table 'place slave-priority flags' replicas ${here.master}) || return
@@ -338,13 +363,16 @@ before_run: |
     [ -z "$lost" ] || fail "its files differ from the running sentinel:" $lost". Run SENTINEL FLUSHCONFIG there, or ACL SAVE for an aclfile"
   )
   # Prints each server that this sentinel watches and could not log in to again. An open link outlives a changed password.
-  stale_logins() (            # [HOST:PORT that does not matter]
+  stale_logins() (            # [HOST:PORT that does not matter, or "all" to try also those that it takes for dead]
     has_sentinel || exit 0
     sentinel_login
     masters=$(table 'name place flags' masters) || exit
     echo "$masters" | while read -r name master; do
       user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$name") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$name") &&
         replicas=$(table 'ip place flags' replicas "$name") || exit
+      [ "$1" != all ] || for server in $(printf '%s\n' "$name $master" "$replicas" | awk '$3 ~ /s_down|disconnected/ { print $2 }'); do
+        case $(client 1 "$user" "$secret" "$server" ping 2>&1 </dev/null) in *PONG) ;; *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;; esac
+      done
       for server in $(running "$name $master" "") $(running "$replicas" ""); do
         [ "$server" != "$1" ] || continue
         said=$(client 3 "$user" "$secret" "$server" ping 2>&1 </dev/null)
@@ -397,6 +425,14 @@ observe:
         current=$(current_master) || exit
         echo "state - running $current $(systemctl is-active ${here.sentinel_service})"
         [ -z "$masters" ] || echo "$masters" | sed 's/^/master /'
+        if [ "$current" = ${here.address}:${here.port} ]; then    # a sentinel may run on a machine that is not in the inventory
+          peers=$(table 'ip place flags' sentinels ${here.master}) && peers=$(running "$peers" "") || exit
+          links=$(client 1 ${here.user} "$(password)" "$current" pubsub numsub __sentinel__:hello 2>/dev/null | sed -n 2p)
+          [ -z "$links" ] || [ "$links" -gt "$(echo "$peers" | wc -w)" ] || {
+            for watcher in $peers; do
+              case $(table 'place flags' master ${here.master} 2>/dev/null) in "$current "*s_down*) echo "blind - $watcher" ;; esac &
+            done; wait; watcher=${here.address}:${here.sentinel_port}; }
+        fi
         for name in $(echo "$masters" | cut -d ' ' -f 1); do
           peers=$(table 'ip flags' sentinels "$name") && replicas=$(table 'place flags slave-priority' replicas "$name") || exit
           verdict=$(sentinel ckquorum "$name" 2>&1) || case $verdict in *NOQUORUM*) ;; *) fail "$verdict" ;; esac
@@ -469,6 +505,8 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif $down == null and rows("blind"; "-") != []
+            then "the sentinel at \(rows("blind"; "-")[0][0]) takes this running master for dead. Check its auth-pass and its log"
             elif ($info.master_last_io_seconds_ago // 0 | tonumber) > ($settings["repl-ping-replica-period"] // 10 | tonumber) * 2 + 10
             then "its link is up, but it gets nothing from its master. Check their network"
             elif $lacks_log then "it cannot write a new append-only file, so a restart may lose its keys. Make room on its disk"

@@ -1830,3 +1830,87 @@ case_what_the_unit_or_a_renamed_command_forbids() {
   belay 4 move-leader --yes
   says 'needs SAVE'
 }
+
+# A full copy then takes 20 seconds.
+slow_copies() { redis n1 "eval 'for i = 1, 10000 do redis.call(\"set\", i, i) end' 0" && redis n1 config set rdb-key-save-delay 2000; }
+is_copying() { redis n1 info replication | grep -q "ip=$(address "$1"),.*wait_bgsave"; }
+knows() { sentinel "$1" replicas orders | grep -qxF "$(address "$2")"; }
+leads_with_data() { [ "$(leader)" != n1 ] && data_is_whole; }
+
+# fail_while_copying NODE WORDS…: the master dies while that node, which Sentinel prefers, waits for its copy.
+fail_while_copying() {
+  local process
+  "$program" "${@:2}" --yes --set patience=90s >"$scratch/copying" 2>&1 &
+  process=$!
+  eventually 120 is_copying "$1"
+  eventually 15 knows n2 "$1"
+  write_data
+  sleep 3
+  fault n1 stop-host
+  wait $process || true
+  cat "$scratch/copying"
+  eventually 60 leads_with_data
+  eventually 60 prints 1000 redis "$1" scard orders
+  prints $'replica-priority\n10' redis "$1" config get replica-priority
+  prints 'replica-priority 10' on "$1" 'grep ^replica-priority /etc/redis/redis.conf | tail -n 1'
+}
+
+case_master_dies_while_a_new_node_copies() {
+  start 1
+  on n4 'echo replica-priority 10 >> /etc/redis/redis.conf'
+  slow_copies
+  fail_while_copying n4 add-node n4
+}
+
+preferred_replica_that_needs_a_copy() {
+  lab 4 0
+  redis n4 config set replica-priority 10 appendonly yes
+  redis n4 config rewrite
+  slow_copies
+  sleep 3
+}
+
+case_master_dies_while_a_restarted_replica_copies() {
+  preferred_replica_that_needs_a_copy
+  fail_while_copying n4 restart-node n4
+}
+
+case_master_dies_during_a_rolling_restart() {
+  preferred_replica_that_needs_a_copy
+  fail_while_copying n4 rolling-restart --set skip=n1,n2,n3
+}
+
+case_sentinel_outside_the_inventory_with_an_old_password() {
+  lab 4 0
+  local node
+  on n4 "systemctl disable --now $service"
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  for node in n1 n2 n3 n4; do sentinel $node reset orders && sleep 5; done
+  eventually 30 knows n4 n2
+  belay 0 restart-node n3 --yes
+  for node in n1 n2 n3; do
+    sentinel $node set orders auth-pass new
+    redis $node config set masterauth new requirepass new
+    on $node 'REDISCLI_AUTH=new redis-cli config rewrite'
+  done
+  belay 4,5 restart-node n2 --yes
+  says "the sentinel at $(address n4) cannot log in again"
+  on n1 'export REDISCLI_AUTH=new; redis-cli client kill type normal; redis-cli client kill type pubsub'
+  sleep 8
+  belay 4 status
+  says "the sentinel at $(address n4):26379 takes this running master for dead"
+}
+
+case_writable_replica_and_a_password_that_the_sentinels_lack() {
+  start 0
+  redis n2 config set replica-read-only no
+  belay 4 move-leader --to n2 --yes
+  says 'n2 has replica-read-only no'
+  belay 0 diagnose lab
+  says 'n2 has replica-read-only no'
+  redis n3 config set requirepass new
+  on n3 'export REDISCLI_AUTH=new; redis-cli config rewrite; redis-cli client kill type normal; redis-cli client kill type pubsub'
+  sleep 6
+  belay 4 diagnose lab
+  says 'Correct its auth-user and auth-pass'
+}
