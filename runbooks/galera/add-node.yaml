@@ -16,6 +16,8 @@ steps:
 
   donor: { use: galera/check-copy, with: { node: "${node}", empty: true } }
 
+  receive: { use: galera/check-receive, with: { node: "${node}" } }
+
   reach:
     diagnose: It reaches every healthy member
     needs: []

@@ -39,28 +39,3 @@ steps:
     otherwise: |
       "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="
       + ([$before.members[] | select(.healthy and .closed != null) | .node_name] | join(","))
-
-  port:
-    diagnose: Read where ${node} receives a copy
-    when: $steps.position.is_cached != true
-    at: ${node}
-    run: setting 'wsrep[_-]sst[_-]receive[_-]address'
-    out:
-      host: '(capture("^(?<host>[0-9.]+)(:|$)").host | select(. != "0.0.0.0")) // $here.address'
-      number: '(capture(":(?<number>[0-9]+)$").number // "4444") | tonumber'
-
-  firewall:                                 # nothing listens yet, so an open port refuses at once
-    diagnose: Try that port from each member
-    when: $steps.position.is_cached != true
-    at: healthy - ${node}
-    empty: ok
-    unreachable: skip                       # a member that has failed since gives no copy
-    # belay: allow text-may-run because the values are an address and a number
-    run: connects ${steps.port.host} ${steps.port.number} || [ -n "$why" ] || echo dropped
-    out: { is_dropped: . == "dropped" }
-
-  open:
-    diagnose: No firewall would make a donor wait
-    expect: '[$steps.firewall.nodes[]? | select(.is_dropped)] == []'
-    otherwise: |
-      "\([$steps.firewall.nodes[] | select(.is_dropped).node] | join(", ")) gets no answer from port \($steps.port.number) of \($inputs.node.name). As the donor, it would block its clients. Open this port in the firewall"

@@ -18,3 +18,8 @@ steps:
     diagnose: ${node} is not the only member whose port is open
     expect: '[$steps.ports.nodes[]?.open | values] | unique != [$inputs.node.name]'
     otherwise: '"Only \($inputs.node.name) accepts connections from other machines on its port for clients. Check the firewalls of the others"'
+
+  writer:
+    diagnose: Nor is it the only one of those that takes writes
+    expect: '[$steps.ports.nodes[]?.open | values] - [$before.members[] | select(.closed != null).name] | unique != [$inputs.node.name]'
+    otherwise: '"Each other member is read-only, or accepts no connections from other machines on its port for clients. Check read_only and the firewalls"'

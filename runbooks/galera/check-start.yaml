@@ -136,6 +136,8 @@ steps:
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
     with: { node: "${node}" }
 
+  receive: { use: galera/check-receive, when: $before.agreed, with: { node: "${node}" } }
+
   role:                                     # for the undo of a removal. The guard `saved_role` judges a restart
     diagnose: It would be read-only again
     when: |

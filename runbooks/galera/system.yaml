@@ -273,7 +273,7 @@ before_run: |
   }
   galera() {                  # outside the Primary component, MariaDB refuses SELECT, but not SHOW
     rows=$(sql -NBe "set session wsrep_sync_wait = 0; show global status where variable_name rlike '^(wsrep_|slaves_|slave_connections|threads_connected)';
-      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|mode|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|have_ssl|require_secure_transport|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
+      show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|have_ssl|require_secure_transport|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
   }
@@ -336,7 +336,6 @@ observe:
         list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
         problem=$(value DATADIR | disk_trouble) && echo "DISK=$problem" || exit
-        echo "NEXT_MODE=$(setting 'wsrep[_-]mode')"
         changed=$(unsaved) || exit
         weight=$(setting 'wsrep[_-]provider[_-]options' | sed -n 's/.*pc[.]weight *= *\([0-9]*\).*/\1/p')
         printf '%s\n' "$answer" | grep -qx "pc.weight *= *$${weight:-1}" || changed="$changed pc.weight"
@@ -393,9 +392,7 @@ observe:
           peers: (.PEERS | split(" ") | unique), seeds: (.SEEDS // "" | split(" ") | unique), group_port: "\($node.group_port)",
           replica_threads: (.FEED_THREADS // "0" | tonumber),
           replicates: (.FEEDS == "yes" or .SLAVES_RUNNING != "0" or .SLAVES_CONNECTED != "0" or (.SLAVE_CONNECTIONS // "0") != "0"),
-          local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")
-            | select("REPLICATE_\(split(":")[-1] | ascii_upcase)" as $mode
-              | [$status.WSREP_MODE, $status.NEXT_MODE] | all(. // "" | ascii_upcase | contains($mode)) | not)]
+          local_tables: [.LOCAL_TABLES | splits(" ") | select(. != "")]    # wsrep_mode does not replicate LOAD DATA, or older rows
         },
         # if two nodes join at the same moment, their lists may be incomplete
         members: (if "\($all | length)" != .WSREP_CLUSTER_SIZE then null
@@ -450,7 +447,7 @@ guards:                       # `stop` includes `restart`
       | $target.member == null or $others >= 2
       or $others == 1 and ($target.member.joining or ($target.member | .health == "unhealthy" and .usable != true) or $effect != "remove" and $cluster.missing == [])
     because: fewer than two healthy members would be left with the data
-    evidence: '[$cluster.members[] | select(.arbitrator != true) | "\(.name) is \(.health)"] | join(", ")'
+    evidence: '[$cluster.members[] | select(.arbitrator != true) | "\(.name) is \(.health)"] + [$cluster.missing[] | "\(.) is missing"] | join(", ")'
   others_synced:              # the member that leaves may be the donor of another one
     on: remove
     require: $target.member.state == null or ($cluster.members | all(.healthy or .name == $target.name))
@@ -477,7 +474,7 @@ guards:                       # `stop` includes `restart`
   local_tables:               # any start may need a full copy, which replaces these rows
     on: [join, remove, stop]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
-    because: Galera does not replicate tables of other engines than InnoDB, so each member has its own rows, and a full copy replaces them. Convert them to InnoDB
+    because: Galera does not replicate all writes to other engines than InnoDB, even with wsrep_mode. So each member may have its own rows, and a full copy replaces them. Convert them to InnoDB
     evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
   filters:
     on: [join, remove, stop]

@@ -21,7 +21,9 @@ steps:
       done
       [ ${node.group_port} != 4567 ] || new=$(echo "$new" | sed 's/:4567\b//g')
       [ -n "$new" ] || { echo "not needed: it has these addresses"; exit; }
-      line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=.*gcomm://'
+      # Another server on this machine may have its own list in these files.
+      list=$(setting 'wsrep[_-]cluster[_-]address' | sed 's/[]*.^$\\[]/\\&/g')
+      line='^[[:space:]]*wsrep[_-]cluster[_-]address[[:space:]]*=[^g]*'"$list"'[^[:alnum:],]*\(#.*\)\?$'
       grep -rlZ --include='*.cnf' "$line" ${here.config_dir} |
         xargs -0r sed -i --follow-symlinks "\\|$line|{h;s/^/# before ${run.id}: /p;g;s|gcomm://|&$${new#,}$${known:+,}|}"
       now=$(seeds) || exit

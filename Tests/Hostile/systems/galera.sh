@@ -1737,3 +1737,44 @@ case_another_port_between_the_members() {
   belay 0 restart-node n1 --yes --set patience=90s
   prints 4 member_count
 }
+
+case_myisam_with_wsrep_mode() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    on $node "printf '[mysqld]\nwsrep_mode=REPLICATE_MYISAM\n' >> $config"
+    as_root $node 'set global wsrep_mode=REPLICATE_MYISAM'
+  done
+  as_root n1 'create table lab.loaded (id int primary key) engine=MyISAM'
+  on n1 "seq 3 | mariadb --local-infile -e \"load data local infile '/dev/stdin' into table lab.loaded\""
+  prints 3 sql n1 'select count(*) from loaded'
+  prints 0 sql n2 'select count(*) from loaded'
+  belay 4 restart-node n1 --yes
+  says lab/loaded
+  belay 4 remove-node n1 --yes
+  says lab/loaded
+}
+
+case_firewalls_before_the_ports_for_copies_and_clients() {
+  start 1
+  on n3 'iptables -A INPUT -p tcp --dport 4568 -j DROP'
+  on n4 'iptables -A INPUT -p tcp --dport 4568 -j REJECT --reject-with icmp-host-prohibited'
+  belay 4 restart-node n3 --yes --set patience=30s
+  says 'no answer from port 4568 of n3'
+  belay 4 add-node n4 --yes --set patience=30s
+  says 'no answer from port 4568 of n4'
+  on n3 'iptables -F && iptables -A INPUT -p tcp --dport 4444 -j DROP'
+  belay 4 rolling-restart --yes --set patience=30s --set skip=n1,n2
+  says 'no answer from port 4444 of n3'
+  on n3 'iptables -F && iptables -A INPUT -p tcp --dport 3306 -j REJECT --reject-with tcp-reset'
+  as_root n2 'set global read_only=ON'
+  belay 4 remove-node n1 --yes
+  says 'Each other member is read-only'
+  as_root n2 'set global read_only=OFF'
+  on n3 'iptables -F'
+  on n4 'iptables -F'
+  on n2 "printf '[mysqld.billing]\nwsrep_cluster_address=gcomm://192.0.2.1:5567\n' > /etc/mysql/mariadb.conf.d/80-billing.cnf"
+  belay 0 add-node n4 --yes
+  prints 1 on n2 'grep -c gcomm /etc/mysql/mariadb.conf.d/80-billing.cnf'
+  on n2 "my_print_defaults --mysqld | grep -F $(address n4)"
+}
