@@ -17,7 +17,7 @@ steps:
     otherwise: '"It serves, but the unit \($inputs.unit) is \(.ActiveState), so belay could not stop it. Let systemd run it, or correct the unit in the inventory"'
 
   owns:                                     # a machine may run two clusters of the same database
-    diagnose: No other unit than ${unit} listens at its port
+    diagnose: Only ${unit} listens at its port
     when: $inputs.port != "" and ($inputs.node | [.container, .pod] | all(IN(null, "")))
     at: ${node}
     unreachable: skip
@@ -25,15 +25,17 @@ steps:
     run: |
       [ -d /run/systemd/system ] || exit 0
       own=$(systemctl show -P ControlGroup -- ${unit}) || exit
-      [ -n "$own" ] || exit 0
+      [ -n "$own" ] || [ "$(systemctl show -P SubState -- ${unit})" = exited ] || exit 0    # an init script stays active without its process
       sockets=$(awk -v port=":$(printf %04X ${port})" '$4 == "0A" && index($2, port) { print $10 }' /proc/net/tcp*) || exit
       groups=$(for socket in $sockets; do find /proc/[0-9]*/fd -lname "socket:?$socket]" 2>/dev/null; done |
         while read -r file; do grep -sE '^0::|name=systemd' "$${file%/fd/*}/cgroup"; done)
-      case $groups in *"$own"*) exit 0 ;; esac
-      # A container has another group than the unit that starts it.
-      echo "$groups" | sed -nE '/(docker|containerd)[.]service$/d; s,.*/([^/]+[.]service)$,\1,p' | head -n 1
+      case $groups in *"$${own:-no group}"*) exit 0 ;; esac
+      # A container has another group than the unit that starts it. systemd itself listens for a socket unit.
+      echo "$groups" | sed -nE '/docker|containerd|libpod|crio|kubepods|lxc|machine[.]slice|init[.]scope$/d; s,.*/([^/]+[.]service)$,\1,p; t; s/..*/outside/p' | sort | head -n 1
     expect: . == ""
-    otherwise: '"\(.) listens at its port \($inputs.port), so belay would stop another server with \($inputs.unit). Correct the unit or the port in the inventory"'
+    otherwise: |
+      if . == "outside" then "A process outside of \($inputs.unit) listens at its port \($inputs.port), so belay could not stop it. Stop it yourself, and let systemd start it"
+      else "\(.) listens at its port \($inputs.port), so belay would stop another server with \($inputs.unit). Correct the unit or the port in the inventory" end
 
   alone:
     use: common/check-dependents

@@ -20,6 +20,7 @@ steps:
           case $name in
             jute.maxbuffer) printf '%s=%d\n' "$name" "$value" || exit ;;
             leaderServes) echo "$name=$value" ;;
+            quorum.auth.*RequireSasl) echo "$name=$value" | sed 's/=true$/=true/I' ;;
             *) echo "$name=$(printf %s "$value" | sha256sum | cut -c 1-6)" ;;
           esac
         done
@@ -57,6 +58,15 @@ steps:
     expect: |
       ([$steps.read.nodes[]? | select(.node == $inputs.node.name)][0].values["jute.maxbuffer"] // "1048575" | tonumber) >= ([$before.members[].buffer | values] | min // 0)
     otherwise: '"The members run with a higher jute.maxbuffer than the files of \($inputs.node.name) have. Raise it, or name it in the variable may_differ of the inventory"'
+
+  required:                                 # they reject each other only in an election
+    diagnose: If a server requires SASL, each other one logs in
+    expect: |
+      [$steps.read.nodes[]? | select(.values != null)] | [.[] | select(.values["quorum.auth.serverRequireSasl"] == "true").node] as $strict
+      | all($strict - [.node] == [] or .values["quorum.auth.learnerRequireSasl"] == "true")
+    otherwise: |
+      "\([$steps.read.nodes[] | select(.values["quorum.auth.serverRequireSasl"] == "true").node] | join(", ")) would reject the others in an election. "
+      + "Restart all members with quorum.auth.learnerRequireSasl=true first, and only then with serverRequireSasl"
 
   logins:                                   # a server checks the passwords of all others only when it leads
     diagnose: Read short digests of the passwords for SASL

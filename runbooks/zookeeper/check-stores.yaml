@@ -9,6 +9,23 @@ steps:
     at: ${node}
     run: |
       lines=$(java_properties && properties) || exit
+      chain() {
+        as_server sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$file" | grep . ||
+          printf '%s\n' "$secret" | as_server keytool -J-Duser.language=en -list -rfc -keystore "$file" 2>/dev/null | sed -n '/PrivateKeyEntry/,/^Alias name/p'
+      }
+      names() {                             # subject or issuer, of each certificate
+        all=$(openssl crl2pkcs7 -nocrl -certfile /dev/stdin | openssl pkcs7 -print_certs -noout) && printf '%s\n' "$all" | sed -n "s/^$1=//p"
+      }
+      check_chain() {                       # belay does not know what the clients trust, except the chain that it shows now
+        port=$(tls_setting secureClientPort) host=$(tls_setting secureClientPortAddress)
+        [ -n "$port" ] || port=${node.port}
+        case $host in '' | 0.0.0.0 | ::) host=${node.address} ;; esac
+        now=$(timeout 5 openssl s_client -showcerts -host "$host" -port "$port" </dev/null 2>/dev/null | names issuer 2>/dev/null | tail -n 1)
+        [ -n "$now" ] || return 0
+        issuers=$(chain | names issuer) && trusted=$({ trusted_by ssl.trustStore; cat /etc/ssl/certs/ca-certificates.crt; } 2>/dev/null | names subject) || exit
+        printf '%s\n' "$now" "$trusted" | grep -qxF -- "$issuers" ||
+          fail "its clients may reject the certificate in $file: it comes from $(echo "$issuers" | tail -n 1), which is not in ssl.trustStore. Add the missing certificates of its chain"
+      }
       for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do
         file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit
         [ -n "$file" ] || continue
@@ -23,9 +40,9 @@ steps:
           [Bb][Cc]* | ,*.bcfks) fail "belay cannot check $file, because keytool does not read BCFKS. Check it yourself, and override next_start" ;;
           *) printf '%s\n' "$secret" | as_server keytool -list -keystore "$file" >/dev/null 2>&1 ;;
         esac || fail "TLS would fail, because $file is damaged or has another password"
-        case $store,$(tls_setting sslQuorum) in ssl.quorum.keyStore,[Tt]*) ;; *) continue ;; esac
-        { as_server grep -q 'BEGIN CERTIFICATE' -- "$file" && as_server cat -- "$file" ||
-          printf '%s\n' "$secret" | as_server keytool -J-Duser.language=en -list -rfc -keystore "$file" 2>/dev/null | sed -n '/PrivateKeyEntry/,$p'; } | is_for_clients ||
-          fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth"
+        case $store,$(tls_setting sslQuorum) in
+          ssl.keyStore,*) check_chain ;;
+          ssl.quorum.keyStore,[Tt]*) chain | is_for_clients || fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth" ;;
+        esac
       done
     timeout: 2m

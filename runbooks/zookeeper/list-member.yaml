@@ -5,13 +5,18 @@ inputs:
   role: { type: choice, choices: [participant, observer], default: participant, help: an observer has no vote }
 
 steps:
+  form:                                     # see the step of this name in `start-spare`
+    diagnose: Write its line as those of the members
+    out: { clients: 'if $before.members | any(.line | contains(";")) then ";\($inputs.node.listen):\($inputs.node.port)" else "" end' }
+
   # belay: allow even-voters because the runbook that uses this one decides the number
   join:
     act: Give it a vote
     when: $inputs.role == "participant"
     at: leader
     effect: { join: "${node}" }
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant;'${node.listen}':'${node.port}
+    # belay: allow text-may-run because the value is an address and a port
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant'${steps.form.clients}
     timeout: 2m
     idempotent: true
     rollback:
@@ -24,7 +29,8 @@ steps:
     when: $inputs.role == "observer"
     at: leader
     effect: { add-learner: "${node}" }
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer;'${node.listen}':'${node.port}
+    # belay: allow text-may-run because the value is an address and a port
+    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer'${steps.form.clients}
     timeout: 2m
     idempotent: true
     rollback:

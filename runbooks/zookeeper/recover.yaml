@@ -121,7 +121,8 @@ steps:
   majority:
     diagnose: The voters that still have data are not a majority
     expect: |
-      $steps.named.voters as $voters | ([$steps.others.nodes[] | select(.position != [-1] and (.node | IN($voters[])))] | length) * 2 <= ($voters | length)
+      $steps.named.voters as $voters | ($voters - [$steps.ages.nodes[] | select(.changed == 0).node]) as $with_logs
+      | ([$steps.others.nodes[] | select(.position != [-1] and (.node | IN($with_logs[])))] | length) * 2 <= ($voters | length)
     otherwise: '"A majority of the voters still has its data. Start ZooKeeper on them, and nothing is lost"'
 
   most:

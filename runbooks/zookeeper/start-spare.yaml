@@ -25,10 +25,24 @@ steps:
     run: ss -Hltn "sport = :${here.port}"
     out: { everywhere: 'test(" ([*]|0[.]0[.]0[.]0|.::.):[0-9]")' }
 
+  form:                                     # Curator's clients use only the servers whose lines name a port for clients, if any does
+    diagnose: If the `server` lines of the members name no port for clients, its zoo.cfg does
+    at: ${node}
+    run: port=$(setting clientPort) && address=$(setting clientPortAddress) && printf 'port=%s\naddress=%s\n' "$port" "$address"
+    parse: keys
+    expect: .port == "\($here.port)" or ($before.members | any(.line | contains(";")))
+    otherwise: '"The members have their port for clients in zoo.cfg. Write clientPort=\($here.port) there on \($here.name) too"'
+    out:
+      clients: 'if $before.members | any(.line | contains(";")) then ";\($here.listen):\($here.port)" else "" end'
+      listen: 'if $before.members | any(.line | contains(";")) then $here.listen elif .address == "" then "0.0.0.0" else .address end'
+
   exposed:
     diagnose: It would accept clients on no more addresses than the members
-    expect: $inputs.node.listen != "0.0.0.0" or any($steps.sockets.nodes[]; .everywhere)
-    otherwise: '"Each member accepts clients on one address only. Set listen for \($inputs.node.name) in the inventory, such as \($inputs.node.address)"'
+    expect: $steps.form.listen != "0.0.0.0" or any($steps.sockets.nodes[]; .everywhere)
+    otherwise: |
+      "Each member accepts clients on one address only. "
+      + if $steps.form.clients == "" then "Set clientPortAddress on \($inputs.node.name)" else "Set listen for \($inputs.node.name) in the inventory" end
+      + ", such as \($inputs.node.address)"
 
   allowed:
     diagnose: belay may change the members
@@ -91,11 +105,11 @@ steps:
   # Joiners that begin as participants can form an ensemble of their own: ZooKeeper's documentation warns of it.
   seeds:
     diagnose: Build the member list, with the new node as an observer
-    needs: []
+    needs: [form]
     out:
       list: |
         [$before.members[].line]
-        + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer;\(.listen):\(.port)"] | join("\n")
+        + [$inputs.node | "server.\(.server_id)=\(.address):\(.peer_port):\(.election_port):observer\($steps.form.clients)"] | join("\n")
 
   configure:                                # ZooKeeper itself changes both files as soon as it runs
     act: Write the member list to its configuration

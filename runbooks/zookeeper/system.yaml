@@ -250,7 +250,11 @@ before_run: |
   data_times() {              # a server without data writes snapshot.0
     time_of() { { echo 0; for file; do [ ! -e "$file" ] || stat -Lc "$format" -- "$file"; done; } | sort -n | tail -n 1; }
     directories
-    echo $(format=%W; time_of "$snapshots" "$snapshots/snapshot.0") $(format=%Y; time_of "$logs"/log.*)
+    # A purge keeps the log before the oldest snapshot. If that log is missing, the server has only what came later.
+    oldest() { for file; do [ ! -e "$file" ] || stat -Lc %W -- "$file"; done | sort -n | head -n 1; }
+    snapshot=$(oldest "$snapshots"/snapshot.*) log=$(oldest "$logs"/log.*) born=$(format=%W; time_of "$snapshots" "$snapshots/snapshot.0")
+    [ "$${log:-0}" -le "$${snapshot:-0}" ] || [ "$log" -le "$born" ] || born=$log
+    echo "$born" $(format=%Y; time_of "$logs"/log.*)
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
@@ -279,7 +283,12 @@ before_run: |
   reconfigure() {             # `-add server.4=…` or `-remove 4`
     id=$(echo "$2" | grep -o '[0-9]*' | head -n 1)
     for try in 1 2 3 4; do
-      client "reconfig $*"
+      words=$*
+      case $words in -remove* | *';'*) ;; *)    # `-add` needs a port for clients. With the version, a new list overwrites no other change
+        conf=$(ask conf) || exit
+        words="-v $(echo "$conf" | sed -n 's/^version=//p') -members $(echo "$conf" | grep '^server[.]' | grep -v "^server[.]$id=" | tr '\n' ,)$2" ;;
+      esac
+      client "reconfig $words"
       case $said in *'Committed new configuration'*) return ;; *ConnectionLoss*) ;; *) break ;; esac
       sleep 2                   # the leader changed meanwhile: only the list of members tells whether it was done
       list=$(ask conf | grep '^server\.') || continue

@@ -1182,6 +1182,8 @@ case_recover_beside_a_member_that_has_lost_its_log() {
   belay 4 plan recover n3 n1,n2,n4 --set without_log=true
   says 'Recover from n1'
   belay 0,7 "${words[@]}" --yes
+  says 'n3 is missing'
+  never_says 'began a new cluster'
   data_is_whole
 }
 
@@ -1318,4 +1320,76 @@ case_observer_whose_file_hides_that_it_has_no_log() {
   eventually 60 eval '! serves n4'
   belay 4 "${words[@]}" --yes
   says 'perhaps with syncEnabled=false'
+}
+
+case_init_script_and_a_server_started_by_hand() {
+  start 0
+  local command
+  command=$(on n3 "systemctl cat $service" | sed -n 's/^ExecStart=//p')
+  use_an_init_script n3
+  on n3 "systemctl start $service"
+  eventually 60 serves n3
+  belay 0 plan restart-node n3
+  on n3 "start-stop-daemon -K -R 20 -p /run/zookeeper.pid && systemd-run --scope start-stop-daemon -S -b -c zookeeper -x ${command/ / -- }"
+  eventually 60 serves n3
+  on n3 "systemctl is-active $service"
+  belay 4 restart-node n3 --yes
+  says 'A process outside of zookeeper'
+}
+
+case_member_that_lost_only_its_logs() {
+  start 0
+  write_data
+  on n1 "systemctl stop $service"
+  eventually 60 client "z.create('/acknowledged')"
+  lose_quorum
+  sleep 2
+  on n2 'rm /var/lib/zookeeper/version-2/log.*'
+  fault n3 stop-host
+  belay 0 plan recover n1 n2,n3
+  on n1 "systemctl start $service"
+  on n2 "systemctl start $service"
+  eventually 60 takes_writes
+  prints None client "print(z.exists('/acknowledged'))"
+  fault n3 drop-from n1
+  fault n3 drop-from n2
+  fault n3 start-host
+  eventually 60 on n3 "systemctl stop $service"
+  let_go n3
+  belay 4 restart-node n3 --yes
+  says 'n2 began without data after n3 had stopped'
+}
+
+case_lines_without_a_port_for_clients() {
+  start 1
+  reboot_with "sed -i '/^server[.]/s/;.*//' $config /etc/zookeeper/conf/*.dynamic* 2>/dev/null; sed -i /^clientPort/d $config && { [ \$(hostname) = n4 ] || echo clientPort=2181 >> $config; }"
+  belay 4 add-node n4 --yes
+  says 'Write clientPort=2181'
+  on n4 "echo clientPort=2181 >> $config"
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  prints '4 0' client "text = z.get('/zookeeper/config')[0].decode(); print(text.count('server.'), text.count(';'))"
+  belay 0 restart-node n4 --yes
+  on n3 "printf 'quorum.auth.%sSasl=true\\n' enable learnerRequire serverRequire >> $config"
+  belay 4 restart-node n3 --yes
+  says 'n3 would reject the others in an election'
+}
+
+case_certificate_without_its_intermediate() {
+  start 0
+  issue() { openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" ${2:+-CA "$2.pem" -CAkey "$2.key"}; }
+  issue root && issue middle root && issue old middle && issue new middle
+  cat old.key old.pem middle.pem | on n3 'cat > /etc/server.pem'
+  use_tls n3
+  on n3 "sed -i /^ssl/d $config && printf '%s\n' secureClientPort=2281 ssl.keyStore.location=/etc/server.pem \\
+    serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory >> $config"
+  restart_with n3 true
+  # It reads the file at the first connection.
+  belay 0 status
+  cat new.key new.pem | on n3 'cat > /etc/server.pem'
+  belay 4 restart-node n3 --yes
+  says 'it comes from CN = middle'
+  on n3 'cat >> /etc/server.pem' <middle.pem
+  belay 0 restart-node n3 --yes
+  on n3 'openssl s_client -connect 127.0.0.1:2281 -CAfile /dev/fd/3 3<&0 </dev/null 2>&1 | grep "Verify return code: 0"' <root.pem
 }
