@@ -167,7 +167,8 @@ extension Workspace {
     case .done?, nil: break
     }
     for task in rulings?.unused(in: replayed.events.map(\.event)) ?? [] {
-      session.say("--settle \(replayed.machine.plan.name(of: task)) was not used: belay found out the outcome itself")
+      session.say(
+        "--settle \(replayed.machine.plan.name(of: task)) was not used: belay found out the outcome itself")
     }
     TraceExport()?.send(replayed, after: earlierEvents)
     notifier?.end(replayed.machine, replayed.summary(exit: code), code)

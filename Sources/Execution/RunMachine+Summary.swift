@@ -107,7 +107,7 @@ extension RunMachine {
       "write `state: member` for \($0.name) in the inventory"
     }
     let failed = expectation.failures(in: now).map { "\($0). See belay diagnose" }
-    return failed + now.absenceTexts + gone + new + own
+    return failed + now.absenceTexts(afterRecovery: plan.isRecovery) + gone + new + own
   }
 
   var expectation: Expectation {

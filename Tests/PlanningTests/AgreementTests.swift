@@ -112,6 +112,11 @@ extension Observation {
       ),
       ("one member answers for two nodes", [view("a"), view("b", as: "a"), unreachable("c")], "both answer"),
       ("no member answers", [unreachable("a"), silent("b")], "no member answered"),
+      (
+        "a member answers without a majority",
+        [NodeReport(node: NodeName("a"), answer: .noView(""), down: "it has no majority"), silent("b")],
+        "with a list of members (a: it has no majority)"
+      ),
       ("no node lists the members", [learnerView("a"), learnerView("b")], "lists the members"),
       ("only unlisted members answer", [view("x"), view("y")], "only 0 of 3"),
     ] as [(String, [NodeReport], String)])

@@ -105,9 +105,12 @@ extension Membership {
   }
 
   /// One sentence for each missing member, with what to do about it.
-  package var absenceTexts: [String] {
+  package var absenceTexts: [String] { absenceTexts(afterRecovery: false) }
+
+  /// After a recovery, the operator knows why most members are missing.
+  package func absenceTexts(afterRecovery: Bool) -> [String] {
     missing.map { node in
-      if mayBeAnotherCluster { return textOfAnotherCluster(without: node) }
+      if mayBeAnotherCluster, !afterRecovery { return textOfAnotherCluster(without: node) }
       let mayVote = (absent ?? []).contains { $0.node == node && $0.mayVote }
       let why =
         listsDead == true

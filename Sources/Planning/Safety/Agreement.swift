@@ -63,7 +63,7 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
   func refused(_ reason: String) -> Observation {
     Observation(reports: reports, membership: nil, disagreements: [reason] + problems)
   }
-  guard let term = views.map(\.term).max() else { return refused("no member answered") }
+  guard let term = views.map(\.term).max() else { return refused(reasonForNoViews(reports)) }
   let current = views.filter { $0.term == term }
   let stale = views.filter { $0.term < term }
 
@@ -240,4 +240,13 @@ private func merged(
     member.why = report?.why
   }
   return member
+}
+
+/// A server without a majority may answer, and still list no members.
+private func reasonForNoViews(_ reports: [NodeReport]) -> String {
+  let down = reports.filter { $0.isSpare != true }.compactMap { report in
+    report.down.map { "\(report.node): \($0)" }
+  }
+  guard !down.isEmpty else { return "no member answered" }
+  return "no member answered with a list of members (\(down.prefix(3).joined(separator: "; ")))"
 }
