@@ -1885,7 +1885,7 @@ case_sentinel_outside_the_inventory_with_an_old_password() {
   local node
   on n4 "systemctl disable --now $service"
   sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
-  for node in n1 n2 n3 n4; do sentinel $node reset orders && sleep 5; done
+  for node in n1 n2 n3 n4; do sentinel $node reset orders; sleep 5; done
   eventually 30 knows n4 n2
   belay 0 restart-node n3 --yes
   for node in n1 n2 n3; do

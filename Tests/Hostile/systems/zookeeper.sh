@@ -1378,7 +1378,10 @@ case_lines_without_a_port_for_clients() {
 case_certificate_without_its_intermediate() {
   start 0
   issue() { openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" ${2:+-CA "$2.pem" -CAkey "$2.key"}; }
-  issue root && issue middle root && issue old middle && issue new middle
+  issue root
+  issue middle root
+  issue old middle
+  issue new middle
   cat old.key old.pem middle.pem | on n3 'cat > /etc/server.pem'
   use_tls n3
   on n3 "sed -i /^ssl/d $config && printf '%s\n' secureClientPort=2281 ssl.keyStore.location=/etc/server.pem \\
