@@ -1889,10 +1889,11 @@ case_sentinel_outside_the_inventory_with_an_old_password() {
   eventually 30 knows n4 n2
   belay 0 restart-node n3 --yes
   for node in n1 n2 n3; do
-    sentinel $node set orders auth-pass new
     redis $node config set masterauth new requirepass new
     on $node 'REDISCLI_AUTH=new redis-cli config rewrite'
   done
+  for node in n1 n2 n3; do sentinel $node set orders auth-pass new; done
+  sleep 3
   belay 4,5 restart-node n2 --yes
   says "the sentinel at $(address n4) cannot log in again"
   on n1 'export REDISCLI_AUTH=new; redis-cli client kill type normal; redis-cli client kill type pubsub'
@@ -1906,7 +1907,7 @@ case_writable_replica_and_a_password_that_the_sentinels_lack() {
   redis n2 config set replica-read-only no
   belay 4 move-leader --to n2 --yes
   says 'n2 has replica-read-only no'
-  belay 0 diagnose lab
+  belay 4 diagnose lab
   says 'n2 has replica-read-only no'
   redis n3 config set requirepass new
   on n3 'export REDISCLI_AUTH=new; redis-cli config rewrite; redis-cli client kill type normal; redis-cli client kill type pubsub'
