@@ -20,7 +20,7 @@ import Testing
     """
 
   /// A stopped member is unhealthy. The first node's file `acts` is the log of all nodes.
-  private func bench() throws -> Bench {
+  private func bench(system: String = "") throws -> Bench {
     let change = """
       summary: Change each member.
       rolling:
@@ -36,7 +36,7 @@ import Testing
       library: [
         "mini/change": change, "mini/move-leader": Self.moveLeader,
         "mini/check": "summary: Check it.\nsteps: { look: { verify: It is there, expect: 'true' } }",
-      ])
+      ], system: system)
     bench.clock = HastyClock()
     let log = try #require(bench.machines[NodeName("n1")]).home + "/acts"
     let views = bench.machines.values.map { $0.home + "/view.json" }.joined(separator: " ")
@@ -60,6 +60,15 @@ import Testing
 
   private func turn(_ node: String, _ act: String) -> [String] {
     ["stop", act, "start"].map { "\($0) \(node)" }
+  }
+
+  @Test func afterStartFollowsEachStartAlsoInARollback() async throws {
+    let bench = try bench(system: "before_run: |\n  after_start() { note after; }")
+    #expect(try await bench.start(bench.transport()) == .done)
+    _ = try await bench.rollBack(bench.transport())
+    let acts = bench.acts()
+    let following = zip(acts, acts.dropFirst()).filter { $0.0.hasPrefix("start") }.map(\.1)
+    #expect(following == ["n2", "n3", "n1", "n1", "n3", "n2"].map { "after \($0)" })
   }
 
   @Test("guarantee 6: the leader comes last, and a rollback moves leadership too")
