@@ -7,7 +7,7 @@ inputs:
 steps:
   form:                                     # see the step of this name in `start-spare`
     diagnose: Write its line as those of the members
-    out: { clients: 'if $before.members | any(.line | contains(";")) then ";\($inputs.node.listen):\($inputs.node.port)" else "" end' }
+    out: { has_port: '$before.members | any(.line | contains(";"))' }
 
   # belay: allow even-voters because the runbook that uses this one decides the number
   join:
@@ -15,8 +15,10 @@ steps:
     when: $inputs.role == "participant"
     at: leader
     effect: { join: "${node}" }
-    # belay: allow text-may-run because the value is an address and a port
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant'${steps.form.clients}
+    # belay: allow text-may-run because the value is true or false
+    run: |
+      clients=; [ ${steps.form.has_port} = false ] || clients=';'${node.listen}':'${node.port}
+      reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant'"$clients"
     timeout: 2m
     idempotent: true
     rollback:
@@ -29,8 +31,10 @@ steps:
     when: $inputs.role == "observer"
     at: leader
     effect: { add-learner: "${node}" }
-    # belay: allow text-may-run because the value is an address and a port
-    run: reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer'${steps.form.clients}
+    # belay: allow text-may-run because the value is true or false
+    run: |
+      clients=; [ ${steps.form.has_port} = false ] || clients=';'${node.listen}':'${node.port}
+      reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer'"$clients"
     timeout: 2m
     idempotent: true
     rollback:
