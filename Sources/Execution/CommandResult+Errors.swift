@@ -35,6 +35,11 @@ extension CommandResult {
     return said.isEmpty ? how : "\(how): \(said)"
   }
 
+  /// The last line of the standard error, except the shell's own for a program that was stopped.
+  var lastWords: String? {
+    errorLines.last { !$0.hasSuffix("Terminated") }.map { lastLines(of: String($0), count: 1) }
+  }
+
   private var errorLines: [Substring] { stderr.text.split(whereSeparator: \.isNewline) }
 }
 

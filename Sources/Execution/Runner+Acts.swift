@@ -95,8 +95,8 @@ extension Runner {
   ) async {
     switch sent.state {
     case .done(exit: 124) where machine.mustKnowOutcome(of: step):
-      finish(key, .unknown(reason: timeout(of: step)), sent.output)
-    case .done(exit: 124): finish(key, .failed(reason: timeout(of: step)), sent.output)
+      finish(key, .unknown(reason: timeout(of: step, sent)), sent.output)
+    case .done(exit: 124): finish(key, .failed(reason: timeout(of: step, sent)), sent.output)
     case .done(let exit):
       var judged = checker.judge(step, step.tasks[key.index], sent.ended(exit), in: context.scope)
       if let reason = rehearsed(step, .at), judged.outcome == .done {

@@ -62,7 +62,8 @@ extension Runner {
   }
 
   /// The reason for exit status 124, which `timeout` on the node returns.
-  func timeout(of step: PlannedStep, isUndo: Bool = false) -> String {
+  func timeout(of step: PlannedStep, _ sent: Sent? = nil, isUndo: Bool = false) -> String {
     "it took longer than \(limit(of: step, isUndo: isUndo)) s and was stopped (see `timeout:` of the step)"
+      + (sent?.result.lastWords.map { ": \($0)" } ?? "")
   }
 }

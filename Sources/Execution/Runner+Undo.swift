@@ -271,7 +271,8 @@ extension Runner {
           prepared, to: node, for: step, under: receipt, context: context, isUndo: true)
         switch sent.state {
         case .done(exit: 0): return (.undone, sent.output)
-        case .done(exit: 124): return (.stillToUndo(reason: timeout(of: step, isUndo: true)), sent.output)
+        case .done(exit: 124):
+          return (.stillToUndo(reason: timeout(of: step, sent, isUndo: true)), sent.output)
         case .done(let exit): return (.stillToUndo(reason: sent.ended(exit).failureText), sent.output)
         case .unknown(let why):
           reason = why

@@ -63,6 +63,21 @@ import Testing
     #expect(texts[1].contains("$cluster.learners | map(.name) is [\"x\\n"), "\(texts[1])")
   }
 
+  @Test func actThatRunsOutOfTimeSaysWhatItLeaves() async throws {
+    let bench = try Bench(
+      """
+      wait:
+        act: Wait
+        at: n1
+        run: echo the door is still open >&2; sleep 30
+        timeout: 1s
+        rollback: "true"
+      """)
+    let exit = try await bench.start(bench.transport())
+    let summary = try bench.replay().machine.summary(exit: exit, run: bench.run)
+    #expect(summary.happened.contains("of the step): the door is still open"), "\(summary)")
+  }
+
   /// An act's own limit may be a second. An undo that was stopped by it would leave the node half changed.
   @Test(arguments: [("sleep 2", ExitCode.rolledBack), ("exit 124", .needsOperator)])
   func anUndoGetsMoreTimeThanItsAct(undo: String, exit: ExitCode) async throws {

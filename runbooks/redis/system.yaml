@@ -140,9 +140,8 @@ before_run: |
     wanted=$(setting ${here.config_file} '[a-z]+-priority') || exit
     [ "$(field role "$info")" = slave ] && [ "$${wanted:=100}" != 0 ] || exit 0
     case $(field master_link_status "$info"),$(field slave_priority "$info") in up,[1-9]*) exit 0 ;; esac
-    barred="belay has left its replica-priority at 0, so Sentinel cannot elect it. When it has the data, or to give up what it lacks, run there: CONFIG SET replica-priority $wanted"
-    trap 'fail "it has no copy of the data yet. $barred"' HUP INT TERM
     redis config set replica-priority 0 >/dev/null || exit
+    echo "belay has set its replica-priority to 0 until it has the data. If it gets none, check masterauth and its log. To let Sentinel elect it, run there: CONFIG SET replica-priority $wanted" >&2
     end=$(($(date +%s) + 60))
     # belay: allow unbounded-loop because the timeout of the act ends it
     until [ "$(field master_link_status "$info")" = up ]; do
@@ -150,9 +149,9 @@ before_run: |
       its=$(redis info replication 2>/dev/null) && info=$its
       [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
       [ "$(field master_sync_in_progress "$info")" = 0 ] || end=$(($(date +%s) + 60))
-      [ "$(date +%s)" -lt "$end" ] || fail "for a minute it has got no copy from $(field master_host "$info"). Check that server, masterauth and the log of Redis here. $barred"
+      [ "$(date +%s)" -lt "$end" ] || fail "for a minute it has got no copy from $(field master_host "$info")"
     done
-    redis config set replica-priority "$wanted" >/dev/null || fail "$barred"
+    redis config set replica-priority "$wanted" >/dev/null || exit
     # A failover meanwhile has saved the 0.
     [ "$(setting ${here.config_file} '[a-z]+-priority')" != 0 ] || redis config rewrite >/dev/null
   )

@@ -68,7 +68,7 @@ extension EndToEndTests.Databases {
           > redis-server.service.d/old.conf && systemctl daemon-reload
         """)
       let result = try await belay.run("add-node n5 --yes --set patience=10s", exits: 5)
-      #expect(result.says("FAILED healthy"), "\(result)")
+      #expect(result.says("If it gets none, check masterauth"), "\(result)")
       #expect(
         try await lab.output("n5", "systemctl is-active redis-server redis-sentinel || true")
           == "inactive\ninactive\n")
