@@ -39,7 +39,22 @@ steps:
     out: { servers: split("\n") }
     timeout: 20s
 
+  promotion:                                # `logins` reports a login that fails
+    diagnose: Try the commands with which Sentinel promotes a replica
+    needs: []
+    at: members
+    run: |
+      has_sentinel || exit 0
+      said=$(can_promote ${here.address}:${here.port} 2>&1) || case $said in *NOPERM* | *'unknown command'*) echo "$said" ;; esac
+    out: { refusal: . }
+    timeout: 20s
+
 findings:
+  no_promotion:
+    severity: critical
+    when: '[$steps.promotion.nodes[] | select(.ok and .refusal != "" and (.node | IN($cluster.members[] | select(.role == "slave" and .priority != 0).name)))]'
+    means: ${it.node} refuses the commands with which Sentinel promotes it. Its user needs SLAVEOF, CONFIG REWRITE and CLIENT KILL
+    evidence: $it.refusal
   stale_login:
     severity: critical
     when: '[$steps.logins.nodes[] | select(.ok and .servers != [])]'

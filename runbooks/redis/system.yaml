@@ -142,14 +142,11 @@ before_run: |
     case $(field master_link_status "$info"),$(field slave_priority "$info") in up,[1-9]*) exit 0 ;; esac
     redis config set replica-priority 0 >/dev/null || exit
     echo "belay has set its replica-priority to 0 until it has the data. If it gets none, check masterauth and its log. To let Sentinel elect it, run there: CONFIG SET replica-priority $wanted" >&2
-    end=$(($(date +%s) + 60))
-    # belay: allow unbounded-loop because the timeout of the act ends it
+    # belay: allow unbounded-loop because the timeout of the act ends it. Sentinel gives it a new master only after failover-timeout
     until [ "$(field master_link_status "$info")" = up ]; do
       sleep 0.3
       its=$(redis info replication 2>/dev/null) && info=$its
       [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
-      [ "$(field master_sync_in_progress "$info")" = 0 ] || end=$(($(date +%s) + 60))
-      [ "$(date +%s)" -lt "$end" ] || fail "for a minute it has got no copy from $(field master_host "$info")"
     done
     redis config set replica-priority "$wanted" >/dev/null || exit
     # A failover meanwhile has saved the 0.
@@ -223,6 +220,14 @@ before_run: |
     can_promote "$1"
     known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")
+    info=$(redis info replication) || exit    # the guard `hidden_replica` sees only the nodes of the inventory
+    for replica in $(printf '%s\n' "$info" | sed -nE 's/^slave[0-9]+:ip=([^,]+),port=([1-9][0-9]*),.*/\1:\2/p'); do
+      ! echo "$known" | cut -d ' ' -f 1 | grep -qxF "$replica" || continue
+      info=$(at "$replica" info replication) || exit
+      case $(field replica_announced "$info"),$(field slave_priority "$info") in 0,[1-9]*)
+        fail "$replica has replica-announced no. Sentinel could elect it, but does not tell belay about it. Set its replica-priority to 0" ;;
+      esac
+    done
     ranks=
     for replica in "$1" $(echo "$known" | awk -v heir="$1" '$1 != heir && $2 !~ /s_down|disconnected/ { print $1 }'); do
       info=$(at "$replica" info replication) || exit
@@ -309,7 +314,8 @@ before_run: |
       fi
       for watcher in $first $(running "$others" "$1"); do
         peers=$(table 'ip place flags' sentinels "$name") && replicas=$(table 'ip place flags' replicas "$name") || exit
-        [ -z "$1" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
+        count=$(table num-slaves master "$name") || exit    # it counts a replica with replica-announced no, and does not list it
+        [ -z "$1" ] || [ "$count" -gt "$(echo "$replicas" | grep -c .)" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
         for other in $(dead "$replicas" "$1"); do
           case "$name ,$2," in *" ,all," | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;; esac
         done
@@ -344,6 +350,9 @@ before_run: |
   )
   has_sentinel() {
     state=$(systemctl show -P ActiveState ${here.sentinel_service}) || exit
+    case $state in inactive | failed)
+      ! connects ${here.address} ${here.sentinel_port} 1 || fail "a sentinel runs outside the unit" ${here.sentinel_service}". Correct sentinel_service in the inventory" ;;
+    esac
     [ "$state" = active ]
   }
   can_restart_sentinel() (
@@ -587,7 +596,9 @@ guards:                       # `stop` includes `restart`
     evidence: '[$cluster.members[] | select(.sentinel == "running" and .sentinel_unit != "active").name] | join(", ")'
   forgets:
     on: remove
-    require: ($before.members | all(.name != $target.name)) and $target.member != null or ($cluster.members | all(.name == $target.name or .sentinel != "stopped" and all(.remembers[]?; . != $target.address)))
+    require: |
+      (($before.members | all(.name != $target.name)) and $target.member != null) as $is_new
+      | $cluster.members | all(.name == $target.name or ($is_new or .sentinel != "stopped") and all(.remembers[]?; . != $target.address))
     because: a stopped sentinel would not forget ${target}, and could make it a replica again later. Start that sentinel first. If it must never run again, disable it and move its file away
     evidence: '[$cluster.members[] | select(.name != $target.name and (.sentinel == "stopped" or any(.remembers[]?; . == $target.address))).name] | join(", ")'
   can_fail_over:              # the master's sentinel may fail with it, and the rest must have a majority of all
@@ -646,7 +657,7 @@ guards:                       # `stop` includes `restart`
     on: [stop, remove]
     require: |
       $target.member.unsaved // "" | . == ""
-      or $effect == "remove" and ((contains("user=") | not) or ($before.members | all(.name != $target.name or (.healthy | not))))
+      or $effect == "remove" and ((test("user=|perhaps users") | not) or ($before.members | all(.name != $target.name or (.healthy | not))))
     because: ${target} would lose users or settings in a restart, also in that of a rollback. Save them with CONFIG REWRITE, or ACL SAVE for an aclfile. If the file is right, apply it with CONFIG SET
     evidence: $target.member.unsaved // ""
   like_the_master:            # a replica ignores these settings, so a difference shows only when it is the master

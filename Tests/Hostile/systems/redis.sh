@@ -1915,3 +1915,56 @@ case_writable_replica_and_a_password_that_the_sentinels_lack() {
   belay 4 diagnose lab
   says 'Correct its auth-user and auth-pass'
 }
+
+case_hidden_replicas_outside_the_inventory_and_in_a_removal() {
+  lab 4 0
+  redis n4 config set replica-announced no
+  cp "$BELAY_INVENTORY" all.yaml
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  sleep 11
+  belay 4,5 move-leader --to n2 --yes
+  says 'has replica-announced no'
+  prints n1 leader
+  cp all.yaml "$BELAY_INVENTORY"
+  redis n4 config set replica-priority 0
+  redis n4 config rewrite
+  on n4 'systemctl disable --now redis-sentinel && rm /etc/redis/sentinel.conf'
+  for node in n1 n2 n3; do sentinel $node reset orders; sleep 12; done
+  prints 3 watched n1 orders num-slaves
+  belay 0 remove-node n4 --yes
+  for node in n1 n2 n3; do eventually 20 prints 2 watched $node orders num-slaves; done
+}
+
+case_late_rollback_beside_a_stopped_sentinel_and_another_unit() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n3 'systemctl stop redis-sentinel'
+  belay 4,6 rollback last --yes
+  says 'a stopped sentinel would not forget n4'
+  prints 4 member_count
+  on n3 'systemd-run -u other -p User=redis redis-sentinel /etc/redis/sentinel.conf --daemonize no --supervised no'
+  inventory_says n4 member
+  sleep 5
+  belay 4 restart-node n2 --yes
+  says 'Correct sentinel_service'
+  redis n2 acl setuser default -slaveof
+  belay 4 diagnose lab
+  says 'n2 refuses the commands with which Sentinel promotes it'
+}
+
+case_replica_that_waits_for_sentinel_to_name_its_master() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders failover-timeout 100000; done
+  redis n3 config set appendonly no
+  redis n3 config rewrite
+  on n3 "systemctl stop $service"
+  sleep 5
+  fault n1 stop-host
+  eventually 60 prints n2 leader
+  sleep 5
+  belay 0 restart-node n3 --yes
+  prints $'replica-priority\n100' redis n3 config get replica-priority
+  on n3 '! grep -x "replica-priority 0" /etc/redis/redis.conf'
+}
