@@ -41,10 +41,8 @@ steps:
         case $place in /*) ;; *) continue ;; esac
         [ "$place" -ef ${node.data_dir} ] || [ ! -e "$place/ibdata1" -a ! -e "$place/ib_logfile0" -a ! -e "$place/undo001" ] || fail "InnoDB has old files in $place. Move them away, and keep them"
       done
-      log=$(setting log.bin) || exit
-      case $log in ${node.data_dir}/*) ;; /*) old=$(dirname -- "$log")/$(basename -- "$log" | cut -d . -f 1)
-        ! ls -d -- "$old".[0-9]* >/dev/null 2>&1 || fail "the copy would delete the binary logs $old.*. Move them away, and keep them" ;;
-      esac
+      log=$(outside_logs) || exit
+      [ -z "$log" ] || fail "the copy would delete the binary logs $log.*. Move them away, and keep them"
       filters
     expect: split("\n") - [$before.members[].filters[]?] == []
     otherwise: '"A filter would keep its writes from the other members: \(split("\n") | join(", "))"'

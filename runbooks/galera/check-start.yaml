@@ -136,6 +136,20 @@ steps:
     when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
     with: { node: "${node}" }
 
+  logs:                                     # also for the undo of a removal, whose member is still in `$before`
+    diagnose: A full copy would delete no binary logs
+    when: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    at: ${node}
+    run: |
+      log=$(outside_logs) || exit
+      echo "log: $log"
+      [ ! -e ${node.data_dir}/grastate.dat ] || grep '^seqno:' ${node.data_dir}/grastate.dat
+    parse: keys
+    expect: |
+      (.seqno // "-1" | tonumber) as $own | .log == "" or $own >= 0 and ([$cluster.members[] | select(.healthy and .arbitrator != true)]
+        | any(.cached_from != null and .cached_from <= $own + 1) or all(.position != null and .position <= $own))
+    otherwise: '"It may need a full copy, which deletes the binary logs \(.log).*. Copy them to a safe place, then override this guard"'
+
   receive: { use: galera/check-receive, when: $before.agreed, with: { node: "${node}" } }
 
   role:                                     # for the undo of a removal. The guard `saved_role` judges a restart

@@ -351,6 +351,21 @@ steps:
     otherwise: '"\($steps.first.name) serves, but \($here.name) copies only from \(.). Add a comma at the end of its wsrep_sst_donor, and resume"'
     within: 5s
 
+  own_ids:                                  # a full copy enables an event on each server with the server_id of its creator
+    verify: No full copy would start a scheduled event a second time
+    when: $cluster.id != $steps.position.nodes[0].cluster
+    at: ${nodes}
+    run: setting 'server[_-]id'
+    expect: |
+      (if . == "" then "1" else . end) as $id | ($here.name | IN($cluster.members[].name)) or ($cluster.members | all((.events // []) == [] or .server_id != $id))
+    otherwise: '"\($steps.first.name) serves, but its scheduled events could run twice: \($here.name) has the same server_id. Give it its own, and resume"'
+    within: 5s
+
+  paths:                                    # a join without a link stops all writes
+    for: { joiner: "${nodes}" }
+    steps:
+      one: { use: galera/check-receive, with: { node: "${joiner}", from: "${nodes}" } }
+
   keep:                                     # no file proves that a node has nothing of its own
     act: Copy the data that a full copy will replace, if the disk has room
     when: $cluster.id != $steps.position.nodes[0].cluster
@@ -358,7 +373,7 @@ steps:
     # belay: allow text-may-run because only the comparison gets the value
     run: |
       [ ${here.name} != ${steps.first.name} ] || { echo "not needed: the others get its data"; exit; }
-      cd ${here.data_dir} && others=$(other_data_dirs) && places=$(realpath --relative-base=. -- . $others) || exit
+      cd ${here.data_dir} && others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
       places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
       for place in $places; do
         free=$(df --output=avail -k -- "$${place%/*}/") || exit

@@ -18,7 +18,8 @@ steps:
     diagnose: ${new} is read-only like ${old}
     when: |
       [$before.members[] | select(.read_only != null)] as $known | ($inputs.new.may_differ | contains("read_only") | not)
-      and (any($steps.saved.nodes[]?; .answer != "no") or ($known | any(.closed != null) and all(.name != $inputs.old.name or .closed != null)))
+      and (any($steps.saved.nodes[]?; .answer != "no") or ($known | any(.closed != null) and all(.name != $inputs.old.name or .closed != null)
+        and (any(.closed == null) or all($steps.saved.nodes[]?; false))))
     at: ${new}
     run: read_only
     expect: . == "yes"

@@ -133,6 +133,11 @@ before_run: |
       *) fail "belay could not check port $2 of $1: $said" ;;
     esac
   }
+  blocked_ports() {           # HOST:PORT,… Nothing listens there yet, so an open port refuses at once
+    for place in $(echo "$1" | tr , ' '); do
+      connects "$${place%:*}" "$${place#*:}" || case $why in *refused*) ;; *) echo "$${place#*:}" ;; esac
+    done
+  }
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
   read_only() {               # prints yes or no for the next start
     options=$(my_print_defaults --mysqld) || return
@@ -259,7 +264,19 @@ before_run: |
   }
   own_rows() {                # for a server that is stopped: the filters and files of rows that no other member has
     filters && cd ${here.data_dir} && find . -maxdepth 1 -type l -xtype d || return
-    find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*'
+    find -L . -type f \( -name '*.MYD' -o -name '*.MAD' -o -name '*.CSV' -o -name '*.ARZ' -o -name '*.isl' \) -size +0c ! -path './mysql/*' ! -path './sys/*' || return
+    # Any other engine. The fourth byte names it: 12 is InnoDB, 6 is MEMORY, 20 has partitions. A view is a text.
+    find -L . -mindepth 2 -maxdepth 2 -name '*.frm' ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' | while read -r file; do
+      for ending in ibd MYD MAD CSV ARZ MRG; do [ ! -e "$${file%frm}$ending" ] || continue 2; done
+      set -- $(od -An -v -tu1 -N62 -- "$file")
+      case $1,$4,$${62} in 254,12,* | 254,6,* | 254,20,12 | 84,* | ,*) ;; *) echo "$file" ;; esac
+    done
+  }
+  outside_logs() {            # prints the name of its binary logs if it has some outside its data directory. A full copy deletes them
+    log=$(setting log.bin) || return
+    case $log in ${here.data_dir}/*) ;; /*) log=$(dirname -- "$log")/$(basename -- "$log" | cut -d . -f 1)
+      ! ls -d -- "$log".[0-9]* >/dev/null 2>&1 || echo "$log" ;;
+    esac
   }
   next_source() (             # for a server that is stopped: the hosts outside the cluster from which its next start replicates
     options=$(my_print_defaults --mysqld) && name=$(setting master.info.file) && cd ${here.data_dir} || exit

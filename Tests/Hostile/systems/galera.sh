@@ -448,6 +448,10 @@ case_event_that_a_recovery_doubles() {
   on n2 'mv /var/lib/mysql /root/'
   recover n1,n3 n2
   belay 7 "${words[@]}" --yes
+  says 'n3 has the same server_id'
+  prints n1 serving
+  on n3 'systemctl start mariadb'
+  belay 7 resume last
   says 'scheduled events may run twice'
   belay 4 diagnose lab
   says events_twice
@@ -1777,4 +1781,36 @@ case_firewalls_before_the_ports_for_copies_and_clients() {
   belay 0 add-node n4 --yes
   prints 1 on n2 'grep -c gcomm /etc/mysql/mariadb.conf.d/80-billing.cnf'
   on n2 "my_print_defaults --mysqld | grep -F $(address n4)"
+}
+
+case_recover_with_another_engine_and_a_broken_link() {
+  start 0
+  write_data
+  as_root n1 "install soname 'ha_blackhole'; create table lab.other (id int) engine=blackhole; create view lab.seen as select 1;
+    create table lab.parts (id int primary key) partition by hash(id) partitions 2"
+  local node
+  for node in n3 n2 n1; do on $node "systemctl stop $service"; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'rows of its own in ./lab/other.frm.'
+  fault n3 drop-from n1
+  belay 7 "${words[@]}" --yes --set discard_local=true
+  says 'n3 gets no answer from port'
+  prints n1 serving
+  fault n3 accept-all
+  belay 0 resume last
+  is_whole 3
+}
+
+case_full_copy_that_would_delete_binary_logs() {
+  start 0
+  on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart $service"
+  belay 0 remove-node n3 --yes
+  as_root n1 'create table lab.big (id int primary key, text longtext)'
+  for number in {1..150}; do echo "replace into big values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  belay 4,6 rollback last --yes
+  says 'deletes the binary logs /srv/logs/bin.*'
+  inventory_says n3 member
+  belay 4 restart-node n3 --yes
+  says 'deletes the binary logs /srv/logs/bin.*'
 }
