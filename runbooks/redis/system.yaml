@@ -145,8 +145,10 @@ before_run: |
     # belay: allow unbounded-loop because the timeout of the act ends it. Sentinel gives it a new master only after failover-timeout
     until [ "$(field master_link_status "$info")" = up ]; do
       sleep 0.3
-      its=$(redis info replication 2>/dev/null) && info=$its
+      its=$(redis info replication 2>/dev/null) || continue
+      info=$its
       [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
+      [ "$(field slave_priority "$info")" = 0 ] || redis config set replica-priority 0 >/dev/null || exit    # systemd has started it again
     done
     redis config set replica-priority "$wanted" >/dev/null || exit
     # A failover meanwhile has saved the 0.
@@ -216,8 +218,8 @@ before_run: |
     for words in 'replicaof no port' 'client kill type none' 'client unpause'; do
       said=$(redis $words 2>&1) || case $said in *NOPERM* | *'unknown command'* | *'nknown subcommand'* | *'no answer') fail "$said" ;; *ERR*) ;; *) fail "$said" ;; esac
     done
-    # Sentinel would try until its failover-timeout, and the writes would wait that long.
-    can_promote "$1"
+    # Sentinel would try until its failover-timeout, and the writes would wait that long. `next_leader` has tried the sentinels of the other members.
+    if [ -e ${here.sentinel_file} ] || has_sentinel; then can_promote "$1"; fi
     known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")
     info=$(redis info replication) || exit    # the guard `hidden_replica` sees only the nodes of the inventory

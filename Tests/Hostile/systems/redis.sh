@@ -1844,6 +1844,7 @@ fail_while_copying() {
   process=$!
   eventually 120 is_copying "$1"
   eventually 15 knows n2 "$1"
+  [ -z "${crashes:-}" ] || on "$1" "systemctl restart $service"
   write_data
   sleep 3
   fault n1 stop-host
@@ -1861,6 +1862,8 @@ case_master_dies_while_a_new_node_copies() {
   slow_copies
   fail_while_copying n4 add-node n4
 }
+
+case_master_dies_after_a_new_node_has_restarted_during_its_copy() { crashes=1 case_master_dies_while_a_new_node_copies; }
 
 preferred_replica_that_needs_a_copy() {
   lab 4 0
