@@ -17,13 +17,13 @@ steps:
         all=$(openssl crl2pkcs7 -nocrl -certfile /dev/stdin | openssl pkcs7 -print_certs -noout) && printf '%s\n' "$all" | sed -n "s/^$1=//p"
       }
       check_chain() {                       # belay does not know what the clients trust, except the chain that it shows now
-        port=$(tls_setting secureClientPort) host=$(tls_setting secureClientPortAddress)
-        [ -n "$port" ] || port=${node.port}
-        case $host in '' | 0.0.0.0 | ::) host=${node.address} ;; esac
-        now=$(timeout 5 openssl s_client -showcerts -host "$host" -port "$port" </dev/null 2>/dev/null | names issuer 2>/dev/null | tail -n 1)
-        [ -n "$now" ] || return 0
         issuers=$(chain | names issuer) && trusted=$({ trusted_by ssl.trustStore; cat /etc/ssl/certs/ca-certificates.crt; } 2>/dev/null | names subject) || exit
-        printf '%s\n' "$now" "$trusted" | grep -qxF -- "$issuers" ||
+        ! printf '%s\n' "$trusted" | grep -qxF -- "$issuers" || return 0
+        port=$(tls_setting secureClientPort)
+        [ -n "$port" ] || port=${node.port}
+        shown=$(handshake "$port" "$(tls_setting secureClientPortAddress)") || exit
+        case $shown in *'BEGIN CERTIFICATE'*) ;; *) return 0 ;; esac    # it has no TLS clients to lose
+        printf '%s\n' "$shown" | names issuer | tail -n 1 | grep -qxF -- "$issuers" ||
           fail "its clients may reject the certificate in $file: it comes from $(echo "$issuers" | tail -n 1), which is not in ssl.trustStore. Add the missing certificates of its chain"
       }
       for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do

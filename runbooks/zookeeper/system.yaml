@@ -175,15 +175,21 @@ before_run: |
       printf '%s\n' standaloneEnabled=false dynamicConfigFile=${here.members_file}; } | save ${here.config_file}
   }
   is_for_clients() { openssl x509 -noout -purpose 2>/dev/null | grep -q '^SSL client : Yes' || [ "$(setting ssl.quorum.clientAuth)" = none ]; }
-  certificate_at() {          # PORT [ADDRESS]. Prints valid, only_server, expired or none
+  handshake() {               # PORT [ADDRESS]. Prints what openssl says, also if the port is closed
     type openssl >/dev/null 2>&1 || fail "belay needs openssl there, to check TLS"
-    host=$2 && [ -n "$host" ] || host=${here.address}
-    shown=$(timeout 5 openssl s_client -host "$host" -port "$1" </dev/null 2>&1; echo "status $?")
+    case $2 in '' | 0.0.0.0 | ::) host=${here.address} ;; *) host=$2 ;; esac
+    shown=$(timeout 5 openssl s_client -showcerts -host "$host" -port "$1" </dev/null 2>&1) || case $?,$shown in
+      124,*'BEGIN CERTIFICATE'*) ;;
+      124,*) fail "TLS at port $1 does not answer" ;;
+    esac
+    printf '%s\n' "$shown"
+  }
+  certificate_at() {          # PORT [ADDRESS]. Prints valid, only_server, expired or none
+    shown=$(handshake "$@") || exit
     case $shown in
       *'certificate has expired'*) echo expired ;;
       *'bad signature'* | *'wrong signature'*) echo none ;;    # it signs with the key of another certificate
       *'BEGIN CERTIFICATE'*) if printf '%s\n' "$shown" | is_for_clients; then echo valid; else echo only_server; fi ;;
-      *'status 124') fail "TLS at port $1 does not answer" ;;
       *) echo none ;;
     esac
   }
@@ -341,7 +347,6 @@ observe:
       run: |
         conf=$(ask conf) && host=$(setting secureClientPortAddress) || exit
         port=$(echo "$conf" | sed -n 's/^secureClientPort=\([1-9]\)/\1/p')
-        case $host in 0.0.0.0 | ::) host= ;; esac
         if [ -n "$port" ]; then certificate_at "$port" "$host"; elif is_on client.portUnification && ! is_edited; then certificate_at ${here.port}; fi
     file:                     # `conf` does not show `reconfigEnabled`
       run: |

@@ -1392,6 +1392,11 @@ case_certificate_without_its_intermediate() {
   cat new.key new.pem | on n3 'cat > /etc/server.pem'
   belay 4 restart-node n3 --yes
   says 'it comes from CN = middle'
+  on n3 "systemctl kill -s STOP $service"
+  belay 4 restart-node n3 --yes
+  says 'TLS at port 2281 does not answer'
+  on n3 "systemctl kill -s CONT $service"
+  eventually 60 serves n3
   on n3 'cat >> /etc/server.pem' <middle.pem
   belay 0 restart-node n3 --yes
   on n3 'openssl s_client -connect 127.0.0.1:2281 -CAfile /dev/fd/3 3<&0 </dev/null 2>&1 | grep "Verify return code: 0"' <root.pem
