@@ -269,7 +269,7 @@ before_run: |
     find -L . -mindepth 2 -maxdepth 2 -name '*.frm' ! -path './mysql/*' ! -path './sys/*' ! -path './performance_schema/*' | while read -r file; do
       for ending in ibd MYD MAD CSV ARZ MRG; do [ ! -e "$${file%frm}$ending" ] || continue 2; done
       set -- $(od -An -v -tu1 -N62 -- "$file")
-      case $1,$4,$${62} in 254,12,* | 254,6,* | 254,20,12 | 84,* | ,*) ;; *) echo "$file" ;; esac
+      case $1,$4,$${62} in 254,12,* | 254,6,* | 254,20,12 | 84,*) ;; *) echo "$file" ;; esac
     done
   }
   outside_logs() {            # prints the name of its binary logs if it has some outside its data directory. A full copy deletes them
@@ -348,6 +348,11 @@ observe:
           [ "$(sql -NBe "set session wsrep_on = off; show global status like 'Slaves_running'" | cut -f 2)" = 0 ] || fail "$feeds"
         echo "FEEDS=$${feeds:+yes}"
         echo "FEED_THREADS=$(printf '%s\n' "$feeds" | grep -c '_Running: Yes')"
+        # root skips init_connect. PREPARE runs nothing, and finds a missing table, variable or character set.
+        first=$(sql -NBre 'set session wsrep_on = off; select @@init_connect') || exit
+        echo "LOGIN=$(printf '%s\n' "$first" | tr '\n;' ' \n' | grep '[^ ]' | while read -r one; do
+          echo "set session wsrep_on = off; set @one = x'$(printf %s "$one" | od -An -v -tx1 | tr -d ' \n')'; prepare one from @one" | sql 2>&1
+        done | sed -nE 's/^ERROR (1146|1193|1115) [^:]*: //p' | head -n 1)"
         list=$(filters) || exit
         echo FILTERS=$list
         list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
@@ -387,6 +392,7 @@ observe:
             elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE or on a full disk. See SHOW PROCESSLIST"
             elif (.DISK // "") != "" then .DISK
             # belay itself comes through the socket, and root has a connection of its own.
+            elif (.LOGIN // "") != "" then "clients cannot connect, because init_connect fails: \(.LOGIN)"
             elif .SKIP_NETWORKING == "ON" then "clients cannot connect: skip_networking is on"
             elif .REQUIRE_SECURE_TRANSPORT == "ON" and .HAVE_SSL != "YES" then "clients cannot connect: it requires TLS, and has no certificate"
             elif [.BIND_ADDRESS // "", $node.address | test("^((127[.][0-9.]+|::1|localhost),?)+$")] == [true, false]

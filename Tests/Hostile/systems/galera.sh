@@ -45,6 +45,13 @@ recover_all() { recover n1,n2,n3; }
 
 weigh() { as_root "$1" "set global wsrep_provider_options = 'pc.weight=$2'"; }
 
+# A member that is away needs a full copy afterwards.
+overrun_cache() {
+  local number
+  as_root n1 'create table lab.large (id int primary key, text longtext)'
+  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+}
+
 # start_arbitrator NODE WEIGHT
 start_arbitrator() {
   on "$1" "systemd-run -u arbitrator -p KillSignal=SIGINT garbd -g orders -a gcomm://$(address n1):4567 -o pc.weight=$2"
@@ -493,8 +500,7 @@ case_late_rollback_that_needs_a_full_copy() {
   start 0
   as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
   belay 0 remove-node n3 --yes
-  as_root n1 'create table lab.large (id int primary key, text longtext)'
-  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  overrun_cache
   belay 4,6 rollback last --yes
   says 'n3 needs a full copy now'
   prints 2 member_count
@@ -947,8 +953,7 @@ case_restart_with_a_misspelled_option() {
   as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
   belay 0 restart-node n3 --yes
   on n3 'systemctl stop mariadb'
-  as_root n1 'create table lab.large (id int primary key, text longtext)'
-  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  overrun_cache
   belay 4 restart-node n3 --yes
   says 'events could run twice'
 }
@@ -1343,8 +1348,7 @@ case_changes_that_no_variable_shows() {
 case_late_rollback_that_would_block_the_last_member() {
   lab 2 0
   belay 0 remove-node n2 --yes --override two_copies --because 'a test'
-  as_root n1 'create table lab.large (id int primary key, text longtext)'
-  for number in {1..150}; do echo "replace into large values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  overrun_cache
   belay 4,6 rollback last --yes
   says 'n2 needs a full copy now'
   prints n1 running
@@ -1793,6 +1797,10 @@ case_recover_with_another_engine_and_a_broken_link() {
   recover_all
   belay 4 "${words[@]}" --yes
   says 'rows of its own in ./lab/other.frm.'
+  for node in n1 n2 n3; do on $node 'cd /var/lib/mysql/lab && cp -p other.frm /root && : > other.frm'; done
+  belay 4 "${words[@]}" --yes
+  says 'rows of its own in ./lab/other.frm.'
+  for node in n1 n2 n3; do on $node 'cp -p /root/other.frm /var/lib/mysql/lab'; done
   fault n3 drop-from n1
   belay 7 "${words[@]}" --yes --set discard_local=true
   says 'n3 gets no answer from port'
@@ -1806,11 +1814,25 @@ case_full_copy_that_would_delete_binary_logs() {
   start 0
   on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart $service"
   belay 0 remove-node n3 --yes
-  as_root n1 'create table lab.big (id int primary key, text longtext)'
-  for number in {1..150}; do echo "replace into big values (1, repeat('$number', 400000));"; done | on n1 'mariadb lab'
+  overrun_cache
   belay 4,6 rollback last --yes
   says 'deletes the binary logs /srv/logs/bin.*'
   inventory_says n3 member
   belay 4 restart-node n3 --yes
   says 'deletes the binary logs /srv/logs/bin.*'
+}
+
+case_audit_table_that_each_login_needs() {
+  start 0
+  local node
+  as_root n1 'create table lab.logins (id int auto_increment primary key, who text)'
+  for node in n1 n2 n3; do as_root $node "set global init_connect = 'set names utf8mb4; insert into lab.logins (who) values (''a;b'')'"; done
+  belay 0 status
+  for node in n1 n2 n3; do as_root $node "set global init_connect = 'set names utf8mb4; insert into lab.logins (who) values (user())'"; done
+  belay 0 status
+  prints 1 sql n1 'select count(*) from logins'
+  as_root n1 'drop table lab.logins'
+  prints '' serving
+  belay 4 status
+  says "init_connect fails: Table 'lab.logins' doesn't exist"
 }
