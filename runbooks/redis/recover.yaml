@@ -29,6 +29,11 @@ steps:
     run: |
       known=$(table 'ip place flags' replicas ${here.master} 2>&1) || fail "$known. For a recovery, start a sentinel on each remaining node"
       running "$known" ""
+      # A sentinel does not list a replica with replica-announced no, but saves it.
+      saved=$(awk -v name=${here.master} '$2 ~ /^known-(replica|slave)$/ && $3 == name { print $4, $5 }' ${here.sentinel_file}) || exit
+      echo "$saved" | while read -r host port; do
+        [ -z "$host" ] || echo "$known" | grep -qF " $host:$port " || ! connects "$host" "$port" 2>/dev/null || echo "$host:$port"
+      done
     out: { addresses: '[scan("(.+):[0-9]+")[]]' }
 
   all_named:                                # each other replica would copy the new master

@@ -14,16 +14,13 @@ steps:
     act: Restart Redis on ${node}
     at: ${node}
     effect: { restart: "${node}" }
-    service: { name: "${node.service}", state: restarted }
-    timeout: ${patience}
-
-  copy:
-    act: Keep Sentinel from electing it until it has the data
-    at: ${node}
-    run: after_start
+    run: systemctl restart ${node.service} && after_start
     timeout: ${patience}
     idempotent: true
-    rollback: { covered-by: restart }
+    rollback:
+      effect: { start: "${node}" }
+      run: systemctl is-active --quiet ${node.service} || { systemctl start ${node.service} && after_start; }
+      timeout: ${patience}
 
   serves:
     verify: It follows the master again, and so do all others

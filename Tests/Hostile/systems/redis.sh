@@ -907,6 +907,12 @@ case_recover_with_a_hidden_replica_and_an_included_master() {
   write_data
   on n1 'systemctl stop redis-sentinel redis-server'
   let_go n2
+  cp "$BELAY_INVENTORY" all.yaml
+  sed -i '/^ *n2: /d' "$BELAY_INVENTORY"
+  recover_words n3 n1
+  belay 4 "${words[@]}" --yes
+  says "$(address n2) is a replica too"
+  cp all.yaml "$BELAY_INVENTORY"
   recover_words n2,n3 n1
   belay 7 "${words[@]}" --yes
   prints 1000 redis n2 scard orders
