@@ -148,6 +148,7 @@ steps:
 
   forgotten:
     verify: No sentinel counts it for a master whose servers all run
-    expect: '[$cluster.members[].watches[]? | select(.forgets).lost_sentinels[]] | all(. != $inputs.node.address)'
+    expect: |                               # a new sentinel has never seen a server that is down
+      [[$cluster.members[].watches[]?] | group_by(.name)[] | select(all(.forgets))[].lost_sentinels[]] | all(. != $inputs.node.address)
     otherwise: '"A sentinel still counts that of \($inputs.node.name), and may lack a majority. Run SENTINEL RESET on one sentinel after the other"'
     within: 10s

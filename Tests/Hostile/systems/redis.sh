@@ -611,7 +611,10 @@ lose_a_server_of_a_second_master() {
   on n1 "$server"
   on n2 "$server --replicaof $(address n1) 6380"
   for node in n1 n2 n3; do sentinel "$node" monitor sessions "$(address n1)" 6380 2; sentinel "$node" set sessions down-after-milliseconds 2000; done
-  for node in n1 n2 n3; do eventually 40 prints 1 watched "$node" sessions num-slaves; done
+  for node in n1 n2 n3; do
+    eventually 40 prints 1 watched "$node" sessions num-slaves
+    eventually 40 prints 2 watched "$node" sessions num-other-sentinels
+  done
   on n2 'redis-cli -p 6380 shutdown nosave'
 }
 
