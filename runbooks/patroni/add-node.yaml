@@ -9,7 +9,7 @@ steps:
   whole:                                    # a dead replica is allowed: the new node may be its replacement
     diagnose: The cluster has a leader
     expect: $before.members | any(.leader and .running)
-    otherwise: '"The cluster has no leader from which the new node could copy the data"'
+    otherwise: '"The cluster has no leader from which the new node could copy the data. \([$before.nodes[] | select(.why != null and (.spare | not)) | "\(.name): \(.why)"] | join("; "))"'
 
   reach:
     diagnose: It reaches PostgreSQL and Patroni of every healthy member

@@ -13,4 +13,6 @@ steps:
     when: |
       ($inputs.copies | not) or ($before.members | any((.name | IN($inputs.to[].name)) and (.leads or .running and .tags.clonefrom == true)))
     each: { next: "${to}" }
-    run: can_follow ${next.name} ${next.member.host} ${next.member.port} ${restarts} ${copies}
+    run: |
+      if [ ${copies} = true ]; then role=copy; else role=leader; fi
+      can_follow ${next.member_name} ${next.member.host} ${next.member.port} ${restarts} $role

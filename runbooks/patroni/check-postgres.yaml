@@ -71,9 +71,26 @@ steps:
       all=$(configuration) && texts=$(sql -c "select '^postgresql.parameters.' || name || '=' from pg_settings where vartype = 'string'") || exit
       { echo "include=$main"; printf '%s\n' "$all" | grep -i "$texts" | cut -d . -f 3-; } |
         sed -E "s/['\\]/&&/g; s/=(.*)/ '\\1'/" | as_postgres tee "$links/belay-trial.conf" >/dev/null || exit
-      export name links programs=${node.bin_dir}
-      said=$(as_the_server '"$programs/postgres" -C "$name" -D "$links" --config-file="$links/belay-trial.conf" --data-directory="$links" --shared-preload-libraries= --log-line-prefix=' 2>&1) ||
-        fail "PostgreSQL would not start again. Correct its settings, and reload it:" $said
+      export links programs=${node.bin_dir}
+      show() {
+        said=$(as_the_server '"$programs/postgres" -C '"$1"' -D "$links" --config-file="$links/belay-trial.conf" --data-directory="$links" --shared-preload-libraries= --log-line-prefix=' 2>&1) ||
+          fail "PostgreSQL would not start again. Correct its settings, and reload it:" $said
+        printf '%s\n' "$said" | grep -xE '[0-9]+|on|off|try' | tail -n 1 | grep . || fail "a second PostgreSQL does not show $1"
+      }
+      # It allocates no memory.
+      megabytes=$(show "$name") && huge=$(show huge_pages) || exit
+      [ "$name" != port ] || { pages=$(show shared_buffers) && megabytes=$((pages / 128)); } || exit
+      more=$([ "$huge" != on ] || cat /proc/sys/vm/nr_overcommit_hugepages) &&
+        room=$(awk -v huge="$huge" -v more="$more" '{ has[$1] = $2 } END { printf "%d", (huge == "on" ? (has["HugePages_Total:"] + more) * has["Hugepagesize:"] : has["MemTotal:"] + has["SwapTotal:"]) / 1024 }' /proc/meminfo) || exit
+      [ "$megabytes" -le "$room" ] || [ "$(sql -c "select bool_or(pending_restart) or current_setting('huge_pages') <> '$huge' from pg_settings")" = f ] ||
+        fail "PostgreSQL would not start again: it needs $megabytes MB of shared memory, and the machine has $room MB with huge_pages = $huge"
+
+  followers:
+    diagnose: The replicas that follow ${node} by their tag could log in again
+    when: |
+      $before.members | any(.name == $inputs.node.name and .healthy) and any(.healthy and (.leads | not) and .tags.replicatefrom == $inputs.node.member_name)
+    at: healthy - ${node}
+    run: '[ ${here.member.leads} = true ] || can_follow ${node.member_name} ${node.member.host} ${node.member.port} false source'
 
   patroni:                                  # its open connection outlives a password, and its API a key
     diagnose: Patroni on ${node} could write its log, load its key and log in to PostgreSQL again

@@ -144,3 +144,23 @@ steps:
         use: patroni/check-login
         when: $inputs.effect | IN("start", "join") | not
         with: { from: "${node}", to: "${source}", restarts: true }
+
+  cascade:
+    diagnose: It could log in to the replica that its tag replicatefrom names
+    when: ($inputs.effect | IN("stop", "restart")) and $steps.source.tag != ""
+    at: ${node}
+    each: { other: "healthy - ${node}" }
+    empty: ok
+    run: can_follow ${other.member_name} ${other.member.host} ${other.member.port} true source
+
+  delay:
+    diagnose: No commit would wait for its delay
+    when: $before.members | any(.synchronous_mode and .remote_apply)
+    at: ${node}
+    run: |
+      all=$(configuration) || exit
+      configured 'postgresql[.](recovery_conf|parameters)[.]recovery_min_apply_delay' "$all" | grep -q '[1-9]' || exit 0
+      case $(configured tags.nosync "$all"),$(configured tags.sync_priority "$all") in
+        *,0) ;;
+        ,* | False,* | 0,*) fail "with remote_apply, each commit would wait for its recovery_min_apply_delay if it becomes synchronous. Give it the tag nosync" ;;
+      esac

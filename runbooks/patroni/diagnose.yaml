@@ -89,14 +89,15 @@ steps:
     timeout: 10s
 
   login:                                    # an open connection outlives a password that has expired or changed
-    diagnose: Each replica could connect to the leader again
+    diagnose: Each replica could connect to its source again
     needs: []
     at: healthy
     each: { peer: healthy }
     empty: ok
     run: |
-      [ ${peer.member.leads} = true ] && [ ${peer.name} != ${here.name} ] || exit 0
-      said=$(can_follow ${peer.name} ${peer.member.host} ${peer.member.port} false false 2>&1) || echo "$${said:-belay could not try its login}"
+      [ ${here.member.leads} != true ] && [ ${peer.name} != ${here.name} ] || exit 0
+      if [ ${peer.member.leads} = true ]; then role=leader; else role=source; fi
+      said=$(can_follow ${peer.member_name} ${peer.member.host} ${peer.member.port} false $role 2>&1) || echo "$${said:-belay could not try its login}"
     out: { failure: . }
     timeout: 30s
 

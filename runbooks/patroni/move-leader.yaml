@@ -23,7 +23,8 @@ steps:
           and (.synchronous_mode != true or .role != "replica") and $old.position - .position <= .failover_lag)))
     otherwise: |
       [$cluster.members[] | select(.leads)][0] as $old
-      | if $old == null then "The cluster has no leader" else "No replica can take over: " + ([
+      | if $old == null then "The cluster has no leader. \([$cluster.nodes[] | select(.why != null and (.spare | not)) | "\(.name): \(.why)"] | join("; "))"
+        else "No replica can take over: " + ([
         $cluster.members[] | select(.name == ($inputs.to.name // .name) and (.name == $inputs.to.name or (.leads | not))) | .name + " " + (
           if .leads then "is the leader already"
           elif .healthy | not then "is not healthy (\(.why))"

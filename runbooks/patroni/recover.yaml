@@ -167,11 +167,12 @@ steps:
     out:
       host: $steps.lost_leader.nodes[] | select(.node == $steps.first.name).place.host
       port: $steps.lost_leader.nodes[] | select(.node == $steps.first.name).place.port
+      member: $inputs.left[] | select(.name == $steps.first.name).member_name
 
   follow:
     diagnose: The other nodes could follow it
     at: ${left}
-    run: '[ ${here.name} = ${steps.first.name} ] || can_follow ${steps.first.name} ${steps.address.host} ${steps.address.port} false false'
+    run: '[ ${here.name} = ${steps.first.name} ] || can_follow ${steps.address.member} ${steps.address.host} ${steps.address.port} false leader'
 
   orders:
     diagnose: Sort sample texts with each collation that is in use

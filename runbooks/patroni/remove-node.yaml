@@ -34,21 +34,29 @@ steps:
       check_data_dir
       disk=$(inner_disk) || exit
       [ -z "$disk" ] || fail "belay cannot set its data aside, because a disk is mounted at $disk. Make sure that it does not lead, stop Patroni there, and unmount the disk first"
+      hostname -I
+    out: { addresses: '[splits("\\s+")]' }
 
   check_etcd:
     diagnose: Check whether it is also a member of Patroni's etcd
-    needs: []
+    needs: [check_data_dir]
     at: any(members - ${node})
     run: |
       urls=$(etcd_members) || exit
+      addresses() { echo "$1" $(getent ahosts "$1" | cut -d ' ' -f 1); }
+      addresses ${node.address}
       for url in $urls; do
-        host=$${url#*://} host=$${host%:*}
-        [ "$host" = ${node.address} ] || getent ahosts "$host" | grep -qwF -- ${node.address} && echo "$url"
+        host=$(echo "$url" | sed -E 's,^.*://|:[0-9]+$|[][],,g')
+        echo "$url" $(addresses "$host")
       done
-      true
     out:
       todo: |
-        if . == "" then "" else "\($inputs.node.name) is also a member of the etcd of Patroni (\(.)). belay does not change that here. "
+        split("\n") | map(split(" "))
+        | (.[0] + [$steps.check_data_dir.addresses[]?, ($before.members[] | select(.name == $inputs.node.name).host)] | map(select(values | test("^(127[.]|::1$|$)") | not))) as $own
+        | [.[1:][] | select(any(IN($own[]) or . == $inputs.node.address))[0]] as $urls
+        | if $urls == [] then (if length == 1 or ($own + [$inputs.node.address] | any(test("^[0-9.]+$|:"))) then ""
+          else "belay finds no IP address of \($inputs.node.name). Before you give up the machine, check whether it is a member of the etcd of Patroni" end)
+        else "\($inputs.node.name) is also a member of the etcd of Patroni (\($urls | join(", "))). belay does not change that here. "
           + "Replace it in etcd before you give up the machine, and update the list of hosts in Patroni's configuration" end
 
   lead:

@@ -19,9 +19,10 @@ steps:
     run: |
       config=$(rest ${here.api}/config) || exit
       limits=$(printf '%s\n' "$config" | grep -oE '"max_[a-z_]+": *"?[0-9]+"?' | paste -sd ,)    # the rest may have passwords
+      defaults='"max_connections": 100, "max_worker_processes": 8, "max_wal_senders": 10, "max_locks_per_transaction": 64, "max_prepared_transactions": 0'
       echo "select string_agg(name, ', ') from pg_settings where name in ('max_connections', 'max_worker_processes', 'max_wal_senders',
         'max_locks_per_transaction', 'max_prepared_transactions') and (:'limits'::json ->> name)::int < setting::int" |
-        sql -v ON_ERROR_STOP=1 -v limits="{$limits}"
+        sql -v ON_ERROR_STOP=1 -v limits="{$defaults$${limits:+,$limits}}"
     expect: . == "" or $inputs.only == "all"
     otherwise: |
       "A lower \(.) takes effect only when the leader restarts without a switchover, which stops the writes for a moment. "

@@ -69,16 +69,22 @@ before_run: |
       show([], config.copy())' ${here.config_file} </dev/null
   )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
-  can_follow() (              # NODE HOST PORT RESTARTS COPIES. It logs in as Patroni would, and the password stays on this node
+  # ROLE is `leader`, `copy`, or `source` to try it only if the tag replicatefrom names that member.
+  can_follow() (              # MEMBER HOST PORT RESTARTS ROLE. It logs in as Patroni would, and the password stays on this node
     [ -n "$2" ] || fail "Patroni lists no address of $1"
     reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null)
+    listed=$(rest --max-time 4 ${here.api}/cluster 2>/dev/null)
     like_the_unit
     export PGHOST="$2" PGPORT="$3"
     said=$(with_patroni -c 'if True:
-      import os, re, subprocess, sys
+      import json, os, re, subprocess, sys
       from patroni.config import Config
-      file, restarts, copies, reloaded, own, other = sys.argv[1:]
+      file, restarts, role, reloaded, own, other, listed = sys.argv[1:]
       config = Config(file, validator=None)
+      source = str((config.get("tags") or {}).get("replicatefrom") or own)
+      if role == "source" and source != other:
+          sys.exit()
+      cascades = source not in (own, other) and (not listed or source in [member["name"] for member in json.loads(listed)["members"]])
       login = config["postgresql"]["authentication"]["replication"]
       names = {"PG" + key.replace("username", "user").replace("_", "").upper(): str(value) for key, value in login.items()}
       # This file has the password with which it has last connected. A reload of Patroni also reloads PostgreSQL.
@@ -92,8 +98,8 @@ before_run: |
       result = subprocess.run(["psql", "-XAtwc", "IDENTIFY_SYSTEM", "replication=true connect_timeout=4"],
                               env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
       # A cascading replica may have no way to the leader. But all members have the same passwords.
-      if result.returncode and (copies == "true" or "password" in result.stderr or not (config.get("tags") or {}).get("replicatefrom")):
-          sys.exit(result.stderr)' ${here.config_file} "$4" "$5" "$reloaded" ${here.name} "$1" 2>&1 </dev/null) || fail "it could not follow $1: $said"
+      if result.returncode and (role == "copy" or "password" in result.stderr or not cascades):
+          sys.exit(result.stderr)' ${here.config_file} "$4" "$5" "$reloaded" ${here.member_name} "$1" "$listed" 2>&1 </dev/null) || fail "it could not follow $1: $said"
   )
   next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
     dump() { cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1; }
@@ -319,6 +325,8 @@ before_run: |
         regexp_matches(dictinitoption, '(syn|stop|dict|aff|rules)(?:onyms|words|file)? = ''([^'']+)', 'g') used
       where place.name = 'SHAREDIR' and used[2] || '.' || used[1] not in (
         select replace(replace(pg_ls_dir(place.setting || '/tsearch_data'), '.affix', '.aff'), '.ths', '.dict'))") || exit
+    (cd / && as_postgres find -H ${here.data_dir}/ ${here.data_dir}/pg_tblspc/*/ -ignore_readdir_race -name pg_wal -prune -o -type f -name '[0-9]*' ! -user postgres ! -writable \
+      -printf 'cannot use the file %p, which belongs to %u\n' -quit 2>/dev/null)
     printf '%s\n' "$found" | sort -u | while IFS='|' read -r problem name directories; do
       if [ "$problem" != library ]; then echo "$problem"; else can_load "$name" "$directories" </dev/null || echo "lacks the library $name, or cannot load it"; fi
     done
@@ -413,6 +421,7 @@ observe:
           union all $read_only
           union all select 'receiver=' || coalesce((select case when now() - last_msg_receipt_time > nullif(current_setting('wal_receiver_timeout'), '0')::interval
             then 'silent' else status end from pg_stat_wal_receiver), 'none')
+          union all select 'quiet=' || extract(epoch from now() - last_msg_receipt_time)::int from pg_stat_wal_receiver where current_setting('wal_receiver_timeout') = '0'
           union all select 'waits=' || (current_setting('synchronous_standby_names') <> ''
             and (select count(*) from pg_stat_replication where sync_state in ('sync', 'quorum'))
               < coalesce(substring(current_setting('synchronous_standby_names') from '([0-9]+) *[(]')::int, 1))
@@ -484,12 +493,14 @@ observe:
       elif $postgres == null then null
       elif $leads then
         (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only"
-         elif $postgres.waits == "true" then "writes wait for a synchronous replica" else "" end)
+         elif $postgres.waits == "true" then "writes wait for a synchronous replica. Start one with systemctl start patroni" else "" end)
       elif $postgres.recovery != "true" then null
       elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
       elif $leader == null then "it is read-only, and has no leader"
       elif (reduce $members[] as $hop ($name; $source[. // "" | tostring])) != null then "it gets no changes from the leader: the tags replicatefrom form a circle"
-      elif $postgres.receiver != "streaming" then "it gets no changes from the leader"
+      # Without wal_receiver_timeout, it does not notice a broken link. Patroni's list is up to two loops old.
+      elif $postgres.receiver != "streaming" or ($postgres.quiet // "0" | tonumber) > 2 * ($config.loop_wait // 10 | tonumber) + 5 and (($listed.lag | numbers) // 0) > 0
+      then "it gets no changes from the leader"
       elif $self.timeline != $leader.timeline then "it is on timeline \($self.timeline), and the leader on \($leader.timeline)"
       elif $lag == null then "Patroni does not know its position yet"
       elif $lag > ($node.max_lag | tonumber) then "it is \($lag) bytes behind the leader"
@@ -529,6 +540,10 @@ observe:
             elif $postgres.wraps != null then "it refuses writes now or soon: few transaction IDs are left. Run VACUUM in \($postgres.wraps)"
             elif $ahead != "" then "its replica \($ahead) has more log than it has written, so their data differs"
             elif $postgres.stuck == "true" then "commits wait for a synchronous replica"
+            # Patroni lists it as synchronous only when it has applied the newest commit.
+            elif $synchronous_mode and $may_be_synchronous and $postgres.remote_apply == "true" and $postgres.postpones == "true"
+              and ([$members[] | select(.name != $name and (.role | IN("sync_standby", "quorum_standby")))] | length) < ($config.synchronous_node_count // 1 | tonumber)
+            then "with remote_apply, commits wait for its recovery_min_apply_delay. Give it the tag nosync"
             elif $listed.host != null and ($members | any(.name != $name and [.host, .port] == [$listed.host, $listed.port]))
             then "another member has the same connect_address, so clients and replicas reach the wrong server"
             elif $listed.api_url != null and ($members | any(.name != $name and .api_url == $listed.api_url))
@@ -662,7 +677,7 @@ guards:                       # `stop` includes `restart`
   standby_names:              # also `join`, because its undo is a removal
     on: [stop, remove, wipe, transfer-leadership, join]
     require: $cluster.members | all(.manual_standbys != true)
-    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Remove it, also from postgresql.base.conf and with ALTER SYSTEM RESET, and use Patroni's synchronous_mode
+    because: synchronous_standby_names is set by hand, so belay cannot tell whether writes would wait. Delete it from postgresql.conf and postgresql.base.conf, run ALTER SYSTEM RESET, and reload. Use Patroni's synchronous_mode instead
     evidence: '[$cluster.members[] | select(.manual_standbys).name] | join(", ")'
   unlogged_tables:
     on: transfer-leadership

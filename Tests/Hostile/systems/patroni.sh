@@ -2581,3 +2581,99 @@ case_recover_with_a_logical_client_and_a_missing_rule() {
   says 'it may serve old data'
   takes_writes
 }
+
+case_delayed_spare_with_remote_apply() {
+  start 1
+  configure '{"synchronous_mode": true, "synchronous_node_count": 2, "postgresql": {"parameters": {"synchronous_commit": "remote_apply"}}}'
+  eventually 30 prints 2 eval "listed '.role == \"sync_standby\"' | wc -l"
+  on "$(follower)" 'systemctl stop patroni'
+  eventually 60 takes_writes
+  on n4 "sed -i '/^postgresql:/a\\  recovery_conf: { recovery_min_apply_delay: 1h }' $config"
+  belay 4 add-node n4 --yes
+  says 'Give it the tag nosync'
+  takes_writes
+  on n4 'systemctl start patroni'
+  inventory_says n4 member
+  eventually 90 eval 'sql "$(leader)" "show synchronous_standby_names" | grep n4'
+  belay 4 status
+  says 'commits wait for its recovery_min_apply_delay'
+}
+
+# reject_replica NODE REPLICA, or let it in again without REPLICA. An open connection stays.
+reject_replica() {
+  on "$1" "sed -i -e '${2:+1i host replication all $(address "${2:-n1}")/32 reject}' -e '/reject\$/d' $(sql "$1" 'show hba_file')"
+  sleep 1
+  sql "$1" 'select pg_reload_conf()'
+}
+
+case_logins_in_a_cascade() {
+  start 0
+  local old middle last
+  old=$(leader) middle=$(follower) last=$(followers | tail -n 1)
+  tag "$last" replicatefrom "\"$middle\""
+  eventually 60 prints "$last" sql "$middle" 'select application_name from pg_stat_replication'
+  belay 0 plan restart-node "$last"
+  reject_replica "$middle" "$last"
+  belay 4 restart-node "$last" --yes
+  says "could not follow $middle"
+  belay 4 restart-node "$middle" --yes
+  says "could not follow $middle"
+  belay 0,4 diagnose lab
+  says 'streams only as long as its connection lasts'
+  tag "$old" replicatefrom "\"$middle\""
+  reject_replica "$middle" "$old"
+  belay 4 move-leader --to "$middle" --yes
+  says "could not follow $middle"
+  reject_replica "$middle"
+  belay 0 move-leader --to "$middle" --yes
+  belay 0 restart-node "$last" --yes
+}
+
+case_huge_pages_and_a_file_of_root() {
+  start 0
+  local next file
+  next=$(follower)
+  write_data
+  file=$(sql "$next" "select current_setting('data_directory') || '/' || pg_relation_filepath('orders')")
+  on "$next" "chown root $file"
+  belay 4 move-leader --to "$next" --yes
+  says 'which belongs to root'
+  on "$next" "chown postgres $file"
+  configure '{"postgresql": {"parameters": {"huge_pages": "on", "shared_buffers": "1TB"}}}'
+  eventually 30 prints 3 eval 'listed .pending_restart | wc -l'
+  belay 4 move-leader --to "$next" --yes
+  says 'MB with huge_pages = on'
+}
+
+case_broken_link_without_a_timeout() {
+  start 0
+  local node
+  node=$(follower)
+  configure '{"postgresql": {"parameters": {"wal_receiver_timeout": 0}}}'
+  eventually 30 prints 0 sql "$node" 'show wal_receiver_timeout'
+  takes_writes
+  sleep 15
+  belay 0 status
+  fault "$node" drop-from "$(leader)"
+  takes_writes
+  sleep 30
+  belay 4 status
+  says 'gets no changes from the leader'
+}
+
+case_limit_that_falls_to_its_default_and_names_in_the_inventory() {
+  start 0
+  local node
+  configure '{"postgresql": {"parameters": {"max_locks_per_transaction": 80}}}'
+  eventually 30 prints 3 eval 'listed .pending_restart | wc -l'
+  belay 0 rolling-restart --set only=pending --yes
+  configure '{"postgresql": {"parameters": {"max_locks_per_transaction": null}}}'
+  eventually 30 prints 3 eval 'listed .pending_restart | wc -l'
+  belay 4 rolling-restart --set only=pending --yes
+  says 'A lower max_locks_per_transaction'
+  node=$(follower)
+  sed -i -E "/^ *$node: /s/address: ([0-9.]+)/address: $node, ssh: { host: \\1 }/" "$BELAY_INVENTORY"
+  grep "address: $node" "$BELAY_INVENTORY"
+  belay 0 remove-node "$node" --yes
+  says 'is also a member of the etcd'
+}
