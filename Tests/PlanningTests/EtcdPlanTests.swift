@@ -121,7 +121,7 @@ import Testing
     #expect(
       stopped.runningSteps == [
         "trial.reach", "trial.empty", "trial.settings.quota", "trial.settings.read",
-        "trial.settings.same", "trial.start", "dead.paths.data_dir",
+        "trial.settings.same", "trial.dependents.alone", "trial.start", "dead.paths.data_dir",
         "dead.heir",
         "dead.remove",
         "dead.quiet",

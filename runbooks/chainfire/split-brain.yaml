@@ -13,6 +13,11 @@ inputs:
 steps:
   check: { use: common/check-split, with: { keep: "${keep}", others: "${losers}" } }
 
+  dependents:
+    for: { member: ["${keep}", "${losers}"] }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.unit}" } }
+
   split:
     diagnose: The members disagree about the cluster
     expect: $before.agreed | not

@@ -36,8 +36,11 @@ steps:
         | ([$before.members[] | select(.healthy)] | all(.listens_everywhere)) as $everywhere
         | [$lists[0][]? | select(. as $url | $lists | all(index($url))) | select(test("^unix|//(127\\.|0\\.0\\.0\\.0:|\\[::1?\\])") or contains("//\($new.address):"))] as $shared
         | $new | if $everywhere then ["\(.scheme)://0.0.0.0:\(.client_port)", ($shared[] | select(endswith(":\($new.client_port)") | not))]
-          else [.listen_client_url] + ($shared - [.listen_client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end end
+          else [.listen_client_url] + ($shared - [.listen_client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end
+            + (.more_client_urls | split(",")) end
         | join(",")
+      advertise: |
+        [$inputs.node.client_url] + if $before.members | map(select(.healthy)) | all(.client_url // "" | contains(",")) then $inputs.node.more_client_urls | split(",") else [] end | join(",")
 
   configure:
     act: Write the new member's configuration
@@ -52,7 +55,7 @@ steps:
         ETCD_DATA_DIR: ${node.data_dir}
         ETCD_LISTEN_PEER_URLS: ${node.listen_peer_url}
         ETCD_LISTEN_CLIENT_URLS: ${steps.seeds.listen}
-        ETCD_ADVERTISE_CLIENT_URLS: ${node.client_url}
+        ETCD_ADVERTISE_CLIENT_URLS: ${steps.seeds.advertise}
         ETCD_INITIAL_ADVERTISE_PEER_URLS: ${node.peer_url}
         ETCD_INITIAL_CLUSTER: ${steps.seeds.initial_cluster}
         ETCD_INITIAL_CLUSTER_STATE: existing

@@ -45,3 +45,21 @@ steps:
       [$steps.read.nodes[]?] | sort_by(.node != $inputs.node.name) | if length < 2 then "No healthy member tells its settings" else
       ([.[:2], [.[1], .[0]] | .[0].node as $name | map(.lines | split(" ")) | .[0] - .[1] | select(. != []) | "Only \($name) has \(join(", ")). "] | add)
       + "Make them equal in \($inputs.node.env_file), or name them in the variable may_differ of the inventory" end
+
+  networks:                                 # as with a second network card. add-node writes these settings anew
+    diagnose: It keeps its other addresses for clients
+    when: |
+      [$before.members[] | select(.healthy)] | length > 0 and all([.listeners // [], (.client_url // "" | split(","))]
+        | any(map(select(test("^https?://(?!127[.]|localhost:|\\[::1\\])")) | sub("^.*//|:[0-9]+$"; ""; "g")) | unique | length > 1))
+    at: ${node}
+    run: |
+      all=$(settings) && own=$(ip -o address) || exit
+      for url in $(urls_in listen.client.urls "$all" | tr ",'" '  ') $(urls_in advertise.client.urls "$all" | tr ",'" '  '); do
+        host=$(echo "$url" | sed -E 's,^.*//|:[0-9]+$|[][],,g')
+        case $host in 127.* | ::1 | ${node.address}) ;; *) case $own in *" $host/"*) echo "$url" ;; esac ;; esac
+      done
+    expect: split("\n") - ($inputs.node | [.listen_client_url, .client_url] + (.more_client_urls | split(","))) == []
+    otherwise: '"It would no longer serve clients at \(split("\n") | unique | join(",")). Name that in the variable more_client_urls of the inventory, or delete it from its settings"'
+    out:
+      todo: |
+        if $inputs.node.more_client_urls != "" then "" else "Each member serves clients at a second address. If they need one on \($inputs.node.name), add it to its settings, and restart it" end

@@ -40,9 +40,9 @@ steps:
         # With DynamicUser, only the unit has a way there.
         [ "$(stat -Lc %U -- "$file")" != root ] || as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
       done
-      [ -z "$user" ] || for file in $(path_of '[a-z].file' "$(one_per_line "$all" | grep -iE '(key|cert|ca|crl).file')"
+      for file in $(path_of '[a-z].file' "$(one_per_line "$all" | grep -iE '(key|cert|ca|crl).file')"
           path_of priv-key "$all"; path_of pub-key "$all"); do
-        as_server test -r "$file" || fail "it would not start: the user $user cannot read $file"
+        if [ -z "$user" ]; then test -r "$file"; else as_server test -r "$file"; fi || fail "it would not start: the user $${user:-root} cannot read $file"
       done
       size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && cluster=$(cluster_of_log "$${log:-$data/member/wal}") || exit
       [ -n "$cluster" ] || fail "belay cannot read the first file of its log in $${log:-$data/member/wal}, so it may not start. Replace the node"

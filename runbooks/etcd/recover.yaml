@@ -10,7 +10,10 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
-  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: etcd } }
+  dependents:
+    for: { member: ["${keep}", "${lost}"] }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: etcd } }
 
   spares: { use: common/check-spares, with: { left: "${keep}", lost: "${lost}" } }
 

@@ -61,21 +61,26 @@ steps:
         run: sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' ${certs}/${peer.name}.crt
         out: { chain: . }
       authority:                            # the members may also trust the authority of their clients, which no client does
-        diagnose: It has the same root as the old one
-        when: $inputs.new_authority | not
+        diagnose: Clients that accept the old one will accept it
         at: ${peer}
         run: |
           new=$(cat) && ca=$(authority_of ${path}.crt) && old=$(cat ${path}.crt) && known=$(cat "$ca") && lines=$(grep -n 'BEGIN CERTIFICATE' "$ca") || exit
-          signs() {                         # LINE of the root, CHAIN, [MORE of it]
-            tail -n +"$1" "$ca" | openssl x509 | { printf '%s\n' "$2" "$3" | { echo "$2" |
+          signs() {                         # CHAIN, [MORE of it]: whether it leads to a root at `line`
+            tail -n +"$line" "$ca" | openssl x509 | { printf '%s\n' "$1" "$2" | { echo "$1" |
               openssl verify -no_check_time -trusted /dev/fd/3 -untrusted /dev/fd/4 >/dev/null 2>&1; } 4<&0; } 3<&0
           }
+          issues() { tail -n +"$line" "$ca" | openssl x509 | { echo "$1" | openssl verify -no_check_time -partial_chain -trusted /dev/fd/3 >/dev/null 2>&1; } 3<&0; }
+          has_root= same_root=${new_authority} same_issuer=${new_authority} is_whole= was_whole=
           for line in $(echo "$lines" | cut -d : -f 1); do
-            signs "$line" "$old" "$known" && signs "$line" "$new" "$known" || continue
-            signs "$line" "$new" || ! signs "$line" "$old" || fail "clients that trust only the root would refuse the new certificate. Append its intermediate authority to the file"
-            exit 0
+            if signs "$new" "$known"; then has_root=1; ! signs "$old" "$known" || same_root=true; fi
+            ! signs "$new" || is_whole=1
+            ! signs "$old" || was_whole=1
+            ! issues "$old" || ! issues "$new" || same_issuer=true
           done
-          fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
+          [ "$same_root" = true ] || fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
+          # If the old file lacks its intermediate authority, the clients have that one, and maybe no other.
+          [ -z "$has_root" ] || [ -n "$is_whole" ] || [ "$was_whole,$same_issuer" = ,true ] ||
+            fail "clients that lack its intermediate authority would refuse the new certificate. Append its intermediate authority to the file"
         stdin: "${steps.new.chain}\n"
 
 rolling:                                    # open connections keep the old certificate

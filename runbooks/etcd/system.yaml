@@ -11,6 +11,7 @@ node:                       # defaults for every node; the inventory can overrid
   peer_url: ${scheme}://${address}:${peer_port}
   listen_client_url: ${client_url}    # of a new member. etcd accepts no name there
   listen_peer_url: ${peer_url}
+  more_client_urls: ""      # of a new member with several addresses, with commas between them
   data_dir: /var/lib/etcd/default
   env_file: /etc/default/etcd
   token: etcd-cluster
@@ -92,6 +93,7 @@ before_run: |
     if [ -z "$own" ] || printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- "$1" | grep -qviE 'peer.(client.)?cert.file'; then own=${here.ca}; fi
     echo "$own"
   }
+  urls_in() { one_per_line "$2" | sed -nE "s/^[^#]*$1[=:\" ]+([^ \"]+).*/\\1/Ip" | tail -n 1; }    # NAME SETTINGS
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
     # Beside a config-file, etcd ignores all else. A variable with options counts only if the unit uses it.
@@ -318,9 +320,12 @@ observe:
         printf '%s\n' "$s"
         ! grep -qsE ": 0+:$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || echo '"Listens" : everywhere'
         # If belay cannot read the settings, etcd/check-settings refuses a new member.
-        one_per_line "$(settings 2>/dev/null)" | sed -nE 's/^[^#]*listen.client.urls[=:" ]+([^ "]+).*/"Listeners" : \1/Ip' | tail -n 1
+        saved=$(settings 2>/dev/null)
+        echo '"Listeners" :' "$(urls_in listen.client.urls "$saved")"
+        echo '"HTTP" :' "$(urls_in listen.client.http.urls "$saved")"
         numbers=$(metrics 2>/dev/null) || numbers=
-        printf '%s\n' "$numbers" | sed -n 's/^etcd_server_quota_backend_bytes /"Quota" : /p'
+        printf '%s\n' "$numbers" | sed -n 's/^etcd_server_quota_backend_bytes /"Quota" : /p' | grep . ||
+          [ -z "$saved" ] || ! quota=$(quota_of "$saved" 2>/dev/null) || echo '"Quota" :' "$quota"
         case $s in *'"IsLearner" : true'*) [ -n "$numbers" ] || exit 0 ;; esac
         ids=$(reaches) && echo '"Reaches" :' $ids
       parse: keys
@@ -370,7 +375,7 @@ observe:
               trouble: (if $alarms != "" then "an alarm blocks writes: \($alarms)"
                 elif $facts.Quota // "-1" | tonumber | . > 0 and . <= ($facts.DBSize | tonumber)
                 then "its data has reached its quota, so the next write raises an alarm. Compact and defragment it, or raise the quota" else null end),
-              listens_everywhere: ($facts.Listens == "everywhere"),
+              listens_everywhere: ($facts.Listens == "everywhere"), http_port: (($facts.HTTP // "") != ""),
               listeners: [$facts.Listeners // "" | scan("[a-z]+://[^,']+") | sub("(?<scheme>https?)://localhost:"; "\(.scheme)://127.0.0.1:") | split("//\($node.address):") | join("//OWN:")],
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               revision: ($facts.Revision | if . == null then null else tonumber end),
@@ -405,6 +410,10 @@ guard_runbooks:
   replay: { on: add-learner, use: etcd/check-replay }
 
 guards:
+  http_port:
+    on: add-learner
+    require: $cluster.members | all(.http_port != true)
+    because: a member has listen-client-http-urls, so belay cannot compare a new node with it. Add the node with etcdctl
   alarm:                      # a new member that has raised it can still leave, and a restart can apply a larger quota
     on: [add-learner, add-voter, promote, remove]
     require: |

@@ -19,6 +19,8 @@ steps:
 
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
+  dependents: { use: common/check-dependents, with: { node: "${node}", unit: etcd } }
+
   start:                                    # in an environment file, the last line wins. A local client would use 127.0.0.1
     act: Start etcd on ${node} for a trial, and stop it again
     at: ${node}

@@ -16,7 +16,7 @@ steps:
     with: { left: "${nodes}", lost: "${lost}" }
 
   dependents:
-    for: { member: "${nodes}" }
+    for: { member: ["${nodes}", "${lost}"] }
     steps:
       one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
 

@@ -15,6 +15,11 @@ inputs:
 steps:
   check: { use: common/check-split, with: { keep: "${survivor}", others: "${others}", lost: "${lost}" } }
 
+  dependents:
+    for: { member: ["${survivor}", "${others}"] }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: ledger } }
+
   units:                    # the steps below would move the data of a running container
     diagnose: All of them run under systemd, not in Docker or Kubernetes
     expect: '[$inputs.survivor, $inputs.others[]] | all(.pod + .container == "")'

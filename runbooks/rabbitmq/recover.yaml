@@ -16,7 +16,10 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
-  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: "${keep.service}" } }
+  dependents:
+    for: { member: ["${keep}", "${lost}"] }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
 
   spares:
     use: common/check-spares

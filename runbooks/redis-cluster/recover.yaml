@@ -13,6 +13,11 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
+  dependents:
+    for: { member: "${lost}" }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
+
   silent:                                   # a master that only refuses writes counts as down
     diagnose: No lost node serves reads
     at: ${lost}

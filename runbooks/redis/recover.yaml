@@ -19,6 +19,11 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
+  dependents:
+    for: { member: "${lost}" }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
+
   spares:
     use: common/check-spares
     with: { left: "${left}", lost: "${lost}" }

@@ -13,7 +13,10 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
-  dependents: { use: common/check-dependents, with: { node: "${keep}", unit: "${keep.service}" } }
+  dependents:
+    for: { member: ["${keep}", "${lost}"] }
+    steps:
+      one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
 
   spares:                                   # they may have joined while the kept member was down
     use: common/check-spares

@@ -1806,7 +1806,14 @@ case_new_certificate_without_its_intermediate() {
   for node in n1 n2 n3; do issue certs/$node next; done
   belay 4 "${words[@]}"
   says 'Append its intermediate authority to the file'
+  belay 4 "${words[@]}" --set new_authority=true
+  says 'Append its intermediate authority to the file'
+  for node in n1 n2 n3; do on $node 'cd /etc/etcd/pki && openssl x509 -in own.crt -out leaf && mv leaf own.crt'; done
+  belay 4 "${words[@]}"
+  says 'Append its intermediate authority to the file'
   for node in n1 n2 n3; do cat next.crt >>certs/$node.crt; done
+  belay 0 "${words[@]}"
+  for node in n1 n2 n3; do issue certs/$node middle; done
   belay 0 "${words[@]}"
 }
 
@@ -1945,6 +1952,10 @@ case_quota_as_a_flag_among_the_variables() {
   eventually 30 prints 3 member_count
   belay 4 status
   says 'n2: its data has reached its quota'
+  on n2 'ln -s /bin/false /usr/local/bin/curl'
+  belay 4 status
+  says 'n2: its data has reached its quota'
+  on n2 'rm /usr/local/bin/curl'
   on n2 'sed -i s/^--quota-backend-bytes/ETCD_QUOTA_BACKEND_BYTES/ /etc/default/etcd'
   belay 0 restart-node n2 --yes
   belay 0 status
@@ -2202,4 +2213,43 @@ case_slow_login_and_a_name_that_is_taken() {
   sed -i '/^ *n4: /s|vars: {|&member_name: n1, |' "$BELAY_INVENTORY"
   belay 4 replace-node n1 --with n4 --yes
   says 'has the name n1 already'
+}
+
+case_services_that_stop_with_a_spare_or_a_lost_node() {
+  start 1
+  local node
+  for node in n2 n4; do on $node 'systemd-run -u app -p PartOf=etcd.service sleep 900'; done
+  on n3 'systemctl stop etcd'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'would stop app.service'
+  on n2 'systemctl kill -s KILL etcd; systemctl stop etcd; systemd-run -u app -p PartOf=etcd.service sleep 900'
+  for node in n2 n3; do on $node 'mv /var/lib/etcd/default /var/lib/etcd/lost'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would stop app.service'
+  for node in n2 n4; do on $node 'systemctl is-active app'; done
+}
+
+case_second_address_an_http_port_and_a_key_of_root() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do
+    on $node "ip address add 192.0.2.1${node#n}/32 dev lo && sed -i /^ETCD_LISTEN_CLIENT_URLS/d /etc/default/etcd &&
+      echo ETCD_LISTEN_CLIENT_URLS=https://$(address $node):2379,https://192.0.2.1${node#n}:2379 >> /etc/default/etcd && systemctl try-restart etcd"
+  done
+  eventually 30 prints 3 member_count
+  on n1 'echo ETCD_LISTEN_CLIENT_HTTP_URLS=http://127.0.0.1:2382 >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says listen-client-http-urls
+  on n1 'sed -i /HTTP_URLS/d /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'no longer serve clients at https://192.0.2.14:2379'
+  set_variable more_client_urls https://192.0.2.14:2379
+  belay 0 add-node n4 --yes
+  on n4 'ss -Hltn | grep -F 192.0.2.14:2379'
+  inventory_says n4 member
+  drop_in n2 root User=
+  on n2 'mv /etc/etcd/pki/server.key /root'
+  belay 4 restart-node n2 --yes
+  says 'the user root cannot read /etc/etcd/pki/server.key'
 }
