@@ -37,6 +37,16 @@ steps:
       if . == "outside" then "A process outside of \($inputs.unit) listens at its port \($inputs.port), so belay could not stop it. Stop it yourself, and let systemd start it"
       else "\(.) listens at its port \($inputs.port), so belay would stop another server with \($inputs.unit). Correct the unit or the port in the inventory" end
 
+  alias:                                    # `systemctl disable` deletes this name, so a removal and its undo would fail
+    diagnose: ${unit} is the unit's own name
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    # belay: allow text-may-run because the value is the unit from system.yaml
+    run: |
+      name=${unit} && name=$${name%.service}.service
+      [ -d /run/systemd/system ] && real=$(readlink -- "/etc/systemd/system/$name") || exit 0
+      case $real in "$name" | */"$name" | *@.service | /dev/null) ;; *) fail "$name is only an alias. Write $${real##*/} into the inventory" ;; esac
+
   alone:
     use: common/check-dependents
     when: $before.members | any(.name == $inputs.node.name)

@@ -112,7 +112,7 @@ unsaved() (                 # INFO: the users and settings that a restart would 
   unsaved_role "$1" || exit
   now=$(redis config get min-replicas-to-write) || exit
   now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
-  [ "$${now:-0}" -le "$${next:-0}" ] || echo min-replicas-to-write
+  [ "$${now:-0}" = "$${next:-0}" ] || echo min-replicas-to-write
   now=$(redis config get notify-keyspace-events) || exit
   now=$(echo "$now" | sed '1d; s/A/g$lshzxet/')
   [ -z "$now" ] || [ -z "$(echo "$now" | tr -d "$(setting ${here.config_file} notify-keyspace-events | sed 's/A/g$lshzxetd/')")" ] || echo notify-keyspace-events

@@ -33,6 +33,14 @@ steps:
     timeout: 10s
 
 findings:
+  foreign_name:
+    when: '[$cluster.members[] | select(.foreign_name != null)]'
+    means: the cluster sends the clients of ${it.name} to a name that does not lead there from the node itself. Check that clients can resolve it
+    evidence: $it.foreign_name
+  stricter_replica:
+    when: '[$cluster.members as $all | $all[] | . as $own | select(.role == "slave" and ($all | any(.id == $own.shard and .needs_replicas != null and .needs_replicas < $own.needs_replicas)))]'
+    means: ${it.name} has a higher min-replicas-to-write than its master, so it may refuse writes after a failover
+    evidence: $it.needs_replicas
   master_without_address:
     severity: critical
     when: '[$steps.nameless.nodes[] | select(.ok).slots[]] | unique'

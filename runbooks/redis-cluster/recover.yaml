@@ -59,7 +59,7 @@ steps:
     run: |
       nodes=$(redis cluster nodes) && redis info && echo users:$(redis acl users) || exit
       echo "$nodes" | awk '
-        $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4) }
+        $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4); print "flags:" $3 }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
         { for (i = 9; i <= NF; i++) if ($i ~ /^\[/) { moving = moving "," (substr($i, 2) + 0); marks = marks $i } }
         END { print "moving:" moving; print "marks:" marks; print "shard:" shard; print "slots:" slots[shard] + 0 }'
@@ -67,6 +67,7 @@ steps:
     out:
       process: .run_id
       shard: .shard
+      stands: .flags | contains("nofailover") | not
       moving: .moving
       marks: .marks
       slots: 'if .master_link_down_since_seconds == "-1" and (keys | all(test("^db[0-9]+$") | not)) then 0 else .slots | tonumber end'
@@ -118,6 +119,10 @@ steps:
     out:
       processes: '[$steps.copies.nodes[].process] | join(",")'
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
+      shards: '[$steps.copies.nodes[].shard] | unique | join(",")'
+      rivals: |                             # the other replicas of the lost masters
+        $steps.copies.nodes | group_by(.shard) | map(select(any(.master) | not)
+          | max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node as $new | .[] | select(.stands and .node != $new).node) | join(",")
       moving: '[$steps.copies.nodes[].moving] + [","] | join("")'
       moves: |                              # SLOT,FROM,TO with the new masters
         $steps.copies.nodes as $all | def master($shard): [$all[] | select(.shard == $shard)] | max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node as $name
@@ -175,6 +180,17 @@ steps:
     unreachable: later
     service: { name: "${here.service}", state: stopped, enabled: false }
 
+  bar:                                      # the first new master brings the majority back, and Redis could then elect any replica
+    act: Keep Redis from electing a replica with older data
+    when: $steps.newest.rivals != ""
+    at: ${left}
+    # belay: allow text-may-run because the value has only names of nodes
+    run: |
+      case ,${steps.newest.rivals}, in *,${here.name},*) redis config set cluster-replica-no-failover yes ;; *) echo "not needed: it is no such replica" ;; esac
+    idempotent: true
+    rollback: none
+    because: it must not take over until it has the newest data. A later step allows that again
+
   promote:                                  # TAKEOVER needs no votes
     act: Make the newest replica of each lost master a master
     at: ${left}
@@ -183,6 +199,10 @@ steps:
     run: |
       echo ${steps.newest.masters} | tr , '\n' | grep -qxF ${here.name} || { echo "not needed: it stays a replica"; exit; }
       is_replica || { echo "not needed: it is a master"; exit; }
+      nodes=$(redis cluster nodes) || exit  # during a full copy, its link to that master is down
+      case ,${steps.newest.shards}, in *,"$(echo "$nodes" | awk '$3 ~ /myself/ { print $4 }')",*) ;;
+        *) fail "another replica has taken over, so the newer writes of this one may be lost. Check them, and begin a new recovery" ;;
+      esac
       check_still_newest ${steps.newest.processes} && redis cluster failover takeover || exit
       # Before it serves. The next step marks the slots whose other master is not ready yet.
       echo ${steps.newest.moves} | mark_moves 2>/dev/null || true
@@ -253,6 +273,17 @@ steps:
     otherwise: '"A remaining node is not healthy, or still knows a lost one. See belay status. A master without replicas needs min-replicas-to-write 0"'
     within: 10m
     steady: 3
+
+  unbar:
+    act: Let the other replicas take over again
+    when: $steps.newest.rivals != ""
+    at: ${left}
+    # belay: allow text-may-run because the value has only names of nodes
+    run: |
+      case ,${steps.newest.rivals}, in *,${here.name},*) redis config set cluster-replica-no-failover no ;; *) echo "not needed: belay has not barred it" ;; esac
+    idempotent: true
+    rollback: none
+    because: they have the newest data now
 
   mark:                                     # forgetting a master also erases the marks of a slot that was half moved to or from it
     act: Mark the slots again that were half moved

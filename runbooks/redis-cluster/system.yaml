@@ -242,7 +242,8 @@ observe:
             elif $misnamed then "has the cluster-announce-hostname of another node"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $info["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          misnamed: $misnamed, has_keys: ($info | keys | any(test("^db[0-9]+$"))), other_databases: ($info | keys | any(test("^db[1-9]"))),
+          misnamed: $misnamed, foreign_name: (if $info.foreign_name != null and $info["cluster-preferred-endpoint-type"] == "hostname" then $info["cluster-announce-hostname"] else null end),
+          has_keys: ($info | keys | any(test("^db[0-9]+$"))), other_databases: ($info | keys | any(test("^db[1-9]"))),
           has_skipped: $has_skipped, linked: ($info.master_link_status == "up"), run_id: $info.run_id, offset: ($info.slave_repl_offset // $info.master_repl_offset | tonumber),
           routes: (if $self.slots | contains("[") then null else [$masters[] | "\(owned) \(.id)"] | sort | join(", ") end),
           series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
@@ -251,6 +252,7 @@ observe:
           counts: (if $info.role != "master" or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
             | select((.lag | tonumber) <= ($info["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
           # Redis moves a replica to a master that has none.
+          movable: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no" and ($info["cluster-migration-barrier"] // "1" | tonumber) <= ([$nodes[] | select(.master == $self.master and (failed | not))] | length)),
           migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),

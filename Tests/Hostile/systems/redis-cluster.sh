@@ -1417,3 +1417,48 @@ case_timeout_that_only_the_running_servers_have() {
   redis n4 config rewrite
   belay 0 plan restart-node n4
 }
+
+case_recover_beside_a_replica_with_older_data() {
+  start 1
+  local node
+  belay 0 add-node n7 --set beside=n2 --yes
+  inventory_says n7 member
+  for node in $(members); do redis "$node" config set cluster-replica-validity-factor 0; done
+  redis n7 config set cluster-replica-no-failover yes
+  takes_writes
+  redis n2 set '{c}first' 1
+  sleep 1
+  hold_back n5
+  write_data
+  sleep 1
+  for node in n1 n2; do on "$node" "systemctl stop $service" & done
+  wait
+  let_go n5
+  # The cluster has its majority again long before the turn of n7.
+  on n6 "printf '%s\\n' '#!/bin/sh' 'case \$* in *-qxF\\ n6) sleep 15 ;; esac' 'exec /usr/bin/grep \"\$@\"' > /usr/local/bin/grep && chmod +x /usr/local/bin/grep"
+  belay 0 recover n4,n3,n5,n6,n7 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  data_is_whole
+  prints master role n7
+  prints $'cluster-replica-no-failover\nno' redis n5 config get cluster-replica-no-failover
+}
+
+case_replacement_beside_a_master_that_has_lost_its_replica() {
+  start 1
+  on n2 "systemctl stop $service"
+  eventually 30 prints master role n5
+  belay 0 remove-node n2 --yes
+  inventory_says n2 spare
+  belay 4 replace-node n4 --with n7 --yes
+  says 'n5 has no replica, so Redis may move one there'
+  on n4 'echo min-replicas-to-write 1 >> /etc/redis/redis.conf'
+  belay 4 restart-node n4 --yes
+  says min-replicas-to-write
+  redis n4 config set min-replicas-to-write 1 cluster-preferred-endpoint-type hostname cluster-announce-hostname gone.invalid
+  belay 0,4 diagnose lab
+  says 'n4 has a higher min-replicas-to-write'
+  says gone.invalid
+  on n6 "systemctl enable $service"
+  sed -i '/^ *n6: /s/vars: {/&service: redis, /' "$BELAY_INVENTORY"
+  belay 4 remove-node n6 --yes
+  says 'redis.service is only an alias'
+}
