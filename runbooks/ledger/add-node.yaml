@@ -42,13 +42,13 @@ steps:
     effect: { start: "${node}" }
     # belay: allow text-may-run because the values are numbers of pods
     run: |
-      kubectl scale statefulset ledger --replicas=${steps.next.more} &&
+      check_pods ${steps.next.pods} && kubectl scale statefulset ledger --replicas=${steps.next.more} &&
         helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.next.more}
     idempotent: true
     rollback:
       effect: { stop: "${node}" }
       run: |
-        kubectl scale statefulset ledger --replicas=${steps.next.pods} &&
+        check_pods ${steps.next.pods} && kubectl scale statefulset ledger --replicas=${steps.next.pods} &&
           helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.next.pods}
 
   known:

@@ -104,13 +104,15 @@ steps:
     # belay: allow scale-without-effect because the member has left the cluster before
     # belay: allow text-may-run because the values are numbers of pods
     run: |
-      kubectl scale statefulset ledger --replicas=${steps.last.less} &&
+      members=$(rpc ${leader.rpc} ledger.v1.AdminService/GetClusterInfo) || exit
+      case $members in *'"'${node.rpc}'"'*) fail ${node.name} "is a member again, so belay does not stop its pod. Settle this act" ;; esac
+      check_pods ${steps.last.less} && kubectl scale statefulset ledger --replicas=${steps.last.less} &&
         helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.last.less}
     idempotent: true
     rollback:
       at: leader
       run: |
-        kubectl scale statefulset ledger --replicas=${steps.last.pods} &&
+        check_pods ${steps.last.less} && kubectl scale statefulset ledger --replicas=${steps.last.pods} &&
           helm upgrade ledger ${node.chart} --reuse-values --set replicaCount=${steps.last.pods}
 
   aside:                    # with its node_id there, it could not join again as a new member

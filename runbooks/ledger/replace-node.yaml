@@ -16,6 +16,11 @@ steps:
     expect: $before.members | . == [] or any(.name == $inputs.old.name)
     otherwise: '"\($inputs.old.name) has already left. Use belay add-node \($inputs.new.name)"'
 
+  ordered:
+    diagnose: They are not both pods
+    expect: $inputs.old.pod == "" or $inputs.new.pod == ""
+    otherwise: '"A StatefulSet adds and removes only its last pod, so no pod can replace another one. Use belay remove-node and belay add-node for the last pod"'
+
   install:
     use: common/install
     when: $inputs.archive != "" and $inputs.new.pod == ""

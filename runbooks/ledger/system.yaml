@@ -54,6 +54,13 @@ before_run: |
     echo "the answer of ${here.name} cannot be read:" $members >&2
     exit 1
   }
+  check_pods() {            # FEWER. `kubectl scale` takes a number that another run may have outdated
+    pods=$(kubectl get pods -l app=ledger) || exit
+    case $(printf '%s\n' "$pods" | awk 'NR > 1 && $3 != "Terminating" { if (substr($1, 8) + 1 > count) count = substr($1, 8) + 1 } END { print count + 0 }') in
+      "$1" | $(($1 + 1))) ;;
+      *) fail "the StatefulSet has been scaled since, so this would start or stop other pods than ledger-$1. Settle this act" ;;
+    esac
+  }
   write_peers() {           # LIST. The server's user can put a link at this name, and `excl` follows none
     # belay: allow write-in-check because only acts call this function
     rm -f -- ${here.data_dir}/peers.json && printf '{"cached_at": 0, "peers": %s}\n' "$1" | dd of=${here.data_dir}/peers.json conv=excl status=none

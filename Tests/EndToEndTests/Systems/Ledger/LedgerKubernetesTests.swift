@@ -29,6 +29,20 @@ extension EndToEndTests.OnLedger {
         ])
     }
 
+    @Test(.timeLimit(.minutes(10))) func aLateRollbackStopsNoOtherPod() async throws {
+      let ledger = try await LedgerLab(in: .pods)
+      let replaced = try await ledger.run("replace-node", "n3", "--with", "n4")
+      #expect(replaced.exit == 4 && replaced.says("no pod can replace another one"), "\(replaced)")
+      var runs: [String] = []
+      for node in ["n4", "n5"] {
+        let added = try await ledger.run("add-node", node, "--set", "settle=0s")
+        runs.append(String(try #require("\(added)".firstMatch(of: /belay show (\S+)/)).1))
+      }
+      let undone = try await ledger.run("rollback", runs[0], "--confirm", "roll back behind \(runs[1])")
+      #expect(undone.exit == 6 && undone.says("has been scaled since"), "\(undone)")
+      #expect(try orders(ledger).last { $0.hasPrefix("scale") } == "scale statefulset ledger --replicas=5")
+    }
+
     /// There is no unit on the machine that has kubectl, and pods know one another by names that it may not know.
     @Test(.timeLimit(.minutes(10))) func aDiagnosisAsksThePods() async throws {
       let ledger = try await LedgerLab(in: .pods)
