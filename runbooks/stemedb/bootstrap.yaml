@@ -124,7 +124,7 @@ steps:
     rollback:
       run: |
         ! systemctl is-active --quiet ${first.service} || {
-          curl -fsS --max-time 5 ${first.shards_url} | jq -e --arg id ${first.node_id} '.shards | all(.replicas | index($id))' >/dev/null &&
+          all=$(shards) && printf '%s\n' "$all" | jq -e --arg id ${first.node_id} '.shards | all(.replicas | index($id))' >/dev/null &&
           counts=$(for url in ${second.health_url} ${third.health_url} ${first.health_url}; do curl -fsS --max-time 5 "$url" || exit; done) &&
           echo "$counts" | jq -se 'map(.assertion_count) | all(. != null) and last == max' >/dev/null; } ||
           { echo "it may not have every shard and assertion any more. Use belay remove-node for the other two" >&2; exit 1; }
@@ -133,6 +133,7 @@ steps:
   formed:
     verify: Each of the three sees all three UP and a quorum, several times in a row
     expect: $cluster.agreed and ($cluster.members | length == 3 and all(.healthy and .whole and (.alone | not)))
+    otherwise: '"The three do not form a cluster. \([$cluster.nodes[] | select(.why != null and (.name | IN($inputs.first.name, $inputs.second.name, $inputs.third.name))) | "\(.name): \(.why)"] | join("; "))"'
     within: 1m
     every: 1s
     steady: 3

@@ -7,8 +7,10 @@ inputs:
 steps:
   together:                                 # counts prove nothing if both sides have taken writes
     diagnose: The node does not serve apart from the others
-    when: $inputs.served
-    expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
+    expect: |                               # a node whose join has failed may be empty
+      (if $inputs.served then $before else $cluster end).members
+      | all(.name != $inputs.node.name or (.answered | not) or .alone == null or (.assertion_count == 0 and ($inputs.served | not))
+        or .status == "UP" and .quorum != false) or all(.quorum != true)
     otherwise: '"\($inputs.node.name) runs, but is cut off, so it may have assertions that the others lack. Repair the network, or give them up with belay force-remove"'
 
   silent:                                   # with one failing question, a server that is cut off would look dead

@@ -80,7 +80,9 @@ steps:
     out:
       unknown: |
         split("upstream stemedb_cluster {\n")[1] // "" | [split("}")[0] | split("\n")[] | sub("#.*"; "") | select(test("\\s(down|backup|weight=(?!1\\b))"))
-          | scan("^\\s*server\\s+([^\\s;:]*[A-Za-z][^\\s;:]*)")[0]] - [$before.members[].address]
+          | scan("^\\s*server\\s+([^\\s;:]+)")[0]] - [$before.members[].address]
+      ports: |
+        split("upstream stemedb_cluster {\n")[1] // "" | [split("}")[0] | split("\n")[] | scan("^\\s*server\\s+([^\\s;]+)")[0] | [scan(":([0-9]+)$")[0]][0] // "80"]
       text: |
         def backend: [scan("^\\s*server\\s+([^\\s;]+)")[0]][0];
         "upstream stemedb_cluster {\n" as $begin | split($begin) as [$head, $rest] | ($rest | split("}")) as $parts | ($parts[0] | split("\n")) as $old
@@ -126,14 +128,23 @@ steps:
       split("\"lb_endpoints\": ") | length == 2 and (.[0] | contains("\"stemedb_cluster\"")) and (.[1] | split("\n")[0] | endswith("] }]"))
     otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.envoy_file), and does not replace your file. Edit it yourself, or move it away"'
     out:
+      ports: '[split("\"lb_endpoints\": ")[1] // "" | split("\n")[0] // "" | scan("\"port_value\": *\"?([0-9]+)")[0]]'
       text: |
         split("\"lb_endpoints\": ") | (.[1] // "" | split("\n")[0] // "" | rtrimstr(" }]") | fromjson) as $old    # a member keeps its marks and its weight
         | [$steps.backends.envoy | fromjson[] | .endpoint.address as $place | [$old[] | select(.endpoint.address == $place)][0] // .] as $new
         | "\(.[0])\"lb_endpoints\": \($new | tojson) }]\n\(.[1] | split("\n")[1:] | join("\n"))\n"
 
+  ports:                                    # a proxy for TLS may stand before each member
+    diagnose: The balancer already uses the port of the members
+    needs: [nginx_file, envoy_file]
+    expect: ($steps.nginx_file.ports // $steps.envoy_file.ports // []) - [$before.members[].api_port | tostring] == []
+    otherwise: |
+      ($steps.nginx_file.ports // $steps.envoy_file.ports) - [$before.members[].api_port | tostring]
+      | "A backend has the port \(.[0]), which is not the api_port of a member, so it may expect another protocol. Edit the backends yourself"
+
   running:
     act: Start nginx if it is stopped
-    needs: [reach, marks, envoy_file, fit, watched]
+    needs: [reach, marks, ports, fit, watched]
     when: $inputs.kind == "nginx"
     at: ${balancer}
     service: { name: nginx, state: started }

@@ -84,7 +84,9 @@ steps:
     act: Unpack the backup
     at: ${node}
     timeout: 1h
-    run: tar -C ${node.data_dir} -xpf ${backup} db wal
+    run: |                                  # root may have made the backup from a copy
+      tar -C ${node.data_dir} -xpf ${backup} db wal && user=$(systemctl show -P User ${node.service}) || exit
+      [ -z "$user" ] || chown -hR -- "$user": ${node.data_dir}/db ${node.data_dir}/wal
     rollback: { covered-by: db }
 
   start:

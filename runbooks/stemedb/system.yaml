@@ -88,7 +88,9 @@ before_run: |
     echo "refused: $answer" >&2
     exit 1
   }
-  shard() { curl -fsS --max-time 5 ${here.shards_url} | jq -er --arg id "$1" --arg key "$2" '.shards[] | select(.id == $id) | .[$key] | tostring'; }
+  # jq 1.6 exits with 0 if it gets no input, also with -e.
+  shards() { all=$(curl -fsS --max-time 5 ${here.shards_url}) && printf '%s\n' "$${all:-null}"; }
+  shard() { all=$(shards) && printf '%s\n' "$all" | jq -er --arg id "$1" --arg key "$2" '.shards[] | select(.id == $id) | .[$key] | tostring'; }
   move() {                  # SHARD ID REASON SECONDS
     post -f -d "{\"shard_id\": \"$1\", \"target_node\": \"$2\", \"reason\": \"$3\"}" ${here.move_url} || exit
     for second in $(seq "$4"); do

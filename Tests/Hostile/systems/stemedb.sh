@@ -554,3 +554,51 @@ case_member_that_only_seems_to_be_alone() {
   on n1 "systemd-run nc -lu 18183"
   belay 4 status
 }
+
+case_backup_whose_files_belong_to_root() {
+  lab 1 1
+  write_data
+  on n1 'mkdir /root/copy && cp -r /data/db /data/wal /root/copy && tar -C /root/copy -czf /root/nightly.tgz db wal'
+  belay 0 restore n1 --set backup=/root/nightly.tgz --set rto=20s --yes --confirm 'lose what n1 has written since the backup'
+  data_is_whole
+}
+
+case_rollback_of_a_bootstrap_whose_first_node_is_standalone_again() {
+  lab 1 3
+  write_data
+  on n1 'standin fault crash node1 0.5'
+  belay 7 bootstrap n1 n2 n3 --yes
+  on n1 "standin heal; systemctl stop $service; sed -i 's/enabled = true/enabled = false/' /etc/stemedb/cluster.toml; systemctl reset-failed; systemctl start $service"
+  eventually 30 data_is_whole
+  belay 4,6 rollback last --yes --confirm 'roll back across start'
+  on n1 "systemctl is-active $service"
+}
+
+case_backends_with_another_port_or_network() {
+  start 0
+  local file=/etc/nginx/conf.d/stemedb.conf
+  belay 0 load-balancer n4 --yes
+  belay 0 load-balancer n4 --yes
+  says 'not needed running'
+  on n4 "sed -i s/:18180/:8443/ $file"
+  belay 4 load-balancer n4 --yes
+  says 'A backend has the port 8443'
+  on n4 "sed -i 's/:8443/:18180/; s/$(address n2):18180/192.0.2.12:18180 down/' $file"
+  belay 4 load-balancer n4 --yes
+  says 'cannot tell which member 192.0.2.12 is'
+}
+
+case_rollback_of_an_unfinished_join_that_is_cut_off() {
+  lab 2 2
+  write_data
+  killed_after 'wait *[a-z.]*works[.]' add-node n3 --yes
+  eventually 30 prints 3 member_count
+  hold_back n3
+  ask n3 "18180/v1/assert -d '{\"concept_path\": \"own\", \"predicate\": \"count\", \"value\": 1}'"
+  write more
+  write even_more
+  eventually 60 prints 2 member_count
+  belay 4,6 rollback last --yes
+  says 'n3 runs, but is cut off'
+  on n3 "systemctl is-active $service"
+}
