@@ -11,7 +11,8 @@ d=$base/kept/$5 f=$base/kept/$5/$6
 
 case $1 in
 act)
-  now=$(systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$u")
+  show() { systemctl show -p LoadState -p ActiveState -p UnitFileState -- "$u"; }
+  now=$(show)
   case $now in *LoadState=not-found*) echo "systemd has no unit $u" >&2; exit 1 ;; esac
   case $now in *UnitFileState=generated*) now="$now UnitFileState=$(systemctl is-enabled -- "$u" 2>/dev/null || true)" ;; esac   # an init script
   mkdir -p -- "$d"
@@ -26,6 +27,10 @@ act)
     stopped) systemctl stop -- "$u" ;;
     restarted) systemctl restart -- "$u" ;;
     reloaded) systemctl reload -- "$u" ;;
+  esac
+  case $state,$now in
+    re* | started,*ActiveState=inactive* | started,*ActiveState=failed*) ;;   # a unit may end at once
+    *) [ "$(cat -- "$f")" != "$(show)" ] || echo "not needed: $u is in that state already" ;;
   esac ;;
 undo)                                       # without a record the act changed nothing
   if [ -e "$f" ]; then was=$(cat -- "$f")
