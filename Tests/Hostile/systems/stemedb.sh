@@ -594,6 +594,8 @@ case_rollback_of_an_unfinished_join_that_is_cut_off() {
   killed_after 'wait *[a-z.]*works[.]' add-node n3 --yes
   eventually 30 prints 3 member_count
   hold_back n3
+  fault n1 drop-from n3
+  fault n2 drop-from n3
   ask n3 "18180/v1/assert -d '{\"concept_path\": \"own\", \"predicate\": \"count\", \"value\": 1}'"
   write more
   write even_more
