@@ -2594,7 +2594,7 @@ case_delayed_spare_with_remote_apply() {
   takes_writes
   on n4 'systemctl start patroni'
   inventory_says n4 member
-  eventually 90 eval 'sql "$(leader)" "show synchronous_standby_names" | grep n4'
+  eventually 90 eval "sql $(leader) 'show synchronous_standby_names' | grep n4"
   belay 4 status
   says 'commits wait for its recovery_min_apply_delay'
 }
