@@ -18,6 +18,13 @@ steps:
         + if $before.members | any(.name == $inputs.node.name and .peers != null) then ""
           else ". belay could not ask \($inputs.node.name) about a replication from or to another server. If it had one, move it to a member" end
 
+  boot:
+    diagnose: Check whether MariaDB starts at boot there
+    when: $before.members | any(.name == $inputs.node.name and .answered)
+    at: ${node}
+    run: systemctl show -P UnitFileState ${node.service}
+    out: { enabled: . != "disabled" }
+
   stop:                                     # a clean stop removes the node's vote from the quorum; a crash does not
     act: Stop and disable MariaDB on it
     when: $before.members | any(.name == $inputs.node.name)
@@ -26,7 +33,12 @@ steps:
     run: systemctl disable --now ${node.service}
     timeout: 10m
     idempotent: true
-    rollback: { run: "systemctl enable --now ${node.service}", effect: { join: "${node}" }, timeout: 1h }
+    rollback:
+      effect: { join: "${node}" }
+      run: |
+        [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
+        systemctl start ${node.service}
+      timeout: 1h
 
   disable:
     act: Disable MariaDB on it; it has left the cluster already

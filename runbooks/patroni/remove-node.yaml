@@ -59,9 +59,16 @@ steps:
         else "\($inputs.node.name) is also a member of the etcd of Patroni (\($urls | join(", "))). belay does not change that here. "
           + "Replace it in etcd before you give up the machine, and update the list of hosts in Patroni's configuration" end
 
+  boot:
+    diagnose: Check whether Patroni starts at boot there
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    run: systemctl show -P UnitFileState ${node.service}
+    out: { enabled: . != "disabled" }
+
   lead:
     use: patroni/move-leader
-    needs: [whole, gone, slot, check_data_dir, check_etcd]
+    needs: [whole, gone, slot, check_data_dir, check_etcd, boot]
     when: $before.leader == $inputs.node.name
     with: { node: "${node}" }
 
@@ -77,7 +84,9 @@ steps:
     idempotent: true
     rollback:
       effect: { join: "${node}" }
-      run: systemctl enable --now ${node.service}
+      run: |
+        [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
+        systemctl start ${node.service}
       verify: $here.member.healthy
       within: 5m
 

@@ -1836,3 +1836,13 @@ case_audit_table_that_each_login_needs() {
   belay 4 status
   says "init_connect fails: Table 'lab.logins' doesn't exist"
 }
+
+case_rollback_of_a_member_that_does_not_start_at_boot() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "systemctl disable $service"
+  belay 5 remove-node "$node" --yes --rehearse-failure stop:after
+  prints disabled on "$node" "systemctl is-enabled $service || true"
+  eventually 60 prints 3 member_count
+}

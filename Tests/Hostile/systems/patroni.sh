@@ -2677,3 +2677,13 @@ case_limit_that_falls_to_its_default_and_names_in_the_inventory() {
   belay 0 remove-node "$node" --yes
   says 'is also a member of the etcd'
 }
+
+case_rollback_of_a_member_that_does_not_start_at_boot() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "systemctl disable $service"
+  belay 5 remove-node "$node" --yes --rehearse-failure stop:after
+  prints disabled on "$node" "systemctl is-enabled $service || true"
+  eventually 60 prints 3 member_count
+}
