@@ -7,6 +7,7 @@ values() {                  # FILE KEY: also from included files
 }
 setting() {                 # FILE KEY: the last value, without quotes
   found=$(values "$1" "$2") || exit
+  case $2 in *pass* | *auth* | *user*) ;; *) case $found in *[YESNO]*) found=$(printf '%s\n' "$found" | sed -E 's/^\W?(yes|no)\W?$/\L&/I') ;; esac ;; esac
   [ -z "$found" ] || printf '%s\n' "$found" | LC_ALL=C awk 'function digit(at) { return index("123456789abcdef", tolower(substr(rest, RSTART + at, 1))) }
     END { rest = /^(".*"|\047.*\047)$/ ? substr($0, 2, length($0) - 2) : $0
       for (; /^"/ && match(rest, /\\(x[0-9a-fA-F][0-9a-fA-F]|.)/); rest = substr(rest, RSTART + RLENGTH))

@@ -263,8 +263,34 @@ steps:
     parse: json
     expect: .largest <= .limit
     otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / .rate | ceil) on all nodes"'
-    out: { batch: if .largest * 10 > .limit then 1 else 10 end }
+    out:
+      batch: if .largest * 10 > .limit or .largest > 1000000 then 1 else 10 end
+      peak: .largest * 5                    # a master holds a key several times while it receives it
+      moves: '[$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}
+
+  largest:
+    diagnose: The master of the second shard has room for the largest key
+    expect: |
+      $before.members | all(.id != $inputs.to.member.shard or .maxmemory == 0 or $inputs.evict and .evicts or .memory + $steps.sizes.moves + $steps.sizes.peak <= .maxmemory)
+    otherwise: '"While it receives the largest key, the master of \($inputs.to.name) needs \($steps.sizes.peak) bytes more. Raise its maxmemory for the move"'
+
+  machine:                                  # maxmemory may be 0, or more than the machine has
+    diagnose: The machines of the second shard have memory for the keys
+    at: members
+    run: |
+      unit=$(systemctl show -p MainPID -p MemoryMax ${here.service}) && process=/proc/$(printf '%s\n' "$unit" | sed -n 's/^MainPID=//p') || exit
+      printf '%s\n' "$unit" | cat - /proc/meminfo "$process/limits" "$process/status" 2>/dev/null | awk -F '[ \t=]+' '
+        function least(bytes) { if (bytes < free) free = bytes }
+        { has[$1] = $2 } /^Max address space/ { space = $4 }
+        END { if (!("MemAvailable:" in has)) exit 1; free = has["MemAvailable:"] * 1024
+          if (has["MemoryMax"] ~ /^[0-9]/) least(has["MemoryMax"] - has["VmRSS:"] * 1024)
+          if (space ~ /^[0-9]/) least(space - has["VmSize:"] * 1024)
+          printf "%.0f\n", free }'
+    expect: |
+      tonumber as $free | $before.members | all(.name != $here.name or .shard != $inputs.to.member.shard
+        or $free > $steps.sizes.peak + if .maxmemory > 0 then [$steps.sizes.moves, .maxmemory - .memory] | min else $steps.sizes.moves end)
+    otherwise: '"Redis can get only \(.) bytes more there, and may need \($steps.sizes.moves + $steps.sizes.peak). A crash would lose keys. Move fewer slots, or give it more memory"'
 
   move:
     act: Move ${slots} slots
@@ -272,7 +298,8 @@ steps:
     # belay: allow text-may-run because the values are a number and an address from the observation
     run: |
       owned() { at ${steps.masters.to} cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
-      secret=$(password) && before=$(owned) && more=${slots} || exit
+      life() { info=$(at ${steps.masters.to} info server 2>/dev/null) && field run_id "$info"; }
+      secret=$(password) && before=$(owned) && more=${slots} && began=$(life) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
         --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) &&
@@ -280,6 +307,8 @@ steps:
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
+      [ "$(life)" = "$began" ] ||
+        fail "$said The second master has restarted or does not answer, so moved keys and its own last writes may be lost. Check your data, and then run redis-cli --cluster fix" ${to.address}:${to.port}
       fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}
     timeout: ${patience}
     rollback: none

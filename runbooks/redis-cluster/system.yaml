@@ -260,7 +260,9 @@ observe:
           all_expire: ([$info.db0 // "" | scan("(?:keys|expires)=([0-9]+)")[0]] | .[0] == .[1]),
           persistent: ($info.aof_enabled == "1" or ($info.save // "") != ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
-          rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
+          rewrites_aof: $rewrites, new_backlog: (($info.repl_backlog_size // "0" | tonumber) as $size
+            | ([$info | to_entries[] | select(.key | test("^db[0-9]")).value | [scan("(?:keys|\\bexpires)=([0-9]+)")[0] | tonumber]] | transpose | map(add)) as [$keys, $expiring]
+            | if $info.repl_backlog_active != "0" or $evicts and (($info.maxmemory_policy | startswith("allkeys")) or ($info.used_memory | tonumber) * $expiring / $keys > 2 * $size) then 0 else $size end),
           unsaved: $info.unsaved, unseen: [$nodes[] | select(.flags | test("fail[?]|slave,fail")) | .id],
           as_master: {needs: $needed, timeout: ($info["cluster-node-timeout"] // "0" | tonumber), databases: ($info["cluster-databases"] // "1" | tonumber), aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($info["notify-keyspace-events"] // "")},

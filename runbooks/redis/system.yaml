@@ -504,7 +504,9 @@ observe:
           series: ($info.valkey_version // $info.redis_version | if . == null then null else [scan("[0-9]+") | tonumber][:2] end),
           memory: $memory, maxmemory: $limit, starts_as_master: ($settings.follows == ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($settings.save // "") != ""),
-          evicts: $evicts, evicted: $info.evicted_keys, rewrites_aof: $rewrites, new_backlog: (if $info.repl_backlog_active == "0" and ($evicts | not) then $info.repl_backlog_size | tonumber else 0 end),
+          evicts: $evicts, evicted: $info.evicted_keys, rewrites_aof: $rewrites, new_backlog: (($info.repl_backlog_size // "0" | tonumber) as $size
+            | ([$info | to_entries[] | select(.key | test("^db[0-9]")).value | [scan("(?:keys|\\bexpires)=([0-9]+)")[0] | tonumber]] | transpose | map(add)) as [$keys, $expiring]
+            | if $info.repl_backlog_active != "0" or $evicts and (($info.maxmemory_policy | startswith("allkeys")) or ($info.used_memory | tonumber) * $expiring / $keys > 2 * $size) then 0 else $size end),
           unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),

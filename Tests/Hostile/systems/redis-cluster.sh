@@ -1462,3 +1462,24 @@ case_replacement_beside_a_master_that_has_lost_its_replica() {
   belay 4 remove-node n6 --yes
   says 'redis.service is only an alias'
 }
+
+case_memory_at_its_peak_and_a_value_in_capitals() {
+  lab 4 1
+  on n1 "head -c 8000000 /dev/urandom | REDISCLI_AUTH=lab redis-cli -x set '{06S}'"
+  redis n2 config set maxmemory 30mb
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'While it receives the largest key'
+  redis n2 config set maxmemory 0
+  belay 0 plan reshard n1 n2 --set slots=1
+  on n2 "process=\$(systemctl show -P MainPID $service) && prlimit --pid \$process --as=\$(awk '/VmSize/ { printf \"%.0f\", \$2 * 1024 + 20000000 }' /proc/\$process/status)"
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'A crash would lose keys'
+  redis n3 config set maxmemory 40mb maxmemory-policy volatile-lru repl-backlog-size 64mb
+  redis n3 set a 1 ex 10000
+  belay 4 add-node n5 --set beside=n3 --yes
+  says 'lower repl-backlog-size'
+  redis n4 config set cluster-require-full-coverage no
+  on n4 'echo cluster-require-full-coverage YES >> /etc/redis/redis.conf'
+  belay 4 restart-node n4 --yes
+  says cluster-require-full-coverage
+}
