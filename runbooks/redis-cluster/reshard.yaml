@@ -272,7 +272,8 @@ steps:
   largest:
     diagnose: The master of the second shard has room for the largest key
     expect: |
-      $before.members | all(.id != $inputs.to.member.shard or .maxmemory == 0 or $inputs.evict and .evicts or .memory + $steps.sizes.moves + $steps.sizes.peak <= .maxmemory)
+      $before.members | all(.id != $inputs.to.member.shard or .maxmemory == 0 or $inputs.evict and .policy != "noeviction"
+        or .memory + $steps.sizes.moves + $steps.sizes.peak <= .maxmemory)
     otherwise: '"While it receives the largest key, the master of \($inputs.to.name) needs \($steps.sizes.peak) bytes more. Raise its maxmemory for the move"'
 
   machine:                                  # maxmemory may be 0, or more than the machine has
