@@ -14,6 +14,7 @@ steps:
       [ -n "$now" ] || fail "it does not tell its newest transaction"
       find_snapshot
       [ -n "$newest" ] || fail "it has no snapshot in $snapshots"
+      check_readable "$${logs%/*}" "$logs" "$logs"/log.* "$snapshots" "$snapshots/$newest"
       last=$(log_damage end) || exit
       # The lower half of a transaction ID is 0 until a new leader has changed something.
       case $last in 0x*) [ $((last >= now || now % 4294967296 == 0)) = 1 ] ;; *) false ;; esac ||

@@ -13,16 +13,17 @@ steps:
     run: |
       host=$({ ask conf 2>/dev/null; saved_members | tr ' ' '\n'; } | grep -E '^(server[.])?'${peer.server_id}'=[[:alnum:]]' | head -n 1 | cut -d = -f 2 | cut -d : -f 1)
       [ -n "$host" ] || host=${peer.address}
+      port=$(peer_port_of ${peer.server_id} ${peer.peer_port})
       [ "$host" != 0.0.0.0 ] || [ ${here.name} = ${peer.name} ] || fail "it knows" ${peer.name} "only as 0.0.0.0. Correct that address with reconfig"
       nc -z -w 3 "$host" ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name} "at $host"
       # Only the leader listens at this port. The others refuse with a reset, and a firewall with an ICMP message.
       rejections() { awk '$1 == "Icmp:" { if (!at) { for (at = NF; at > 1 && $at != "InDestUnreachs"; at--); } else print $at }' /proc/net/snmp; }
       for _ in 1 2 3 4; do
         before=$(rejections) || exit
-        said=$(nc -vz -w 3 "$host" ${peer.peer_port} 2>&1) && exit
+        said=$(nc -vz -w 3 "$host" "$port" 2>&1) && exit
         case $said in *refused*) [ "$(rejections)" != "$before" ] || exit 0 ;; *) fail "it could not follow" ${peer.name}": $said" ;; esac
       done
-      fail "it could not follow" ${peer.name}": a firewall rejects port" ${peer.peer_port}
+      fail "it could not follow" ${peer.name}": a firewall rejects port $port"
 
   certificates:                             # open connections outlive them
     diagnose: With sslQuorum, no certificate of a member has expired

@@ -11,9 +11,8 @@ steps:
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       for place in "$data/version-2" "$${logs:-$data}/version-2"; do
         [ -d "$place" ] || continue
-        closed=$(as_server sh -c '[ -w "$1" ] || { echo "write to $1"; exit; }
-          for file in "$1"/log.* "$1"/*Epoch; do [ -r "$file" ] || [ ! -e "$file" ] || { echo "read $file"; exit; }; done' closed "$place") || exit
-        [ -z "$closed" ] || fail "ZooKeeper cannot $closed, so it would not start. Correct its owner, or repair the disk"
+        as_server test -w "$place" || fail "ZooKeeper cannot write to $place, so it would not start. Correct its owner, or repair the disk"
+        check_readable "$place" "$place"/log.* "$place"/*Epoch
       done
       set -- "$data"/version-2/log.*
       [ "$${logs:-$data}" -ef "$data" ] || [ ! -e "$1" ] || fail "it has a dataLogDir, and would not start with logs in $data/version-2. Stop it and move them, or remove that setting"

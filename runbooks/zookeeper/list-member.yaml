@@ -21,6 +21,7 @@ steps:
       reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':participant'"$clients"
     timeout: 2m
     idempotent: true
+    landed: if $cluster.leader == null then error("the ensemble has no leader") else $cluster.members | any(.name == $inputs.node.name) end
     rollback:
       effect: { remove: "${node}" }
       at: any(members - ${node})            # it may lead by then
@@ -37,6 +38,7 @@ steps:
       reconfigure -add 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer'"$clients"
     timeout: 2m
     idempotent: true
+    landed: if $cluster.leader == null then error("the ensemble has no leader") else $cluster.members | any(.name == $inputs.node.name) end
     rollback:
       effect: { remove: "${node}" }
       run: reconfigure -remove ${node.server_id}

@@ -56,7 +56,7 @@ steps:
     each: { peer: healthy }
     run: |
       nc -z -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}
-      nc -z -w 3 ${leader.address} ${leader.peer_port} || fail "it cannot connect to port" ${leader.peer_port} "of the leader"
+      nc -z -w 3 ${leader.address} ${leader.member.peer_port} || fail "it cannot connect to port" ${leader.member.peer_port} "of the leader"
 
   vacant:
     diagnose: ZooKeeper is installed and configured there, is not running, and has its server ID and no data
@@ -139,6 +139,17 @@ steps:
     expect: 'test("Mode: (observer|follower)")'
     otherwise: '"\($inputs.node.name) does not follow the leader yet"'
     within: ${patience}
+
+  clients:                                  # a firewall may keep the members from all ports for clients
+    verify: A member that reaches the client port of the others reaches its port too
+    at: any(healthy)
+    run: |
+      conf=$(ask conf) || exit
+      nc -z -w 3 ${node.address} ${node.port} && exit
+      for host in $(echo "$conf" | grep -v "^server[.]"${here.server_id}= | sed -nE 's/^server[.][0-9]+=([^:]+):.*/\1/p'); do
+        ! nc -z -w 3 "$host" ${here.port} || fail "it reaches port" ${here.port} "of $host, but not port" ${node.port} "of" ${node.name}", so clients may not either. Check the firewall"
+      done
+    within: 5s
 
   buffer:                                   # belay cannot know which variables a start script uses
     verify: It runs with the jute.maxbuffer of the members

@@ -13,7 +13,7 @@ node:                         # defaults for every node; the inventory can overr
   service: zookeeper
   data_dir: /var/lib/zookeeper                        # `dataDir`; belay reads `dataLogDir` from `config_file`
   config_file: /etc/zookeeper/conf/zoo.cfg
-  members_file: /etc/zookeeper/conf/zoo.cfg.dynamic   # `dynamicConfigFile` of a new node
+  members_file: ${config_file}.dynamic                # `dynamicConfigFile` of a new node
   client: /usr/share/zookeeper/bin/zkCli.sh
   login_file: ""              # a file on the node with USER:PASSWORD of ZooKeeper's superuser, if reconfiguration needs one
   may_differ: ""              # settings in which a server may differ from the members, with commas between them
@@ -199,6 +199,14 @@ before_run: |
       fail "it could not lead, because extendedTypesEnabled needs a server ID below 255. Use a node with a lower one" ;;
     esac
   }
+  check_readable() {          # FILE… A running server keeps writing to a file that it could not open again
+    closed=$(as_server sh -c 'for file; do [ -r "$file" ] || [ ! -e "$file" ] || { echo "$file"; exit; }; done' closed "$@") || exit
+    [ -z "$closed" ] || fail "ZooKeeper cannot read $closed, so it would fail in an election or at its next start. Correct its owner, or repair the disk"
+  }
+  peer_port_of() {            # SERVER_ID DEFAULT. The inventory counts only for a server without a line
+    { (ask conf) 2>/dev/null || cat -- ${here.config_file} "$(setting dynamicConfigFile)" 2>/dev/null; echo "server.$1=new:$2:"; } |
+      sed -nE "s/^server[.]$1=[^:]+:([0-9]+):.*/\1/p" | head -n 1
+  }
   can_lead() {
     lines=$(running_options; properties) && check_id || exit
     directories
@@ -207,9 +215,9 @@ before_run: |
     size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
     [ -n "$size" ] || fail "it does not tell the size of its data"
     has_room "$snapshots" $((size * 2)) || fail "an election can write snapshots of $size bytes, and $snapshots has no room for two. Make room there"
-    sockets=$(ss -Hltn "sport = :${here.peer_port}") || exit
+    port=$(peer_port_of ${here.server_id} ${here.peer_port}) && sockets=$(ss -Hltn "sport = :$port") || exit
     echo "$facts" | grep -q '^zk_server_state.leader' || [ -z "$sockets" ] ||
-      fail "another program listens at port" ${here.peer_port}", so it could not lead"
+      fail "another program listens at port $port, so it could not lead"
   }
   dump() (                    # TOOL FILE [BUFFER]. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
     as_server sh -c '. "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
@@ -225,7 +233,9 @@ before_run: |
     said=$(dump SnapshotFormatter "$snapshots/$newest" | grep -aE -m 1 '^(Session Details|Exception in thread|Error(:| occurred)|java[.]lang[.])')
     case $said in '' | *OutOfMemory* | Error*) fail "belay could not check $snapshots/$newest, perhaps for lack of memory. Keep that file. Java says: $${said:-nothing}" ;; esac
     # ZooKeeper's tools ignore the Adler-32 at the end of a snapshot. Its lower half is the sum of the bytes before it.
-    [ "$said" != "$${said#Session}" ] && case $newest in *.*.*) ;; *)
+    [ "$said" != "$${said#Session}" ] && case $newest in *.gz) gzip -t < "$snapshots/$newest" 2>/dev/null ;; *.*.*)
+      printf '%s\n' ${here.may_differ} | grep -qF snapshot.compression.method ||
+        fail "belay cannot tell whether $snapshots/$newest is damaged. To go on without that check, name snapshot.compression.method in the variable may_differ of the inventory" ;; *)
       perl -e 'for ($sum = 1, $left = (-s STDIN) - 13; $left > 0 && read(STDIN, $part, $left < 65536 ? $left : 65536); $left -= length $part) {
         $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
     esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
@@ -364,7 +374,7 @@ observe:
     (.state // "") as $state | ([$state | capture("Mode: (?<mode>\\S+)").mode][0]) as $mode | .file as $file
     | (.members // [] | from_entries) as $conf
     | [.members[]? | select(.key | startswith("server.")) | {id: (.key | ltrimstr("server.")), line: "\(.key)=\(.value)"}
-        + (.value | {name: split(":")[0], observer: test(":observer")})] as $members
+        + (.value | {name: split(":")[0], peer_port: split(":")[1], observer: test(":observer")})] as $members
     | if $file.leaderServes == "no" then error("belay does not support leaderServes=no: such a leader answers like a server without a majority")
       elif $state | contains("not currently serving requests") then { down: "it belongs to no majority" }
       elif $mode == "read-only" then { down: "it belongs to no majority, and only serves reads" }

@@ -1401,3 +1401,42 @@ case_certificate_without_its_intermediate() {
   belay 0 restart-node n3 --yes
   on n3 'openssl s_client -connect 127.0.0.1:2281 -CAfile /dev/fd/3 3<&0 </dev/null 2>&1 | grep "Verify return code: 0"' <root.pem
 }
+
+case_damaged_compressed_snapshot() {
+  start 1
+  reboot_with "echo snapshot.compression.method=gz >> $config"
+  write_data
+  client "import os; z.create('/noise', os.urandom(300000))"
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  local node
+  for node in n1 n2 n3; do fault $node stop-host; done
+  recover_words n4 n1,n2,n3
+  belay 0 plan "${words[@]:0:3}"
+  on n4 "printf x | dd of=\$(ls -S /var/lib/zookeeper/version-2/snapshot.*.gz | head -n 1) bs=1 seek=100000 conv=notrunc"
+  belay 4 "${words[@]}" --yes
+  says 'changes may be missing'
+}
+
+case_followers_with_another_peer_port_or_closed_logs() {
+  start 1
+  reboot_with 'sed -i s/:2888:/:2889:/ /etc/zookeeper/conf/zoo.cfg*'
+  write_data
+  local leader follower
+  leader=$(leader) follower=$(follower)
+  on "$follower" 'systemd-run -u other python3 -m http.server -d /var/empty 2889'
+  eventually 20 on "$follower" 'nc -z 127.0.0.1 2889'
+  belay 4 remove-node "$leader" --yes
+  says 'another program listens at port 2889'
+  on "$follower" 'systemctl stop other && cd /var/lib/zookeeper/version-2 && chown root: log.* && chmod 640 log.*'
+  belay 4 restart-node "$leader" --yes
+  says 'ZooKeeper cannot read /var/lib/zookeeper/version-2/log.'
+  on "$follower" 'chown zookeeper: /var/lib/zookeeper/version-2/log.*'
+  on n4 'iptables -A INPUT -i eth0 -p tcp --dport 2181 -j REJECT'
+  belay 5 add-node n4 --yes
+  says 'Check the firewall'
+  never_says landed
+  on n4 'iptables -D INPUT -i eth0 -p tcp --dport 2181 -j REJECT'
+  belay 0 replace-node "$leader" --with n4 --yes
+  data_is_whole
+}
