@@ -4,6 +4,7 @@ verb: add-node
 inputs:
   node: { type: node, state: spare, help: the spare node that joins }
   like: { type: node, state: member, default: none, help: copy only the queues that this member has }
+  block: { type: bool, default: false, help: whether a large queue with one copy may block its publishers while it gets a second one }
   patience: { type: duration, default: 30m, help: how long copying the messages may take }
 
 steps:
@@ -101,9 +102,27 @@ steps:
       name: '[$before.members[] | select(.healthy)][0].id'
       like: '$inputs.like.rabbit_name // "all"'
 
+  single:                                   # a majority of two needs the empty copy
+    diagnose: No large quorum queue or stream goes from one copy to two
+    when: $inputs.block | not
+    needs: [peer]
+    at: any(healthy)
+    # belay: allow text-may-run because belay refuses a name with special characters
+    run: |
+      rabbit '
+        Size = fun(Q, stream, N) -> Bytes(Q, stream, N);
+          (Q, quorum, N) -> {ok, {_, Facts}, _} = ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun rabbit_fifo:overview/1, 5000),
+            maps:get(enqueue_message_bytes, Facts) + maps:get(checkout_message_bytes, Facts) end,
+        [case catch Size(Q, Kind, N) of
+          Small when is_integer(Small), Small < 10000000 -> ok;
+          Large -> throw([Name(Q), " has one copy", [[" of ", integer_to_list(Large), " bytes"] || is_integer(Large)],
+            ", so its publishers would wait until the second one is full. To accept that, add --set block=true"]) end
+          || {Q, Kind, [N], []} <- Now(), CanGrow(Kind, [N], []), _1 == <<"all">> orelse _1 == atom_to_binary(N, utf8)], ok' ${steps.peer.like}
+    timeout: 5m
+
   enable:
     act: Enable RabbitMQ on it
-    needs: [vacant, same, same_plugins, peer, same_settings]
+    needs: [vacant, same, same_plugins, peer, same_settings, single]
     at: ${node}
     run: systemctl enable ${node.service}
     idempotent: true
@@ -159,7 +178,7 @@ steps:
       run: leave ${node.rabbit_name} 0 && close_gap ${node.rabbit_name}
       timeout: ${patience}
 
-  grow:                                     # RabbitMQ adds no copy to a stream while another copy is down
+  grow:
     act: Give it copies of the queues
     at: ${node}
     # belay: allow text-may-run because belay refuses a name with special characters
@@ -170,8 +189,7 @@ steps:
         Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]
           ++ [{Q, mirrored, Nodes -- Down, node()} || {Q, mirrored, Nodes, Down} <- Now(), lists:member(node(), Down), Nodes /= Down]),
         Resize(fun(Nodes) -> lists:member(node(), Nodes) end),
-        Watched(fun() -> [Call(rabbit_stream_queue, add_replica, Q, [node()]) || {Q, stream, _, []} <- Wanted],
-          [Call(rabbit_quorum_queue, add_member, Q, [node(), 60000]) || {Q, quorum, Nodes, Down} <- Wanted, Nodes /= Down] end),
+        Watched(fun() -> [AddCopy({Q, Kind, Nodes, node()}) || Kind <- [stream, quorum], {Q, Own, Nodes, Down} <- Wanted, Own == Kind, CanGrow(Kind, Nodes, Down)] end),
         Until(60, fun() -> Has = maps:from_list([{Name(Q), true} || {Q, _, Nodes, Down} <- Now(), lists:member(node(), Nodes -- Down)]),
           [[Name(Q), " has no copy here yet"] || {Q, stream, _, []} <- Wanted, not is_map_key(Name(Q), Has)] end),
         Sync()' ${steps.peer.like}
@@ -198,12 +216,12 @@ steps:
     at: ${node}
     run: |
       rabbit 'CatchUp(5, none)' &&
-        ask '#{skipped => [Name(Q) || {Q, stream, Nodes, [_ | _]} <- Queues(Raft()), not lists:member(node(), Nodes)]}'
+        ask '#{skipped => [Name(Q) || {Q, Kind, Nodes, [_ | _]} <- Queues(Raft()), Kind == quorum orelse Kind == stream, not lists:member(node(), Nodes)]}'
     parse: json
     out:
       todo: |
         if $inputs.like == null and .skipped != []
-        then "\(.skipped[0]) has a copy that is down, so it got none on \($inputs.node.name). Later use `rabbitmq-streams add_replica`"
+        then "\(.skipped[0]) has a copy that is down, so it got none on \($inputs.node.name). When that copy runs again, use `rabbitmq-queues grow` and `rabbitmq-streams add_replica`. Or remove its node with belay"
         else "" end
     within: ${patience}
     every: 2s

@@ -11,11 +11,13 @@ steps:
       ($before.members | any(.healthy) and all(.name != $inputs.node.name or (.answered | not)))
       and ($inputs.effect != "remove" or ($before.nodes | any(.name == $inputs.node.name and .state == "down")))
     at: ${node}
+    unreachable: skip                       # a machine that is off must stay removable. Other steps refuse to start it
     run: |
       [ "$(is_member)" != no ] || printf 'empty '
       settings >/dev/null && all=$(settings) || { echo "unknown: belay cannot read its settings"; exit; }
       value() { printf '%s\n' "$all" | sed -nE "s/^$1 *= *//p"; }
-      level=$(value 'log[.](default|file)[.]level' | grep -m 1 -vE '^(info|debug)') && { echo "unknown: it has the log level $level"; exit; }
+      is_quiet() { level=$(value "log[.](default|$1)[.]level" | grep -m 1 -vE '^(info|debug)') && echo "unknown: it has the log level $level"; }
+      ! is_quiet file || exit 0
       base=$(value 'log[.]dir' | tail -n 1 | grep . || place LOG_BASE /var/log/rabbitmq)
       log=$(value 'log[.]file' | tail -n 1 | grep . || echo ${node.rabbit_name}.log)
       case $log in /*) ;; *) log=$base/$log ;; esac
@@ -27,20 +29,21 @@ steps:
         [ -n "$last" ] && [ "$last" -ge $(($${changed:-0} - 5)) ] || return
         echo "$parts" | tail -n 20 | while read -r _ part; do zcat -f -- "$part"; done
       }
-      # Debian's script writes the console into a file.
-      { rotated "$log" || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
-        awk '{ gsub(/\033[^m]*m|\047/, "") }
-          /running_partitioned_network/ { found = "partition" } /rabbit on node .* up$/ { found = "no"; alone = 0 }
+      # Debian's script writes the console into a file. The patterns fit plain text and JSON.
+      { rotated "$log" || is_quiet console || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
+        awk 'function says(pattern) { return match($0, pattern) && split(substr($0, RSTART, RLENGTH), word, " ") }
+          NR == 1 && /^unknown: / { found = $0; exit } { gsub(/\033[^m]*m|\047/, "") }
+          /running_partitioned_network/ { found = "partition" }
           /Starting RabbitMQ [0-9]/ { paused = 0; alone = 1 } /Server startup complete/ && alone { found = "partition" }
           /Cluster minority/ { split("", lost); paused = 1 }
-          /rabbit on node .* down$/ && !paused { lost[$(NF - 1)] = 1 } /rabbit on node .* up$/ { delete lost[$(NF - 1)] }
-          /Node .* not responding [*]+$/ && !paused { lost[$(NF - 3)] = 1 }
-          /\[(info|notice|warning)\]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
+          says("rabbit on node [^ ]+ up") { found = "no"; alone = 0; delete lost[word[4]] }
+          says("rabbit on node [^ ]+ down") && !paused { lost[word[4]] = 1 } says("Node [^ ]+ not responding") && !paused { lost[word[2]] = 1 }
+          /[["](info|notice|warning)[]"]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
       startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [])
     otherwise: |
       sub("^empty ?"; "") | if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
       elif startswith("unknown") then "belay could not check whether \($inputs.node.name) has stopped during a partition: \(ltrimstr("unknown: "))"
-      else "\($inputs.node.name) has stopped during a partition, or after all members that run now" end
+      else "By its log, \($inputs.node.name) has stopped during a partition, or after all members that run now" end
       + if $inputs.effect == "remove" then ". It may have queues and messages that the others do not know. To go on without them, override this guard: its data stays on its disk"
         else ". A start deletes the queues and messages that only it has. Copy its data directory, then start it by hand" end

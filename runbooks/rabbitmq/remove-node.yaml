@@ -3,6 +3,7 @@ summary: Take a node out of a RabbitMQ cluster, dead or alive.
 verb: remove-node
 inputs:
   node: { type: node, state: member, help: the node that leaves }
+  to: { type: node, default: none, help: the member that gets the copies which are down; by default belay chooses }
   patience: { type: duration, default: 30m, help: how long changing the queues may take }
 
 steps:
@@ -13,6 +14,13 @@ steps:
     out:
       count: |                              # in a replacement, the new node has copied some by now
         [$before, $cluster | [.groups[]? | select((.members | index($inputs.node.name)) and .members - .down - [$inputs.node.name] == []).count] | add // 0] | min
+      to: $inputs.to.rabbit_name // "any"
+
+  receiver:
+    diagnose: The node that gets its copies is a healthy member
+    when: $inputs.to != null
+    expect: $inputs.to.name != $inputs.node.name and ($cluster.members | any(.name == $inputs.to.name and .healthy))
+    otherwise: '"\($inputs.to.name) is not a healthy member that stays"'
 
   room:
     diagnose: The members that get its copies have room for them
@@ -45,6 +53,31 @@ steps:
     rollback: none
     because: a removed node has to join again with `belay add-node`
 
+  copies:                                   # while they had a dead copy, a new one would have blocked their publishers
+    act: Give each quorum queue and stream with an even number of copies another one
+    when: |                                 # the old node may also fail during a replacement
+      def copies($name): [.groups[]? | select(.members | index($name)).count] | add // 0;
+      if $inputs.to == null then ($before.members | length > 3) and ($before.groups | any(.down | index($inputs.node.name)))
+      else ($before.groups | any(.down | index($inputs.node.name))) or ($cluster | copies($inputs.to.name)) < ($before | copies($inputs.node.name)) end
+    at: any(members - ${node})
+    # belay: allow text-may-run because belay refuses a name with special characters
+    run: |
+      rabbit '
+        Short = fun() -> Up = lists:sort([N || {N, _} <- Raft(), lists:member(N, Members()), _1 == <<"any">> orelse _1 == atom_to_binary(N, utf8)]),
+          Up /= [] orelse throw([_1, " is not a member that runs"]),
+          [{Q, Kind, Nodes -- Down, To} || {Q, Kind, Nodes, Down} <- Now(), length(Nodes) rem 2 == 0, CanGrow(Kind, Nodes, Down), [To | _] <- [Up -- Nodes]] end,
+        case Short() of
+          [] -> io:put_chars(["not needed: there is no such queue, or no member without a copy of it", 10]);
+          Copies -> Fit(Copies), Watched(fun() -> lists:foreach(AddCopy, Copies) end),
+            Until(60, fun() -> [[Name(Q), " has no new copy yet"] || {Q, _, _, _} <- Short()] end)
+        end' ${steps.only.to}
+    timeout: ${patience}
+    idempotent: true
+    retries: 2
+    every: 2s
+    rollback: none
+    because: the queues need these copies
+
   stop:
     act: Stop and disable RabbitMQ on it
     at: ${node}
@@ -67,3 +100,11 @@ steps:
     within: 1m
     every: 2s
     steady: 2
+
+  copied:
+    verify: The new copies have caught up
+    when: $inputs.to == null and ($before.members | length > 3)
+    at: any(members - ${node})
+    run: rabbit 'CatchUp(5, none)'
+    within: ${patience}
+    every: 2s

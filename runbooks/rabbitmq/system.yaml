@@ -18,6 +18,7 @@ before_run: |
   # InUse() knows that a queue with a consumer, a short message-ttl or no room can be empty and busy.
   # Rejects() needs the policy and the argument to agree, because the kind of the queue decides which one wins.
   # Strays() is true if a policy leaves out the node of the master. RabbitMQ stops that master as soon as a mirror is full.
+  # CanGrow() knows that an empty copy counts at once: beside a dead one, writes could wait for it. RabbitMQ adds none to such a stream.
   # Cancel() remembers a filling that has met an alarm, so that no retry and no undo raises that alarm again.
   # The alarm for the disk watches only the directory of the node. Fit() also measures those of quorum queues and streams.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
@@ -80,6 +81,8 @@ before_run: |
           _ -> {Q, other, [], []} end],
         Kind == mirrored orelse amqqueue:is_durable(Q)]
     end,
+    CanGrow = fun(Kind, Nodes, Down) -> (Kind == quorum orelse Kind == stream) andalso Down == []
+      orelse Kind == quorum andalso length(Nodes -- Down) * 2 > length(Nodes) + 1 end,
     Coordinators = fun(Servers) -> [{rabbit_stream_coordinator, N} || {N, L} <- Servers, lists:keymember(rabbit_stream_coordinator, 1, L)] end,'
   changing='
     Now = fun() -> Queues(Raft()) end,
@@ -140,8 +143,9 @@ before_run: |
       Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(Needed, 1 bsl 29)
         orelse throw([atom_to_list(To), " has too little free memory to copy the quorum queues. Its alarm would block all publishers. Raise its vm_memory_high_watermark"])
       end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
-    Refills = fun(Leaving) -> [{Q, Kind, Nodes, Free} || {Q, Kind, Nodes = [_, _ | _], []} <- Now(), lists:member(Leaving, Nodes),
+    Refills = fun(Leaving) -> [{Q, Kind, Nodes -- Down, Free} || {Q, Kind, Nodes = [_, _ | _], Down} <- Now(), lists:member(Leaving, Nodes), Down -- [Leaving] == [],
       Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]] end,
+    AddCopy = fun({Q, quorum, _, To}) -> Call(rabbit_quorum_queue, add_member, Q, [To, 60000]); ({Q, stream, _, To}) -> Call(rabbit_stream_queue, add_replica, Q, [To]) end,
     Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
       [begin [begin Cancel(), throw("an alarm keeps the mirrors from filling, so belay has stopped that. Lower ha-sync-batch-size, or make room") end || Alarm()],
         persistent_term:get(Attempt(Q), 0) < os:system_time(second) - 120 orelse
@@ -257,7 +261,7 @@ before_run: |
   sync_mirrors() { rabbit 'Sync()'; }   # a mirror starts empty, and by default stays so
   # Takes the node $1 out of each queue, and then out of the cluster. `forget_cluster_node` deletes each queue and stream that
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
-  # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first.
+  # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first, if all copies run.
   # That also holds for a quorum queue that a client declares meanwhile.
   # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
   leave() {                   # $2: how many queues the operator has given up
@@ -279,9 +283,7 @@ before_run: |
           Call(rabbit_quorum_queue, delete_member, Q, [Old]) end || {Q, quorum, Nodes = [_, _ | _], Down} <- Kept()] end,
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
-      NewCopies = Refills(Old), Fit(NewCopies),
-      [case Kind of quorum -> Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]); stream -> Call(rabbit_stream_queue, add_replica, Q, [Free]) end
-        || {Q, Kind, _, Free} <- NewCopies],
+      NewCopies = [Copy || Copy = {_, _, From, _} <- Refills(Old), lists:member(Old, From)], Fit(NewCopies), lists:foreach(AddCopy, NewCopies),
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
       Ran = lists:keymember(Old, 1, Raft()), [ok = rpc:call(Old, rabbit, stop, []) || Ran],
       try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
@@ -328,7 +330,8 @@ observe:
             sockets => [#{address => list_to_binary(inet:ntoa(element(5, L))), port => element(6, L)}
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, is_tuple(element(5, L))],
             plugins => lists:sort([App || {App, _, _} <- application:which_applications(), lists:prefix("rabbitmq_", atom_to_list(App))]),
-            deaf => [] == (catch rabbit_networking:node_client_listeners(node())),
+            deaf => [] == (catch [L || L <- rabbit_networking:node_client_listeners(node()),
+              not lists:member(atom_to_list(element(3, L)), ["http", "https", "http/prometheus", "https/prometheus"])]),
             local => [true] == lists:usort([case element(5, L) of {127, _, _, _} -> true; Address -> Address == {0, 0, 0, 0, 0, 0, 0, 1} end
               || All <- [catch rabbit_networking:node_client_listeners(node())], is_list(All), L <- All, lists:member(element(3, L), [amqp, list_to_atom("amqp/ssl")])]),
             locked => lists:all(fun(Backend) -> lists:any(fun(Module) -> case application:get_application(Module) of

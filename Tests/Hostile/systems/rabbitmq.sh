@@ -1211,3 +1211,52 @@ case_recover_with_queues_outside_its_directory() {
   on n2 'find /srv/quorum/rabbit@n2.before-* -name "*.wal" | grep .'
   prints 100 client n2 "print(count('own'))"
 }
+
+case_dead_machine_with_a_backlog_and_a_slow_link() {
+  start 1
+  client n1 "[c.basic_publish('', 'orders', b'x' * 500000) for _ in range(60)]"
+  fault n3 stop-host
+  eventually 120 prints 2 member_count
+  local node watcher
+  for node in n1 n2; do
+    on $node "tc qdisc add dev eth0 root handle 1: htb && tc class add dev eth0 parent 1: classid 1:1 htb rate 8mbit &&
+      tc filter add dev eth0 parent 1: protocol ip u32 match ip dst $(address n4) flowid 1:1"
+  done
+  eventually 60 client n1 "publish('orders', 1)"
+  for _ in $(seq 600); do
+    [ ! -e "$scratch/ended" ] || break
+    client n1 "publish('orders', 1)" || echo waited
+    sleep 1
+  done >"$scratch/writes" &
+  watcher=$!
+  belay 7 replace-node n3 --with n4 --yes
+  touch "$scratch/ended"
+  wait $watcher
+  prints '' cat "$scratch/writes"
+  prints 'n1 n2 n4' copies orders
+}
+
+case_drained_node_and_a_large_queue_with_one_copy() {
+  start 1
+  client n3 "c.queue_declare('single', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 1})
+[c.basic_publish('', 'single', b'x' * 500000) for _ in range(30)]"
+  belay 4 add-node n4 --yes
+  says 'queue single has one copy of 15'
+  belay 0 add-node n4 --yes --set block=true
+  inventory_says n4 member
+  on n1 'rabbitmq-queues -q delete_member orders rabbit@n4'
+  on n2 'rabbitmq-upgrade drain'
+  belay 0 remove-node n2 --yes
+  prints 'n1 n3 n4' copies orders
+}
+
+case_log_in_json() {
+  start 0
+  write_data
+  on n3 "printf '%s\n' 'log.file.formatter = json' 'log.console.formatter = json' >> /etc/rabbitmq/rabbitmq.conf && systemctl restart $service && systemctl stop $service"
+  belay 0 restart-node n3 --yes
+  is_whole 3
+  on n3 "rabbitmq-plugins -q enable rabbitmq_management && $ctl eval 'rabbit_networking:stop_tcp_listener(5672).'"
+  belay 4 status
+  says 'no listener for clients'
+}
