@@ -45,6 +45,20 @@ case_member_down_with_data() {
   is_whole "$count"
 }
 
+case_machine_that_is_off() {
+  start 1
+  local count node
+  count=$(member_count) node=$(follower)
+  write_data
+  fault "$node" stop-host
+  eventually 120 prints $((count - 1)) member_count
+  eventually 60 takes_writes
+  # 7: the clean-up of that machine waits. Only data that no other member has is a reason to refuse.
+  belay 0,4,7 replace-node "$node" --with "${spares[0]}" --yes
+  [ "$code" != 4 ] || { says "--confirm 'discard" && fault "$node" start-host; }
+  is_whole "$count"
+}
+
 case_member_far_behind() {
   start 0
   local count first node
