@@ -46,3 +46,10 @@ authorities_in() (          # TEXT with certificates. Prints a digest and the na
     printf '%s %s\n' "$(printf %s "$found" | sha256sum | cut -c -16)" "$(printf %s "$found" | grep ^subject= | cut -d = -f 2-)"
   done
 )
+journal() {                 # UNIT OPTIONS… An empty journal says nothing about a server that logs to a file
+  places=$(systemctl show -p StandardOutput -p StandardError -- "$1") || exit
+  case $places in *=append* | *=file* | *=truncate* | *Error=null*)
+    echo "the unit $1 does not log to the journal, and belay reads no other log. Look there yourself" >&2; exit 1 ;;
+  esac
+  journalctl -u "$@"
+}

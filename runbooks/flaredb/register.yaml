@@ -6,6 +6,14 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to register }
 
 steps:
+  known:                                    # as the guard `known_stores`, which the stop below does not meet
+    diagnose: If PD lists a store at an address that no node has, FlareDB does not run on ${node}
+    when: $before.members | all(.name != $inputs.node.name) and any(.name == .address and .state == "Up")
+    at: ${node}
+    run: systemctl show -P MainPID flaredb
+    expect: . == "0"
+    otherwise: '"\($inputs.node.name) runs FlareDB, and may be the store at \([$before.members[] | select(.name == .address).address] | join(" or ")). Write this address into the inventory"'
+
   # belay: allow stop-without-effect because the node is not a member
   quiet:
     act: Make sure that FlareDB is stopped on the node

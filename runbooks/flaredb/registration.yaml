@@ -11,10 +11,12 @@ steps:
       state=$(systemctl is-active flaredb)
       case $state in activating | failed) state=active ;; esac      # it was started, but may have exited on wrong settings
       echo active = "$state"
-      sed -n 's/^\(store_id\|pd_addr\|addr\) *= *"\{0,1\}\([^"# ]*\).*/\1 = \2/p' ${here.settings} 2>/dev/null
-      pd=$(sed -nE 's/^pd_addr *= *"([[:alpha:]][^"]*)".*/\1/p' ${here.settings} 2>/dev/null)
+      text=$([ ! -e ${here.settings} ] || cat -- ${here.settings}) || exit
+      value() { printf '%s\n' "$text" | setting "$1"; }
+      for key in store_id pd_addr addr; do [ -z "$(value $key)" ] || echo "$key = $(value $key)"; done
+      pd=$(value pd_addr | grep '^[[:alpha:]]')
       [ -z "$pd" ] || echo pd_places = $(getent ahosts "$${pd%:*}" | while read -r host _; do echo "$host:$${pd##*:}"; done)
-      if grep -q '^\[tls\]' ${here.settings} 2>/dev/null; then echo tls = true; else echo tls = false; fi
+      if [ -n "$(value cert_file)" ]; then echo tls = true; else echo tls = false; fi
     parse: keys
     out: { active: .active, id: .store_id, pd_addr: .pd_addr, pd_places: '.pd_places // "" | split(" ")', addr: .addr, tls: .tls }
     timeout: 10s
@@ -30,7 +32,7 @@ steps:
     diagnose: Search the store's log for registration problems
     needs: []
     at: [members, spares]
-    run: journalctl -u flaredb -n 100 --no-pager -o cat
+    run: journal flaredb -n 100 --no-pager -o cat
     parse: { lines: '(?<line>.*(?i:\bpd\b|_pd_|register).*)' }
     out: { line: '[.[].line | select(test("\\bINFO\\b") | not)] | last' }
     timeout: 10s
@@ -39,7 +41,7 @@ steps:
     diagnose: Search PD's log for registration problems
     needs: []
     at: pd
-    run: journalctl -u placement-driver -n 200 --no-pager -o cat
+    run: journal placement-driver -n 200 --no-pager -o cat
     parse: { lines: '(?<line>.*(?i:regist|duplicate|certificate).*)' }
     out: { lines: '[.[].line] | .[-5:]' }
     timeout: 10s
@@ -83,7 +85,7 @@ findings:
       [$nodes[] | {key: .name, value: (.scheme == "https" | tostring)}] | from_entries as $tls
       | [$steps.store.nodes[] | select(.active == "active" and .tls != $tls[.node])]
     means: only one of ${it.node} and PD uses TLS
-    evidence: ['"[tls] in its settings: \($it.tls)"', $steps.pd_log.lines]
+    evidence: ['"TLS in its settings: \($it.tls)"', $steps.pd_log.lines]
     mend: belay run flaredb/mend-registration --set node=${it.node} --set cause=tls
   failing:
     severity: warning

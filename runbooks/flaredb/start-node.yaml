@@ -1,5 +1,5 @@
 runbook: flaredb/start-node
-summary: Start a FlareDB store that was stopped for a change, and wait until every store is healthy.
+summary: Start a FlareDB store that was stopped for a change, and wait until it is healthy.
 covers: []
 inputs:
   node: { type: node, state: member, help: the store to start }
@@ -13,8 +13,11 @@ steps:
     service: { name: flaredb, state: started }
 
   serves:
-    verify: Every store is healthy, and all replicas are complete
-    expect: $cluster.healthy and ($cluster.members | all(.pending == 0))
+    verify: It is healthy, and if no other store was down, all replicas are complete
+    expect: |                               # except those that were down before
+      [$before.members[] | select((.healthy | not) and .name != $inputs.node.name).name] as $down
+      | if $down == [] then $cluster.healthy and ($cluster.members | all(.pending == 0))
+        else $cluster.agreed and ($cluster.members | all(.healthy or (.name | IN($down[])))) end
     otherwise: |
       [$cluster.members[] | select(.healthy and .pending == 0 | not) | "\(.name): \(.why // "it has incomplete replicas")"] | join("; ") + ". See belay diagnose flaredb/registration"
     within: ${patience}

@@ -31,6 +31,9 @@ before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
   other_certificates() { ls -- ${here.certs}/chainfire-node-*.crt 2>/dev/null; }
   unit_and_file() { echo flaredb ${here.settings}; }
+  setting() {                 # KEY, in any table of the TOML text on the standard input
+    grep -o '^[^#]*' | tr "'\t" '" ' | grep -oE "(^|[ .{,\"])$1\"? *= *(\"[^\"]*|[0-9]+)" | cut -d = -f 2- | tr -d ' "' | head -n 1
+  }
   check_tls_paths() {         # of the store, or with `pd` of PD
     if [ "$1" = pd ]; then
       command=$(systemctl show -P ExecStart placement-driver) || exit
@@ -43,8 +46,8 @@ before_run: |
       set -- ca_file ${here.ca_file} cert_file ${here.cert_file} key_file ${here.key_file}
     fi
     for _ in ca cert key; do
-      used=$(printf '%s\n' "$text" | grep -E "^ *(tls[.])?$1 *=" | tr "'" '"' | cut -d '"' -f 2)
-      [ "$${used:-$2}" = "$2" ] || { echo "it reads $used, and belay would replace $2. Correct $1 there, or the inventory" >&2; exit 1; }
+      used=$(printf '%s\n' "$text" | setting "$1")
+      [ "$used" = "$2" ] || { echo "it reads $${used:-no $1}, and belay would replace $2. Correct $1 there, or the inventory" >&2; exit 1; }
       shift 2
     done
   }
@@ -94,7 +97,7 @@ observe:
       run: |
         echo address = ${here.address}:${here.store_port}
         echo id = ${here.store_id}
-        sed -nE 's/^ *store_id *= *([0-9]+).*/store_id = \1/p' ${here.settings} 2>/dev/null
+        sed -nE 's/^\s*store_id\s*=\s*([0-9]+).*/store_id = \1/p' ${here.settings} 2>/dev/null
         echo now = $(date +%s)
         sockets=$(ss -Hltn "sport = :${here.store_port}") || exit
         if [ -n "$sockets" ]; then echo serves = true; else echo serves = false; fi

@@ -160,5 +160,7 @@ steps:
         at: ${store}
         run: |
           openssl s_client -connect ${here.address}:${here.store_port} -CAfile ${here.ca_file} -cert ${here.cert_file} \
-            -key ${here.key_file} -verify_return_error -verify_ip ${here.address} </dev/null >/dev/null
+            -key ${here.key_file} -verify_return_error -verify_ip ${here.address} </dev/null >/dev/null || exit
+          shown=$(served_at ${here.address}:${here.store_port}) || exit
+          [ "$shown" = "$(openssl x509 -in ${here.cert_file})" ] || fail "it shows another certificate than" ${here.cert_file}
         within: 10s

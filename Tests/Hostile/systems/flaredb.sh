@@ -540,3 +540,25 @@ case_store_whose_reads_hang() {
   says 'has not answered a read'
   belay 4 plan restart-node n3
 }
+
+case_settings_with_tabs_and_single_quotes() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n2 "cp -a /etc/centra-cloud/certs /etc/other && sed -i -E -e '/_file/ { s,centra-cloud/certs,other,; s/^/\t/; }' -e \"/^pd_addr/ y/\\\"/'/\" \
+    /etc/centra-cloud/flaredb.toml && systemctl restart flaredb"
+  eventually 60 "$program" status
+  belay 0 diagnose flaredb/registration
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'it reads /etc/other/ca.crt'
+}
+
+case_registration_of_a_store_with_another_port() {
+  start 0
+  local process
+  process=$(on n2 'systemctl show -P MainPID flaredb')
+  sed -i -E '/^ +n2: / s|vars: [{]|& store_port: 2378, |' "$BELAY_INVENTORY"
+  belay 4 run flaredb/register --set node=n2 --set patience=5s --yes
+  says 'may be the store at'
+  prints "$process" on n2 'systemctl show -P MainPID flaredb'
+}
