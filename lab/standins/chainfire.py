@@ -750,6 +750,8 @@ def firewall_cmd(words):
                 return 102
             state["ports"] = sorted(set(state["ports"]) - {port} | ({port} if name == "--add-port" else set()))
             write_whole("/etc/standin-firewall.json", json.dumps(state))
+            if "--permanent" not in words:
+                apply_firewall(state["ports"])
         elif word == "--reload":
             apply_firewall(state["ports"])
         elif word != "--permanent":

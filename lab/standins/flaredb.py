@@ -668,7 +668,7 @@ def firewall(words):
             sys.exit(0 if port in ports else 1)
         case ["--permanent", "--add-port", port]: ports |= {port}
         case ["--permanent", "--remove-port", port]: ports -= {port}
-        case ["--reload"]: pass
+        case ["--reload"] | ["--add-port", _]: pass
         case _: sys.exit(f"firewall-cmd: unknown arguments: {words}")
     state.write_text(" ".join(sorted(ports))) if ports else state.unlink(missing_ok=True)
     print("success")

@@ -67,18 +67,10 @@ steps:
     act: Open PD's port on PD's machine
     when: $inputs.cause == "network"
     at: pd
-    run: |
-      firewall-cmd --permanent --query-port=${here.pd_port}/tcp >/dev/null || {
-        mkdir -p -m 0700 /var/lib/belay && touch /var/lib/belay/opened-${run.id} &&
-          firewall-cmd --permanent --add-port=${here.pd_port}/tcp || exit
-      }
-      firewall-cmd --reload
+    run: firewall-cmd --permanent --add-port=${here.pd_port}/tcp && firewall-cmd --add-port=${here.pd_port}/tcp
     idempotent: true
-    rollback:                               # the other stores use this port: close it only if this run opened it
-      run: |
-        [ -e /var/lib/belay/opened-${run.id} ] || exit 0
-        firewall-cmd --permanent --remove-port=${here.pd_port}/tcp && firewall-cmd --reload &&
-          rm -f /var/lib/belay/opened-${run.id}
+    rollback: none
+    because: other stores may depend on this port from then on
 
   address:
     act: Set the correct PD address in the settings

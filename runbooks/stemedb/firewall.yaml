@@ -32,17 +32,8 @@ steps:
         aws ec2 authorize-security-group-ingress --group-id ${group} --source-group "$${rule##*,}" --protocol "$${rule%%,*}" \
           --port "$${ports%,*}" || exit
       done
-    rollback:
-      run: |
-        missing=${steps.rules.missing}
-        for rule in $missing; do
-          ports=$${rule#*,}
-          answer=$(aws ec2 revoke-security-group-ingress --group-id ${group} --source-group "$${rule##*,}" \
-            --protocol "$${rule%%,*}" --port "$${ports%,*}" 2>&1) && continue
-          case $answer in *InvalidPermission.NotFound*) continue ;; esac    # the act never added this rule
-          echo "$answer" >&2
-          exit 1
-        done
+    rollback: none
+    because: members and clients may depend on these rules from then on
 
   reach:                                    # something else may still block the ports
     verify: Every member really reaches every other one

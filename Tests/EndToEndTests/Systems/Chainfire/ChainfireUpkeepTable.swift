@@ -49,7 +49,7 @@ extension ChainfireTable {
       prepare: [
         .run("firewall-cmd --permanent --add-port=2379/tcp", on: "n4"), .standIn("close-port 2380", on: "n4"),
       ],
-      rollback: .rehearsed("open"),
+      rollback: .irreversible(because: "the quorum may depend on these ports"),
       faults: [
         ProcedureFault(
           what: "there is no firewalld",
@@ -60,8 +60,9 @@ extension ChainfireTable {
           ],
           exit: 4, says: ["n4: exit status 1: there is no firewalld"]),
         ProcedureFault(
-          what: "another rule keeps the leader out", trouble: [.deaf("n4", to: "{leader}")], exit: 5,
-          says: ["FAILED reached", "port 2379 (tcp) timed out"]),
+          what: "another rule keeps the members out",
+          trouble: ["n1", "n2", "n3"].map { .deaf("n4", to: $0) }, exit: 6,
+          says: ["FAILED reached", "port 2379 (tcp) timed out"], unchanged: false),
       ]),
     Procedure(
       runbook: "chainfire/unbootstrap", command: ["unbootstrap", "n4"],

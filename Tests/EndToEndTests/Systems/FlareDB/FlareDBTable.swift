@@ -122,20 +122,8 @@ enum FlareDBTable {
           command: [
             "run", "flaredb/mend-registration", "--set", "node=n4", "--set", "cause=network", "--set",
             "patience=2s",
-          ], exit: 5, says: ["FAILED register.registered"],
-          calls: ["--permanent --add-port=2379/tcp": 1, "--permanent --remove-port=2379/tcp": 1]),
-        ProcedureFault(
-          what: "the port of PD is open, as the other stores need it, and stays so",
-          trouble: [
-            .deaf("n1", to: "n4"),
-            .run(
-              "firewall-cmd --permanent --add-port=2379/tcp", on: "n1",
-              cure: "firewall-cmd --permanent --remove-port=2379/tcp"),
-          ],
-          command: [
-            "run", "flaredb/mend-registration", "--set", "node=n4", "--set", "cause=network", "--set",
-            "patience=2s",
-          ], exit: 5, says: ["FAILED register.registered"], calls: ["--remove-port": 0]),
+          ], exit: 6, says: ["FAILED register.registered"], unchanged: false,
+          calls: ["--permanent --add-port=2379/tcp": 1, "--remove-port": 0, "--reload": 0]),
       ]),
   ]
 

@@ -42,10 +42,11 @@ enum StemeDBEdgeTable {
   /// Imitated by a recording `aws` on the machine that belay runs on.
   static let cloud: [Procedure] = [
     Procedure(
-      runbook: "stemedb/firewall", command: ["firewall"] + groups, rollback: .rehearsed("open"),
+      runbook: "stemedb/firewall", command: ["firewall"] + groups,
+      rollback: .irreversible(because: "members and clients may depend on these rules"),
       faults: [
         ProcedureFault(
-          what: "the cloud refuses the first rule", trouble: [.standIn("aws UnauthorizedOperation")], exit: 5,
+          what: "the cloud refuses the first rule", trouble: [.standIn("aws UnauthorizedOperation")], exit: 6,
           says: ["FAILED open", "UnauthorizedOperation"], calls: ["authorize-security-group": 1]),
         ProcedureFault(
           what: "there is no such group",
@@ -54,8 +55,8 @@ enum StemeDBEdgeTable {
         ProcedureFault(
           what: "the rules are there, and one member's port is not reached",
           trouble: [.run("systemctl stop stemedb-api", on: "n2", cure: "systemctl start stemedb-api")],
-          exit: 5, says: ["FAILED reach", "of n2"],
-          calls: ["authorize-security-group": 3, "revoke-security-group": 3]),
+          exit: 6, says: ["FAILED reach", "of n2"], unchanged: false,
+          calls: ["authorize-security-group": 3, "revoke-security-group": 0]),
       ]),
     Procedure(
       runbook: "stemedb/provision", command: ["provision", "--set", "name=claims-4"] + instance,
