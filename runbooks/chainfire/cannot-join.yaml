@@ -73,7 +73,7 @@ steps:
     diagnose: Search the members' logs for attempts to add a node
     needs: []
     at: members
-    run: journalctl -u ${here.unit} -n 50 --no-pager -o cat | grep -i 'add.*node' || true
+    run: journal ${here.unit} -n 1 >/dev/null && { journal ${here.unit} -n 50 --no-pager -o cat | grep -i 'add.*node' || true; }
     out: { lines: '[split("\n")[] | select(. != "")] | .[-3:]' }
 
 findings:

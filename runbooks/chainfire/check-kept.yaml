@@ -12,4 +12,5 @@ steps:
     expect: 'test("raft_index: *[1-9]")'
     otherwise: |
       "no member leads, and belay cannot read the log of \($here.name). If a member has run on an empty or restored disk, the election can lose the newest writes. "
-      + "Keep such a member stopped. If each member that will run has kept its data, override this guard"
+      + "Keep such a member stopped. If each member that will run has kept its data, override this guard. "
+      + "If it is the only member, as after split-brain, first make the others spares in the inventory"

@@ -85,7 +85,7 @@ steps:
     diagnose: Read the last 100 lines of the log
     needs: []
     at: members
-    run: journalctl -u ${here.unit} -n 100 --no-pager -o cat
+    run: journal ${here.unit} -n 100 --no-pager -o cat
     out:
       errors: '[split("\n")[] | select(test("\\bERROR\\b"))]'
       elections: '[split("\n")[] | select(test("Election timeout"))] | length'

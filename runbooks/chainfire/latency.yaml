@@ -104,7 +104,7 @@ steps:
     diagnose: Count stalls and leader changes in the log
     needs: []
     at: members
-    run: journalctl -u ${here.unit} -n 500 --no-pager -o cat
+    run: journal ${here.unit} -n 500 --no-pager -o cat
     out:
       put: '[split("\n")[] | capture("Handled put request, latency=(?<ms>[0-9]+)ms").ms | tonumber] | sort | .[(length * 99 / 100 | floor)]'
       stalls: '[split("\n")[] | select(test("stall"; "i"))] | length'

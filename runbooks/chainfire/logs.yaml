@@ -13,8 +13,8 @@ steps:
     needs: []
     at: members
     run: |
-      journalctl -u ${here.unit} -n 1 >/dev/null || exit        # the pipe below would hide a failure of journalctl
-      journalctl -u ${here.unit} --since "-1h" --no-pager -o cat | awk -v slow=${latency} '
+      journal ${here.unit} -n 1 >/dev/null || exit        # the pipe below would hide its failure
+      journal ${here.unit} --since "-1h" --no-pager -o cat | awk -v slow=${latency} '
         BEGIN { split("elected committed handled elections stalls peers slow refused lag errors", names); for (i in names) count[names[i]] = 0 }
         /chainfire_raft: Leader elected, term=/ { count["elected"]++ }
         /chainfire_storage: Committed entry, index=/ { count["committed"]++ }
@@ -37,7 +37,7 @@ steps:
     needs: []
     at: members
     run: |
-      journalctl -u ${here.unit} --since "-1d" --no-pager -o cat | { grep -w ERROR || true; } |
+      journal ${here.unit} --since "-1d" --no-pager -o cat | { grep -w ERROR || true; } |
         sed -E 's/^.*ERROR/ERROR/; s/[0-9]+/N/g' | sort | uniq -c | sort -rn | head -n 5
     out: { kinds: '[split("\n")[] | select(. != "") | sub("^ +"; "")]' }
     timeout: 3m
@@ -46,7 +46,7 @@ steps:
     diagnose: List when the member was elected, newest first
     needs: []
     at: members
-    run: journalctl -u ${here.unit} --reverse --no-pager -o short-iso | grep -m 20 'Leader elected' || true
+    run: journal ${here.unit} -n 1 >/dev/null && { journal ${here.unit} --reverse --no-pager -o short-iso | grep -m 20 'Leader elected' || true; }
     out: { elections: '[split("\n")[] | select(. != "")]' }
     timeout: 1m
 

@@ -35,9 +35,14 @@ steps:
       openssl verify -CAfile ${here.certs}/ca.crt -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt ||
         { echo "belay install-certs" ${here.name} "--set certs=DIRECTORY" >&2; exit 1; }
 
+  serving:
+    diagnose: Find the members that serve already
+    needs: []
+    out: { names: '[$before.nodes[] | select(.state == "serves").name] | join(",")' }
+
   start:
     act: Start the stopped members
-    needs: [data, paths, certificates]
+    needs: [data, paths, certificates, serving]
     at: ${nodes}
     run: systemctl start ${here.unit}
     idempotent: true
@@ -72,20 +77,23 @@ steps:
     run: status ${here.client_url}
     parse: { lines: '^\s*leader: (?<leader>[0-9]+)\b' }
     expect: length == 1
+    otherwise: '"\($here.name) reports no leader. See belay diagnose"'
     within: ${patience}
     every: 500ms
     steady: 2
 
   # belay: allow stop-without-effect because such a node is no part of the quorum
   strays:
-    act: Stop each member that serves as a cluster of its own
+    act: Stop each member that has started as a cluster of its own
     when: '[$before.members[].name, $inputs.nodes[].name, ($before.nodes[] | select(.spare | not).name)] | unique | length > 1'
     at: ${nodes}
     run: |
+      case ,${steps.serving.names}, in *,${here.name},*) echo "not needed: it served before this run"; exit ;; esac
       members=$(client ${here.client_url} member-list) || exit
       [ "$(echo "$members" | grep -c PeerURLs)" = 1 ] || { echo "not needed: it lists other members"; exit; }
       systemctl stop ${here.unit} && mkdir -p -- ${here.data_dir}/.own-cluster || exit    # for check-start
       echo "it has served as a cluster of its own, so belay has stopped it. Save what clients wrote there, then: belay rejoin" ${here.name} >&2
+      echo "If it is the only member, make the others spares in the inventory, remove" ${here.data_dir}/.own-cluster", and start it again" >&2
       exit 1
     idempotent: true
     rollback: none

@@ -10,9 +10,7 @@ steps:
     diagnose: Another healthy voter can become the leader
     needs: []
     out:
-      url: >-
-        [$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .peer_url
-        | sub(":[0-9]+$"; "") | "\($inputs.node.scheme)://\(.):\($inputs.node.client_port)"
+      url: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name).client_url'
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
     otherwise: '"belay finds no other healthy voter. See belay status"'
 

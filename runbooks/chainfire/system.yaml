@@ -113,7 +113,7 @@ observe:
         index: ($status.index | tonumber),
         leader: (if $status.leader == "none" then null else $status.leader end),
         healthy: ($status.leader != "none" and $self != null and ($damaged | not)),
-        own: {trouble: (.trouble | if . == "ok" then null else . end)},
+        own: {client_url: $node.client_url, trouble: (.trouble | if . == "ok" then null else . end)},
         down: (if $damaged then $damage else null end),
         members: (if $damaged and $status.leader != $self then null else $members | map(. + {link: .peer_url}) end)    # its list no longer changes
       } end
@@ -134,8 +134,8 @@ dialects:
 
 guard_runbooks:
   next_start: { on: start, use: chainfire/check-start }
-  readable: { on: start, use: common/check-toml }
-  keys: { on: start, use: common/check-keys, except: [chainfire/fix-certs, chainfire/install-certs] }
+  readable: { on: [start, transfer-leadership], use: common/check-toml }
+  keys: { on: [start, transfer-leadership], use: common/check-keys, except: [chainfire/fix-certs, chainfire/install-certs] }
   no_empty_voter: { on: start, use: chainfire/check-votes, except: [chainfire/split-brain, chainfire/fix-certs, chainfire/install-certs] }
   kept_data: { on: start, use: chainfire/check-kept, except: chainfire/split-brain }
   writable: { on: start, use: common/check-writable }

@@ -65,7 +65,7 @@ steps:
     diagnose: Measure each store's queries per second over the last minute
     needs: []
     at: members
-    run: journalctl -u flaredb -n 1 >/dev/null && { journalctl -u flaredb --since -1min --no-pager -o cat | grep -c 'Handled query' || true; }
+    run: journal flaredb -n 1 >/dev/null && { journal flaredb --since -1min --no-pager -o cat | grep -c 'Handled query' || true; }
     out: { rate: 'tonumber / 60 | floor' }
     timeout: 10s
 

@@ -11,8 +11,8 @@ steps:
     needs: []
     at: members
     run: |
-      journalctl -u flaredb -n 1 >/dev/null || exit     # the pipe below would hide a failure of journalctl
-      journalctl -u flaredb --since -1h --no-pager -o cat | grep -w ERROR | awk 'END { print NR " " $0 }'
+      journal flaredb -n 1 >/dev/null || exit     # the pipe below would hide its failure
+      journal flaredb --since -1h --no-pager -o cat | grep -w ERROR | awk 'END { print NR " " $0 }'
     parse: { lines: '^(?<count>\d+) (?:.*\bERROR\b\s*(?<text>.*))?$' }
     out: { count: '.[0].count | tonumber', last: '.[0].text' }
     timeout: 1m
@@ -22,7 +22,7 @@ steps:
     needs: []
     at: members
     run: |
-      journalctl -u flaredb --since -1d --no-pager -o cat | { grep -w ERROR || true; } |
+      journal flaredb --since -1d --no-pager -o cat | { grep -w ERROR || true; } |
         sed -E 's/^.*ERROR +//; s/,.*//' | sort | uniq -c | sort -rn | head -n 5
     parse: { lines: '^\s*(?<count>\d+) (?<text>.*)$' }
     out: { sorts: . }
@@ -32,7 +32,7 @@ steps:
     diagnose: Count normal events and warnings in the log
     needs: []
     at: members
-    run: journalctl -u flaredb -n 5000 --no-pager -o cat
+    run: journal flaredb -n 5000 --no-pager -o cat
     parse: { lines: '\b(?:INFO|WARN|ERROR)\b\s*(?<text>.*)' }
     out:
       registered: '[.[] | select(.text | contains("Registered with PD"))] | length'
@@ -50,7 +50,7 @@ steps:
     diagnose: List the recent elections
     needs: []
     at: [members, pd]
-    run: journalctl -u flaredb -u placement-driver -n 5000 --no-pager -o short-iso
+    run: journal flaredb -u placement-driver -n 5000 --no-pager -o short-iso
     parse: { lines: '^(?<time>\S+) \S+ \S+ (?<text>.*[Ll]eader elected.*)$' }
     out: { elections: '[.[] | "\(.time) \(.text)"] | .[-20:]' }
     timeout: 20s

@@ -42,7 +42,7 @@ steps:
     diagnose: Search PD's log for scheduling failures
     needs: []
     at: pd
-    run: journalctl -u placement-driver -n 500 --no-pager -o cat
+    run: journal placement-driver -n 500 --no-pager -o cat
     parse: { lines: '(?<line>.*failed to schedule operator.*)' }
     out: { lines: '[.[].line] | .[-3:]' }
     timeout: 10s

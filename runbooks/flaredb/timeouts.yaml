@@ -48,7 +48,7 @@ steps:
     diagnose: Search the logs for slow operations and timeouts
     needs: []
     at: members
-    run: journalctl -u flaredb -n 500 --no-pager -o cat
+    run: journal flaredb -n 500 --no-pager -o cat
     parse: { lines: '(?<line>.*(?i:slow|timeout|deadline exceeded).*)' }
     out:
       queries: '[.[].line | select(test("compaction"; "i") | not)]'

@@ -34,7 +34,7 @@ before_run: |
   log() {                   # TIME, until now
     if [ -n "$pod" ]; then kubectl logs --since "$1" "$pod"
     elif [ -n "$container" ]; then docker logs --since "$1" "$container" 2>&1
-    else journalctl -u ledger --since "-$1" --no-pager --output=cat; fi
+    else journal ledger --since "-$1" --no-pager --output=cat; fi
   }
   # A follower redirects with exit status 0. So these functions verify the result in the leader's list of members.
   join() {                  # ADDRESS IDENTIFIER

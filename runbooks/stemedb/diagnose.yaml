@@ -91,7 +91,7 @@ steps:
     diagnose: Search the logs of the last hour for errors
     needs: []
     at: members
-    run: lines=$(journalctl -u ${here.service} --no-pager -q -o cat --since -1h) && printf '%s\n' "$lines" | tail -n 200
+    run: lines=$(journal ${here.service} --no-pager -q -o cat --since -1h) && printf '%s\n' "$lines" | tail -n 200
     out: { complaints: '[split("\n")[] | select(test("fatal|error|panic"; "i"))] | .[-3:]' }
     timeout: 10s
 

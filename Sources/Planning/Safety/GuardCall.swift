@@ -42,8 +42,11 @@ extension Plan {
       if declared.effects.contains(.start), leadsToAStart(effect), !endsAFailedStart {
         return GuardCall(declared: declared, effect: effect, observation: before, hasServed: hasServed)
       }
+      // The undo of a transfer may restart the member, also if it does not lead.
       let changesAMember =
-        effect.kind == .transferLeadership ? member?.leads == true : member != nil || effect.kind.addsAMember
+        effect.kind == .transferLeadership
+        ? member?.leads == true || isUndo && member?.health == .healthy
+        : member != nil || effect.kind.addsAMember
       guard effect.kind != .start, declared.effects.cover(effect.kind), changesAMember else { return nil }
       let isAWipe = declared.effects.contains(.wipe) && effect.kind == .stop && swapsData(of: effect.node)
       return GuardCall(

@@ -602,3 +602,62 @@ case_start_of_a_member_with_a_cluster_of_its_own() {
   says 'a cluster of its own'
   prints '' running
 }
+
+case_start_of_the_only_member_after_a_split_brain() {
+  start 0
+  on n1 'standin fault own-cluster'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  recover_all
+  belay 0 "${words[@]}" --yes
+  belay 0 start-members n1 --yes
+  takes_writes
+  on n1 'systemctl stop chainfire'
+  belay 4 start-members n1 --yes
+  says 'first make the others spares'
+  inventory_says n2 spare
+  inventory_says n3 spare
+  belay 0 start-members n1 --yes
+  takes_writes
+}
+
+case_ports_that_are_closed_on_all_members() {
+  lab 5 0
+  local node
+  for node in $(members); do on "$node" 'standin fault close-port 2380'; done
+  eventually 60 eval '! takes_writes'
+  for node in $(members); do belay 0 open-ports "$node" --yes; done
+  eventually 60 prints 5 member_count
+  belay 0,4,6 rollback last --yes
+  on n5 'firewall-cmd --permanent --query-port=2380/tcp'
+}
+
+case_repair_with_a_log_file_without_times() {
+  start 0
+  local node
+  node=$(follower)
+  drop_in "$node" log StandardOutput=append:/var/log/chainfire.log
+  on "$node" 'systemctl restart chainfire'
+  eventually 30 prints 3 member_count
+  on "$node" 'standin fault corrupt minor'
+  write_data
+  belay 4 diagnose chainfire/inconsistent
+  says 'is damaged'
+  belay 4,10 diagnose chainfire/logs
+  says 'does not log to the journal'
+  belay 4 repair "$node" --yes
+  says 'Rename that file first'
+  on "$node" 'mv /var/log/chainfire.log /var/log/chainfire.old'
+  belay 0 repair "$node" --yes
+  is_whole 3
+}
+
+case_late_rollback_of_a_step_down_with_a_broken_file() {
+  start 0
+  local first
+  first=$(leader)
+  belay 0 step-down "$first" --yes
+  on "$first" "printf '\n[cluster]\n' >> /etc/centra-cloud/chainfire.toml"
+  belay 4,6 rollback last --yes
+  says twice
+  prints 3 member_count
+}
