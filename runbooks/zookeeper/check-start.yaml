@@ -81,6 +81,17 @@ steps:
     run: '! is_on reconfigEnabled || saved_members'
     expect: contains("=0.0.0.0") | not
     otherwise: '"With reconfigEnabled, the other members would get the address 0.0.0.0 from its `server` lines. Write the real address there. To listen on all addresses, set quorumListenOnAllIPs=true"'
+    out: { own: '[splits(" ") | select(startswith("\($inputs.node.server_id)=")) | split("=")[1]][0] // "none"' }
+
+  own_name:
+    diagnose: They reach it at the address in its own `server` line
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and (.static or .edited)))
+    at: healthy - ${node}
+    empty: ok
+    # belay: allow text-may-run because nc gets the value as one word
+    run: |
+      case ${steps.address.own} in none) exit ;; localhost | 127.*) [ ${node.address} = 127.0.0.1 ] ;; *) nc -z -w 3 ${steps.address.own} ${node.election_port} ;; esac ||
+        fail "it does not reach" ${node.name} "at" ${steps.address.own}", and with reconfigEnabled it could get that address. Correct the server line of" ${node.name} "in its own files"
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 

@@ -21,10 +21,7 @@ steps:
     diagnose: It has no limit that would keep it from leading
     at: ${node}
     run: |
-      lines=$(java_properties && properties) && check_id || exit
-      for name in leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs znode.container.checkIntervalMs; do
-        case $(tls_setting $name) in 0 | -*) fail "it could not lead, because $name is below 1. Raise it" ;; esac
-      done
+      lines=$(java_properties && properties) && check_id && check_limits
 
   snappy:                                   # a follower starts without the native library. Each new leader writes a snapshot, and dies
     diagnose: It does not begin to compress its snapshots with Snappy

@@ -9,6 +9,15 @@ steps:
     diagnose: Write its line as those of the members
     out: { has_port: '$before.members | any(.line | contains(";"))' }
 
+  runs:                                     # the leader has given it a list without its own line
+    verify: ZooKeeper still serves on ${node}
+    at: ${node}
+    run: ask srvr 2>/dev/null || true
+    expect: 'test("Mode: (observer|follower|leader)")'
+    otherwise: |
+      "\($here.name) has stopped serving, and cannot start again before it is a member. If belay does not roll it back, stop it, move its directories version-2 away, and use belay add-node"
+    within: 30s
+
   # belay: allow even-voters because the runbook that uses this one decides the number
   join:
     act: Give it a vote

@@ -53,8 +53,8 @@ steps:
     run: |
       find_server || exit
       [ "$process" != 0 ] || exit 0
-      lines=$(properties) && words=$(tr '\0' '\n' < "/proc/$process/cmdline" && tr '\0' '\n' < "/proc/$process/environ") || exit
-      if printf '%s\n' "$lines" "$words" | grep -qiE '^[^#]*syncEnabled=false'; then echo "It runs with syncEnabled=false"
+      lines=$(properties) && words=$(running_options && tr '\0' '\n' < "/proc/$process/environ") || exit
+      if printf '%s\n' "$lines" "$words" | grep -oE '^[^#]*syncEnabled(=\w*)?' | grep -qvi '=true$'; then echo "It runs with syncEnabled=false"
       elif is_newer_than_server ${here.config_file}; then
         echo ${here.config_file} "has changed since this observer started, perhaps with syncEnabled=false"; fi
     expect: . == "" or ($here.name | IN($steps.named.voters[]?))

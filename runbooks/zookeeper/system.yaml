@@ -55,7 +55,7 @@ before_run: |
   properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
   is_on() { value=$(setting "$1") || exit; case $value in [Tt][Rr][Uu][Ee]) ;; *) false ;; esac; }
-  tls_setting() { printf '%s\n' "$lines" | sed -nE "s/^(-Dzookeeper[.])?$1=//p" | tail -n 1; }   # in `lines`, from java_properties and properties
+  tls_setting() { printf '%s\n' "$lines" | sed -nE "s/^(-D(zookeeper[.])?)?$1=//p" | tail -n 1; }   # in `lines`, from java_properties and properties
   tls_file() {                # a relative path begins in the working directory of the unit
     path=$(tls_setting "$1") && base=$(systemctl show -P WorkingDirectory ${here.service} | sed 's/^[-!]*//') || exit
     case $path in '' | /*) echo "$path" ;; *) echo "$base/$path" ;; esac
@@ -142,7 +142,8 @@ before_run: |
   }
   own_properties() { grep -aoE -e "-D(zookeeper|jute|znode|readonlymode|java.security.auth.login)[.][^ \"']+" || true; }
   running_options() {
-    find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n' | with_argument_files | tr ' \t' '\n\n'
+    find_server && { grep -sazE '^(JAVA_TOOL|(JDK)?_JAVA)_OPTIONS=' "/proc/$process/environ"; cat "/proc/$process/cmdline" 2>/dev/null; } | tr '\0 ' '\n\n' |
+      sed "s,^@\([^/@]\),@/proc/$process/cwd/\1," | with_argument_files | tr ' \t' '\n\n'
   }
   buffer_in() {               # JAVA_PROPERTIES
     size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
@@ -199,6 +200,11 @@ before_run: |
       fail "it could not lead, because extendedTypesEnabled needs a server ID below 255. Use a node with a lower one" ;;
     esac
   }
+  check_limits() {            # with `lines` as for tls_setting. Only a leader reads them
+    for name in leader.maxConcurrentSnapSyncs leader.maxConcurrentDiffSyncs znode.container.checkIntervalMs; do
+      case $(tls_setting $name) in 0 | -*) fail "it could not lead, because $name is below 1. Raise it" ;; esac
+    done
+  }
   check_readable() {          # FILE… A running server keeps writing to a file that it could not open again
     closed=$(as_server sh -c 'for file; do [ -r "$file" ] || [ ! -e "$file" ] || { echo "$file"; exit; }; done' closed "$@") || exit
     [ -z "$closed" ] || fail "ZooKeeper cannot read $closed, so it would fail in an election or at its next start. Correct its owner, or repair the disk"
@@ -208,8 +214,11 @@ before_run: |
       sed -nE "s/^server[.]$1=[^:]+:([0-9]+):.*/\1/p" | head -n 1
   }
   can_lead() {
-    lines=$(running_options; properties) && check_id || exit
+    lines=$(running_options; properties) && check_id && check_limits || exit
     directories
+    for file in "$snapshots"/*Epoch.tmp; do
+      [ ! -e "$file" ] || as_server test -w "$file" || fail "it cannot write $file, so it would fail in the next election. Delete that file"
+    done
     can_write "$snapshots" || fail "it cannot write to $snapshots, so it would fail in the next election. Make room there, or repair the disk"
     facts=$(ask mntr) || exit
     size=$(echo "$facts" | awk '$1 == "zk_approximate_data_size" { data = $2 } $1 == "zk_znode_count" { nodes = $2 } END { if (nodes) printf "%.0f", data + nodes * 100 }')
@@ -263,6 +272,13 @@ before_run: |
       }
       printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
   }
+  znode_times() {             # SNAPSHOT: when its first znodes were created. Before them come a header, the sessions and the ACLs
+    case $1 in *.snappy) return ;; esac
+    gzip -dcf < "$1" | perl -e 'sub take { my $bytes; $_[0] < 1e9 && read(STDIN, $bytes, $_[0]) == $_[0] or exit; $bytes }
+      sub number { unpack("l>", take(4)) } sub text { my $size = number(); $size > 0 ? take($size) : "" }
+      take(16); take(12 * number()); for (1 .. number()) { take(8); for (1 .. number()) { take(4); text(); text() } }
+      for (1 .. 100000) { last if text() eq "/"; text(); $time = unpack("x24 q>", take(68)); printf "%d\n", $time / 1000 if $time > 0 }'
+  }
   data_times() {              # a server without data writes snapshot.0
     time_of() { { echo 0; for file; do [ ! -e "$file" ] || stat -Lc "$format" -- "$file"; done; } | sort -n | tail -n 1; }
     directories
@@ -270,6 +286,11 @@ before_run: |
     oldest() { for file; do [ ! -e "$file" ] || stat -Lc %W -- "$file"; done | sort -n | head -n 1; }
     snapshot=$(oldest "$snapshots"/snapshot.*) log=$(oldest "$logs"/log.*) born=$(format=%W; time_of "$snapshots" "$snapshots/snapshot.0")
     [ "$${log:-0}" -le "$${snapshot:-0}" ] || [ "$log" -le "$born" ] || born=$log
+    # A purge deletes these signs. Then the data may be as young as its oldest snapshot, unless it has an older znode.
+    if [ "$${snapshot:-0}" -gt "$born" ]; then
+      first=$({ echo "$snapshot"; echo "$${log:-$snapshot}"; find_snapshot && znode_times "$snapshots/$newest"; } | sort -n | head -n 1)
+      [ "$first" -le "$born" ] || born=$first
+    fi
     echo "$born" $(format=%Y; time_of "$logs"/log.*)
   }
   move_data() {               # renames `version-2$1` to `version-2$2`

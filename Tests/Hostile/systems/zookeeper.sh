@@ -1440,3 +1440,60 @@ case_followers_with_another_peer_port_or_closed_logs() {
   belay 0 replace-node "$leader" --with n4 --yes
   data_is_whole
 }
+
+# Many snapshots, of which the next start deletes the old ones.
+purge() {
+  local node
+  for _ in 1 2 3 4 5 6; do client "[z.create('/new/', sequence=True, makepath=True) for _ in range(100)]"; done
+  for node in n2 n3; do restart_with $node true; done
+  eventually 30 on n2 '! ls /var/lib/zookeeper/version-2/snapshot.0'
+  eventually 30 on n3 '! ls /var/lib/zookeeper/version-2/snapshot.0'
+}
+
+case_purge_after_a_start_without_data() {
+  start 0
+  reboot_with "printf '%s\n' autopurge.snapRetainCount=3 autopurge.purgeInterval=1 snapCount=100 >> $config"
+  write_data
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  purge
+  belay 0 plan restart-node n1
+  local node
+  for node in n2 n3; do on $node "systemctl stop $service && rm /var/lib/zookeeper/version-2/*"; done
+  for node in n2 n3; do on $node "systemctl start $service"; done
+  eventually 60 takes_writes
+  purge
+  belay 4 restart-node n1 --yes
+  says 'began without data'
+}
+
+case_settings_in_other_spellings() {
+  start 1
+  belay 0 add-node n4 --set role=observer --yes
+  inventory_says n4 member
+  local node
+  java_options n1 -Dznode.container.checkIntervalMs=0
+  belay 4 restart-node n1 --yes
+  says 'checkIntervalMs is below 1'
+  java_options n1 ''
+  node=$(follower)
+  on "$node" 'touch /var/lib/zookeeper/version-2/acceptedEpoch.tmp'
+  belay 4 restart-node "$(leader)" --yes
+  says 'Delete that file'
+  java_options n4 -Dzookeeper.observer.syncEnabled=no
+  restart_with n4 true
+  for node in n1 n2 n3; do fault $node stop-host; done
+  recover_words n4 n1,n2,n3
+  belay 4 "${words[@]}" --yes
+  says 'only in memory'
+}
+
+case_own_name_that_the_others_do_not_know() {
+  start 0
+  reboot_with "sed -i /^reconfigEnabled/d $config"
+  restart_with n3 "echo $(address n3) zk3.local >> /etc/hosts && sed -i 's/^server.3=[^:]*/server.3=zk3.local/' $config*"
+  belay 0 plan restart-node n3
+  on n3 "echo reconfigEnabled=true >> $config"
+  belay 4 restart-node n3 --yes
+  says 'does not reach n3 at zk3.local'
+}
