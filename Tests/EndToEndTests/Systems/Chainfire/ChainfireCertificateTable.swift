@@ -114,7 +114,7 @@ extension ChainfireTable {
         ProcedureFault(
           what: "a member still has a certificate of the old authority", more: ["--set", "certs={new}"],
           exit: 4,
-          says: ["expected"]),
+          says: ["that CA has not signed its certificate"]),
         ProcedureFault(
           what: "a member is down",
           trouble: [.run("systemctl stop chainfire", on: "{other}", cure: "systemctl start chainfire")],
