@@ -28,10 +28,17 @@ struct LivenessProbe: Sendable {
     return [["yes"]: true, ["no"]: false][await ask(node, ["active", unit])]
   }
 
-  /// The start of the unit that runs now, if it has begun after this file was written. Nil if the node cannot tell.
-  func start(on node: NodeName, after path: String? = nil) async -> String? {
+  /// The start of the unit that runs now. Nil if the node cannot tell.
+  func start(on node: NodeName) async -> String? {
     guard let unit = service(on: node) else { return nil }
-    return await ask(node, ["start", unit] + [path].compactMap(\.self)).first.map(String.init)
+    return await ask(node, ["start", unit]).first.map(String.init)
+  }
+
+  /// As `start`, but `noStart` also if the file was written since.
+  func reader(of path: String, on node: NodeName) async -> FileReader {
+    guard let unit = service(on: node) else { return FileReader() }
+    let words = await ask(node, ["start", unit, path]).map(String.init)
+    return FileReader(start: words.first, checksum: words.dropFirst().first)
   }
 
   /// Whether the node can connect to the port of its own database. Nil if it cannot tell.
@@ -108,4 +115,10 @@ struct LivenessProbe: Sendable {
     guard let result, result.problem == nil, !result.stdout.bytes.isEmpty else { return nil }
     return "the log of \(unit) on \(node) ends with:\n" + lastLines(of: result.stdout.text, count: 10)
   }
+}
+
+/// The start of a member that has read a file, and the checksum of that file. Each is nil if the node cannot tell.
+struct FileReader {
+  var start: String?
+  var checksum: String?
 }

@@ -86,24 +86,26 @@ extension Runner {
     return nil
   }
 
-  /// For each file that this undo may change, the start of the member that has read it; nil if the node cannot tell.
-  func readers(of key: TaskKey, _ step: PlannedStep, on node: NodeName) async -> [String: String?] {
+  /// For each file that this undo may change, the start of the member that has read it.
+  func readers(of key: TaskKey, _ step: PlannedStep, on node: NodeName) async -> [String: FileReader] {
     guard let liveness = observer?.liveness, step.undo.effect == nil,
       plan.before?.report(of: node)?.state == .serves
     else { return [:] }
     let files = step.tasks[key.index].settingsFiles(on: node, among: plan.nodes)
     return Dictionary(
-      uniqueKeysWithValues: await inParallel(files) { ($0, await liveness.start(on: node, after: $0)) })
+      uniqueKeysWithValues: await inParallel(files) { ($0, await liveness.reader(of: $0, on: node)) })
   }
 
   /// The start of the member that has read a file which the undo has changed; nil if the node cannot tell.
-  func reader(among readers: [String: String?], of task: PlannedTask, on node: NodeName) async -> String? {
-    if let file = task.replacedFile { return readers[file] ?? nil }
+  func reader(among readers: [String: FileReader], of task: PlannedTask, on node: NodeName) async -> String? {
+    if let file = task.replacedFile { return readers[file]?.start }
     var isKnown = !readers.isEmpty
-    for (file, start) in readers where start != LivenessProbe.noStart {
-      let now = await observer?.liveness.start(on: node, after: file)
-      if let start, now == LivenessProbe.noStart { return start }
-      if start == nil || now == nil { isKnown = false }
+    for (file, old) in readers where old.start != LivenessProbe.noStart {
+      let now = await observer?.liveness.reader(of: file, on: node)
+      // A new owner or mode changes no setting.
+      if old.checksum != nil, old.checksum == now?.checksum { continue }
+      if let start = old.start, now?.start == LivenessProbe.noStart { return start }
+      if old.start == nil || now?.start == nil { isKnown = false }
     }
     return isKnown ? LivenessProbe.noStart : nil
   }

@@ -6,7 +6,7 @@
 #        port.sh life UNIT PORT
 #        port.sh reach ADDRESS PORT OWN_ADDRESS OWN_PORT
 # `stopped` prints its name, `active` "yes" or "no". `reach` prints "open" or "closed", and then the same for the node's own port.
-# `start` prints the ID of the unit's current start, or "none" if it is stopped or has started before PATH was written.
+# `start` prints the ID of the unit's current start, or "none" if it is stopped or has started before PATH was written. A checksum of PATH may follow.
 # `life` prints a number that changes if the machine or the unit starts anew, or a listening socket of the user who has PORT.
 listens() { [ -n "$1" ] && grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$1") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; }
 connect() {
@@ -38,11 +38,14 @@ active)
   esac ;;
 start)
   case $(systemctl is-active "$2" 2>/dev/null) in inactive | failed) echo none; exit ;; active | activating | reloading) ;; *) exit 0 ;; esac
+  sum=
   if [ -n "${3-}" ]; then
+    [ ! -f "$3" ] || sum=$(cksum 2>/dev/null <"$3" | tr ' ' -)
     since=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp "$2") && [ -n "$since" ] && newer=$(find "$3" -newerct "$since") || exit 0
-    [ -z "$newer" ] || { echo none; exit; }
+    [ -z "$newer" ] || { echo "none $sum"; exit; }
   fi
-  systemctl show -P InvocationID "$2" ;;
+  id=$(systemctl show -P InvocationID "$2") && [ -n "$id" ] || exit 0
+  echo "$id $sum" ;;
 life)
   [ -r /proc/net/tcp ] || exit 0
   {
