@@ -175,7 +175,10 @@ steps:
     rollback:
       effect: { remove: "${node}" }
       at: any(members - ${node})
-      run: leave ${node.rabbit_name} 0 && close_gap ${node.rabbit_name}
+      run: |
+        down=$(ask '#{down => lists:usort(lists:append([Down || {_, Kind, _, Down} <- Queues(Raft()), Kind == quorum orelse Kind == stream]))}') &&
+          leave ${node.rabbit_name} 0 && close_gap ${node.rabbit_name} || exit
+        case $down in *'"'${node.rabbit_name}'"'*) make_odd any >/dev/null ;; esac
       timeout: ${patience}
 
   grow:

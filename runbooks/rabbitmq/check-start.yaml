@@ -32,21 +32,26 @@ steps:
 
   side: { use: rabbitmq/check-side, with: { node: "${node}" } }
 
-  streams:                                  # a new rule of a firewall spares the connections that are open
-    diagnose: The others could connect to its copies of streams again
-    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and (.kinds | index("stream"))))
+  streams:
+    use: rabbitmq/check-streams
+    when: $inputs.effect != "start"
+    with: { node: "${node}" }
+
+  peers:                                    # a new rule of a firewall spares the connections that are open
+    diagnose: It could connect to the others again
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy))
     at: ${node}
     run: |
       systemctl is-active --quiet ${node.service} || exit 0
-      rabbit '{Low, High} = application:get_env(osiris, port_range, {6000, 6500}), [_, Host] = string:split(atom_to_list(node()), "@"),
-        Listen = fun Try(Port) when Port > High -> throw("it has no free port for the copies of streams");
-          Try(Port) -> case gen_tcp:listen(Port, [{reuseaddr, true}]) of {ok, Socket} -> {Port, Socket}; _ -> Try(Port + 1) end end,
-        {Open, Listener} = Listen(Low), Cut = [N || N <- nodes(), {error, _} <- [rpc:call(N, gen_tcp, connect, [Host, Open, [], 3000], 5000)]], gen_tcp:close(Listener),
-        Cut == [] orelse throw([atom_to_list(hd(Cut)), " cannot connect to its port ", integer_to_list(Open), ", so its copies of streams would stop. Check the firewall"]), ok'
+      rabbit '[try [Own, Host] = string:split(atom_to_list(N), "@"), {port, Port, _} = (net_kernel:epmd_module()):port_please(Own, Host),
+          {ok, Socket} = gen_tcp:connect(Host, Port, [inet6 || init:get_argument(proto_dist) == {ok, [["inet6_tcp"]]}], 3000), gen_tcp:close(Socket)
+        catch _:_ -> throw(["it cannot open a new connection to ", atom_to_list(N), ", so it would not join again. Check the firewall, also for port 4369"]) end || N <- nodes()], ok'
 
   files:                                    # with the parser of the running server. A node that is stopped already loses nothing by a try
     diagnose: RabbitMQ accepts the files that have changed since its start
-    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: |                                 # `recover` restarts a node that has no majority
+      if $before.agreed then $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+      else $before.nodes | any(.name == $inputs.node.name and .state == "serves") end
     at: ${node}
     run: |
       state=$(systemctl show -P ActiveState ${node.service}) && since=$(TZ=UTC systemctl show -P InactiveExitTimestamp ${node.service}) && settings >/dev/null || exit
@@ -67,7 +72,9 @@ steps:
 
   tls:                                      # a node that is stopped already loses no client
     use: rabbitmq/check-tls
-    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: |
+      if $before.agreed then $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+      else $before.nodes | any(.name == $inputs.node.name and .state == "serves") end
     with: { node: "${node}" }
 
   memory:                                   # an idle node needs about 100 MB
@@ -80,7 +87,9 @@ steps:
 
   in_use:
     diagnose: A lower memory limit is above what it uses now
-    when: $steps.memory.limit != null and $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: |
+      $steps.memory.limit != null and if $before.agreed then $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+      else $before.nodes | any(.name == $inputs.node.name and .state == "serves") end
     at: ${node}
     run: |
       systemctl is-active --quiet ${node.service} || { echo '{"used": 0, "limit": 0}'; exit; }
@@ -100,7 +109,9 @@ steps:
 
   plugins:                                  # a node that is stopped already loses none
     diagnose: It would start with the plugins that it runs now
-    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+    when: |
+      if $before.agreed then $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .answered))
+      else $before.nodes | any(.name == $inputs.node.name and .state == "serves") end
     at: ${node}
     run: |
       systemctl is-active --quiet ${node.service} || { echo '{"lost": []}'; exit; }

@@ -53,7 +53,7 @@ findings:
     when: '[$cluster.groups[] | select($cluster.unknown == [] and (.tolerates < 0 or (.tolerates == 0 and .down == [])))]'
     means: ${it.name} has too few copies to survive a failure
     evidence: '"copies: \($it.members | join(", "))"'
-    mend: rabbitmq-queues grow NODE all, or /usr/lib/rabbitmq/bin/rabbitmq-streams add_replica STREAM NODE
+    mend: rabbitmq-queues grow NODE all, or runuser -u rabbitmq -- /usr/lib/rabbitmq/bin/rabbitmq-streams add_replica STREAM NODE
   single_node:
     severity: info
     when: '[$cluster.members | select(length > 1)[] | select((.classic // []) != [])]'

@@ -61,16 +61,7 @@ steps:
       else ($before.groups | any(.down | index($inputs.node.name))) or ($cluster | copies($inputs.to.name)) < ($before | copies($inputs.node.name)) end
     at: any(members - ${node})
     # belay: allow text-may-run because belay refuses a name with special characters
-    run: |
-      rabbit '
-        Short = fun() -> Up = lists:sort([N || {N, _} <- Raft(), lists:member(N, Members()), _1 == <<"any">> orelse _1 == atom_to_binary(N, utf8)]),
-          Up /= [] orelse throw([_1, " is not a member that runs"]),
-          [{Q, Kind, Nodes -- Down, To} || {Q, Kind, Nodes, Down} <- Now(), length(Nodes) rem 2 == 0, CanGrow(Kind, Nodes, Down), [To | _] <- [Up -- Nodes]] end,
-        case Short() of
-          [] -> io:put_chars(["not needed: there is no such queue, or no member without a copy of it", 10]);
-          Copies -> Fit(Copies), Watched(fun() -> lists:foreach(AddCopy, Copies) end),
-            Until(60, fun() -> [[Name(Q), " has no new copy yet"] || {Q, _, _, _} <- Short()] end)
-        end' ${steps.only.to}
+    run: make_odd ${steps.only.to}
     timeout: ${patience}
     idempotent: true
     retries: 2

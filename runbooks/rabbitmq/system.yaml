@@ -180,7 +180,8 @@ before_run: |
   }
   other_data_dirs() {         # those of quorum queues and streams, if they have their own
     all=$(settings && for kind in MNESIA_BASE MNESIA_DIR QUORUM_DIR STREAM_DIR; do echo "place: $(place $kind '')"; done) || exit
-    printf '%s\n' "$all" | sed -nE 's/^place: //p; s/^raft[.]data_dir *= *([^ #]+).*/\1/p; s/^erlang: [^%]*wal_data_dir *, *"([^"]*)".*/\1/p'
+    printf '%s\n' "$all" | sed -nE 's/^place: //p; s/^raft[.]data_dir *= *([^ #]+).*/\1/p'
+    printf '%s\n' "$all" | sed -n 's/%.*//; s/^erlang: //p' | tr -d '\n' | grep -oE 'data_dir[ ,]*"[^"]+' | cut -d '"' -f 2
   }
   queue_files() {             # the data of quorum queues and streams that lies outside `mnesia`
     places=$(other_data_dirs) && inside=$(realpath -m -- ${here.data_dir}/mnesia) || exit
@@ -263,6 +264,7 @@ before_run: |
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
   # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first, if all copies run.
   # That also holds for a quorum queue that a client declares meanwhile.
+  # Clients may also declare a classic queue meanwhile. The others would drop its messages, so belay looks again right before the stop.
   # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
@@ -285,13 +287,26 @@ before_run: |
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
       NewCopies = [Copy || Copy = {_, _, From, _} <- Refills(Old), lists:member(Old, From)], Fit(NewCopies), lists:foreach(AddCopy, NewCopies),
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
-      Ran = lists:keymember(Old, 1, Raft()), [ok = rpc:call(Old, rabbit, stop, []) || Ran],
-      try Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
+      NoNewQueue = fun(Kinds) -> [throw([_1, " has the only copy of ", Name(Q), ", a queue that the plan does not name. Move its clients to other nodes, and plan again"])
+        || {Q, Kind, Nodes, Down} <- Kept(), lists:member(Kind, Kinds), Nodes -- [Old | Down] == []] end,
+      Ran = lists:keymember(Old, 1, Raft()), [begin NoNewQueue([classic, mirrored]), ok = rpc:call(Old, rabbit, stop, []) end || Ran],
+      try NoNewQueue([classic]), Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
       [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return
     case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
   }
   close_gap() { rabbit 'Resize(fun(Nodes) -> not lists:member(binary_to_atom(_1, utf8), Nodes) end), Sync()' "$1"; }   # after `leave`
+  make_odd() {                # NODE or `any`: it gets a copy of each quorum queue and stream with an even number of them
+    rabbit '
+      Short = fun() -> Up = lists:sort([N || {N, _} <- Raft(), lists:member(N, Members()), _1 == <<"any">> orelse _1 == atom_to_binary(N, utf8)]),
+        Up /= [] orelse throw([_1, " is not a member that runs"]),
+        [{Q, Kind, Nodes -- Down, To} || {Q, Kind, Nodes, Down} <- Now(), length(Nodes) rem 2 == 0, CanGrow(Kind, Nodes, Down), [To | _] <- [Up -- Nodes]] end,
+      case Short() of
+        [] -> io:put_chars(["not needed: there is no such queue, or no member without a copy of it", 10]);
+        Copies -> Fit(Copies), Watched(fun() -> lists:foreach(AddCopy, Copies) end),
+          Until(60, fun() -> [[Name(Q), " has no new copy yet"] || {Q, _, _, _} <- Short()] end)
+      end' "$1"
+  }
 
 observe:
   timeout: 20s
@@ -349,6 +364,10 @@ observe:
                   == (catch ra:local_query({element(1, amqqueue:get_pid(Q)), node()}, fun erlang:is_map/1, 4000)) end,
                 lists:sublist([Q || {Q, quorum, _, []} <- Found, amqqueue:qnode(Q) /= node(),
                   {_, Waiting} <- [catch process_info(whereis(element(1, amqqueue:get_pid(Q))), message_queue_len)], is_integer(Waiting), Waiting > 0], 50))]]
+              ++ [Name(Q) || {value, {Q, _}} <- [lists:search(fun({_, P}) -> case catch gen_server2:call(P, info, 5000) of {_, {timeout, _}} -> true; _ -> false end end,
+                lists:sublist([{Q, P} || {Q, mirrored, _, []} <- Found, P <- amqqueue:get_slave_pids(Q), node(P) == node(),
+                  [{_, Waiting}, {_, Stack}] <- [process_info(P, [message_queue_len, current_stacktrace])],
+                  Waiting > 0, not lists:keymember(rabbit_mirror_queue_sync, 1, Stack)], 50))]]
               ++ [<<"message store for ", H/binary>> || {value, H} <- [lists:search(fun(H) ->
                 case catch sys:statistics(rabbit_vhost_msg_store:vhost_store_pid(H, msg_store_persistent), get, 5000) of
                   {_, {timeout, _}} -> true; _ -> false end end, rabbit_vhost:list_names())]],
@@ -442,6 +461,7 @@ guard_runbooks:
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }
   links: { on: [stop, remove], use: rabbitmq/check-links }
   own_side: { on: remove, use: rabbitmq/check-side }
+  stream_ports: { on: remove, use: rabbitmq/check-streams }
   voters: { on: [stop, remove], use: rabbitmq/check-voters }
   mirror_batch: { on: [stop, remove, join], use: rabbitmq/check-mirrors }
 

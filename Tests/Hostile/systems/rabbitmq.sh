@@ -1260,3 +1260,54 @@ case_log_in_json() {
   belay 4 status
   says 'no listener for clients'
 }
+
+case_classic_queue_that_appears_while_the_copies_leave() {
+  lab 4 0
+  client n1 "[c.queue_declare('q%d' % number, durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 4}) for number in range(40)]"
+  on n4 "timeout 300 python3 -c \"
+import glob, pika, time
+c = pika.BlockingConnection(pika.ConnectionParameters('127.0.0.1', heartbeat=0)).channel()
+while len(glob.glob('/var/lib/rabbitmq/mnesia/*/quorum/*/2F_*')) >= 40:
+    time.sleep(0.01)
+c.queue_declare('invoices', durable=True)\"" &
+  belay 7 remove-node n4 --yes
+  wait $!
+  says 'has the only copy of queue invoices'
+  on n4 '! grep -q "RabbitMQ is asked to stop" /var/log/rabbitmq/*.log'
+}
+
+case_recover_with_a_typing_error() {
+  lab 3 0
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 120 prints 1 member_count
+  belay 0 plan "${words[@]:0:3}"
+  on n1 'echo consumer_timeuot = 1 >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 "${words[@]}" --yes
+  says consumer_timeuot
+}
+
+case_firewall_between_the_others_and_a_mirror_that_hangs() {
+  start 0
+  on n2 'iptables -A INPUT -p tcp --syn --dport 6000:6500 -j DROP'
+  belay 4 remove-node n1 --yes
+  says 'its copies of streams would stop'
+  on n2 'iptables -R INPUT 1 -p tcp --syn --dport 4369 ! -i lo -j REJECT'
+  belay 4 restart-node n1 --yes
+  says 'cannot open a new connection to rabbit@n2'
+  on n2 'iptables -D INPUT 1'
+  on n3 "$ctl eval '[sys:suspend(P) || Q <- rabbit_amqqueue:list(), amqqueue:is_classic(Q), P <- amqqueue:get_slave_pids(Q), node(P) == node()].'"
+  client n1 "publish('mirrored', 1)" || true
+  belay 4 status
+  says 'queue mirrored does not answer'
+}
+
+case_late_rollback_of_a_dead_node() {
+  start 1
+  belay 0 add-node n4 --yes
+  on n1 'rabbitmq-queues -q delete_member orders rabbit@n2'
+  on n4 "systemctl stop $service"
+  belay 0 rollback last --yes
+  prints 'n1 n2 n3' copies orders
+}
