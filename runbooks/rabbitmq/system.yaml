@@ -302,7 +302,7 @@ before_run: |
         Up /= [] orelse throw([_1, " is not a member that runs"]),
         [{Q, Kind, Nodes -- Down, To} || {Q, Kind, Nodes, Down} <- Now(), length(Nodes) rem 2 == 0, CanGrow(Kind, Nodes, Down), [To | _] <- [Up -- Nodes]] end,
       case Short() of
-        [] -> io:put_chars(["not needed: there is no such queue, or no member without a copy of it", 10]);
+        [] -> io:put_chars(["not needed: no queue needs a copy that a member could take", 10]);
         Copies -> Fit(Copies), Watched(fun() -> lists:foreach(AddCopy, Copies) end),
           Until(60, fun() -> [[Name(Q), " has no new copy yet"] || {Q, _, _, _} <- Short()] end)
       end' "$1"
