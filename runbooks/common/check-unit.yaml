@@ -47,6 +47,19 @@ steps:
       [ -d /run/systemd/system ] && real=$(readlink -- "/etc/systemd/system/$name") || exit 0
       case $real in "$name" | */"$name" | *@.service | /dev/null) ;; *) fail "$name is only an alias. Write $${real##*/} into the inventory" ;; esac
 
+  ends:                                     # a shell does not pass the signal on, and the old server would then pass each check
+    diagnose: A stop of ${unit} would reach the server
+    when: $before.members | any(.name == $inputs.node.name and .healthy)
+    at: ${node}
+    # belay: allow text-may-run because the value is the unit from system.yaml
+    run: |
+      [ -d /run/systemd/system ] || exit 0
+      mode=$(systemctl show -P KillMode -- ${unit}) && stop=$(systemctl show -P ExecStop -- ${unit}) && main=$(systemctl show -P MainPID -- ${unit}) || exit
+      case $${stop:+own}$mode in none | process) ;; *) exit 0 ;; esac
+      case $mode,$(readlink "/proc/$main/exe") in none,* | */sh | */dash | */bash | */busybox | */zsh)
+        fail "with KillMode=$mode, a stop of its unit would leave the server running. Use KillMode=control-group, and run systemctl daemon-reload" ;;
+      esac
+
   alone:
     use: common/check-dependents
     when: $before.members | any(.name == $inputs.node.name)

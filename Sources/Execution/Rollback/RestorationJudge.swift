@@ -61,6 +61,8 @@ package struct RestorationJudge: Sendable {
       case .unreachable: return nil
       case .noView where view != nil: return "\(node) gave no answer before the run, and gives one now"
       case .noView:
+        // belay asks the spares only while the cluster does not serve.
+        if report.isSpare == true, now.report(of: node) == nil { return nil }
         let isSame = report.down == nil || now.report(of: node)?.down == report.down
         return isSame ? nil : "\(node) is not as before, when \(report.down ?? "")"
       case .view(let old):
