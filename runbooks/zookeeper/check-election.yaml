@@ -7,6 +7,7 @@ inputs:
 steps:
   stop: { use: zookeeper/check-paths, when: '$inputs.effect | IN("stop", "restart")', with: { stops: "${node}" } }
   join: { use: zookeeper/check-paths, when: $inputs.effect == "join", with: { new: "${node}" } }
+  observer: { use: zookeeper/check-paths, when: $inputs.effect == "add-learner" }   # each change of the members opens the ports anew
   remove: { use: zookeeper/check-paths, when: $inputs.effect == "remove", with: { without: "${node}" } }
 
   saves:                                    # only now does it run with the restrictions of its unit

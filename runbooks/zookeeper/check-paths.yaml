@@ -15,6 +15,11 @@ steps:
       [ -n "$host" ] || host=${peer.address}
       port=$(peer_port_of ${peer.server_id} ${peer.peer_port})
       [ "$host" != 0.0.0.0 ] || [ ${here.name} = ${peer.name} ] || fail "it knows" ${peer.name} "only as 0.0.0.0. Correct that address with reconfig"
+      # Java uses only the first address of a name, also to listen.
+      first=$(getent ahostsv4 "$host" | awk 'NR == 1 { print $1 }')
+      case $first,${peer.address} in *,127.*) ;; 127.*) [ ${here.name} = ${peer.name} ] && is_on quorumListenOnAllIPs ||
+        fail "it takes $host for $first, so an election would fail. Correct its /etc/hosts" ;; *) host=$${first:-$host} ;;
+      esac
       nc -z -w 3 "$host" ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name} "at $host"
       # Only the leader listens at this port. The others refuse with a reset, and a firewall with an ICMP message.
       rejections() { awk '$1 == "Icmp:" { if (!at) { for (at = NF; at > 1 && $at != "InDestUnreachs"; at--); } else print $at }' /proc/net/snmp; }

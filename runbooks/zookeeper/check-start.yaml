@@ -57,9 +57,9 @@ steps:
     otherwise: '"Its configuration lists only \(length) of the voters, so it could serve without a majority. Correct its `server` lines"'
     out: { count: length, ids: map(.id) }
 
-  role:                                     # with reconfigEnabled, the leader corrects it
+  role:                                     # with reconfigEnabled, the leader corrects an old list
     diagnose: If the others count its vote, it would start as a voter
-    expect: $before.members | all(.static != true) or all(.name != $inputs.node.name or .learner or (.id | IN($steps.voters.ids[])))
+    expect: $before.members | all(.static != true and (.name != $inputs.node.name or (.healthy | not))) or all(.name != $inputs.node.name or .learner or (.id | IN($steps.voters.ids[])))
     otherwise: '"\($inputs.node.name) would start without a vote, but the others count on it. Correct its own `server` line"'
 
   majority:                                 # it joins a leader only if a majority of its own list does, without itself

@@ -26,12 +26,12 @@ steps:
     out: { everywhere: 'test(" ([*]|0[.]0[.]0[.]0|.::.):[0-9]")' }
 
   form:                                     # Curator's clients use only the servers whose lines name a port for clients, if any does
-    diagnose: If the `server` lines of the members name no port for clients, its zoo.cfg does
+    diagnose: Its zoo.cfg names its port for clients, or leaves that to the `server` lines
     at: ${node}
     run: port=$(setting clientPort) && address=$(setting clientPortAddress) && printf 'port=%s\naddress=%s\n' "$port" "$address"
     parse: keys
-    expect: .port == "\($here.port)" or ($before.members | any(.line | contains(";")))
-    otherwise: '"The members have their port for clients in zoo.cfg. Write clientPort=\($here.port) there on \($here.name) too"'
+    expect: .port == "\($here.port)" or .port == "" and ($before.members | any(.line | contains(";")))
+    otherwise: '"Its zoo.cfg has \(if .port == "" then "no" else "another" end) port for clients. Write clientPort=\($here.port) there on \($here.name) too"'
     out:
       clients: 'if $before.members | any(.line | contains(";")) then ";\($here.listen):\($here.port)" else "" end'
       listen: 'if $before.members | any(.line | contains(";")) then $here.listen elif .address == "" then "0.0.0.0" else .address end'

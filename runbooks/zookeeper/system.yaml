@@ -388,6 +388,8 @@ observe:
         echo "buffer=$(buffer_in "$words")"
         echo "saved=$(saved_members 2>/dev/null)"    # without its list, it counts as unsaved
         ! is_edited || echo edited=yes
+        sockets=$(ss -Hltn "sport = :${here.election_port}") || exit
+        [ -z "$sockets" ] || echo "$sockets" | grep -qvE '[ :]127[.]' || echo loopback=yes
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
@@ -412,6 +414,7 @@ observe:
                differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
                trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
                  elif $members | any(.name == "0.0.0.0" and .id != $conf.serverId) then "it knows another member only as 0.0.0.0, so an election can fail. Correct that address with reconfig"
+                 elif $file.loopback == "yes" and ($node.address | startswith("127.") | not) then "its election port is open only on loopback. Correct its /etc/hosts, and restart it"
                  elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
                  elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
                followers: (.synced // "" | if . == "" then null else tonumber end),
@@ -461,7 +464,7 @@ guard_runbooks:
   unit: { on: [stop, remove], use: common/check-unit }
   disks: { on: [add-learner, add-voter, start], use: common/check-disks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
-  election: { on: [stop, join, remove], use: zookeeper/check-election }
+  election: { on: [stop, join, add-learner, remove], use: zookeeper/check-election }
 
 guards:
   same_data:

@@ -1497,3 +1497,23 @@ case_own_name_that_the_others_do_not_know() {
   belay 4 restart-node n3 --yes
   says 'does not reach n3 at zk3.local'
 }
+
+case_own_name_on_loopback_and_a_wrapper_without_exec() {
+  start 1
+  reboot_with "sed -i -E 's/^server[.]([0-9])=[^:]*/server.\\1=n\\1/' $config*"
+  belay 0 plan add-node n4 --set role=observer
+  on n2 '{ echo 127.0.1.1 n2; cat /etc/hosts; } > /root/hosts && cp /etc/hosts /root/hosts.old && cat /root/hosts > /etc/hosts'
+  belay 4 remove-node n1 --yes
+  says 'it takes n2 for 127.0.1.1'
+  belay 4,5 add-node n4 --set role=observer --yes
+  says 'it takes n2 for 127.0.1.1'
+  on n2 'cat /root/hosts.old > /etc/hosts'
+  on n3 "{ echo '#!/bin/sh'; tr '\\0' ' ' < /proc/\$(systemctl show -P MainPID $service)/cmdline; printf '\\ntrue\\n'; } > /usr/local/bin/zk && chmod 755 /usr/local/bin/zk"
+  on n3 "systemctl stop $service"
+  drop_in n3 wrapper ExecStart= ExecStart=/usr/local/bin/zk KillMode=process
+  restart_with n3 true
+  belay 4 restart-node n3 --yes
+  says 'would leave the server running'
+  drop_in n3 wrapper ExecStart= ExecStart=/usr/local/bin/zk
+  belay 0 restart-node n3 --yes
+}
