@@ -264,7 +264,7 @@ before_run: |
   # this node leads, so only those in `Given` may be left on it. `rabbitmq-streams delete_replica` refuses a dead node in 3.10.
   # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first, if all copies run.
   # That also holds for a quorum queue that a client declares meanwhile.
-  # Clients may also declare a classic queue meanwhile. The others would drop its messages, so belay looks again right before the stop.
+  # Clients may also declare a classic queue meanwhile. The others would drop its messages, so belay closes the node to them, and looks again before the stop.
   # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
@@ -289,7 +289,10 @@ before_run: |
       CatchUp(60, Old), Shrink(), Moved([stream, quorum]),
       NoNewQueue = fun(Kinds) -> [throw([_1, " has the only copy of ", Name(Q), ", a queue that the plan does not name. Move its clients to other nodes, and plan again"])
         || {Q, Kind, Nodes, Down} <- Kept(), lists:member(Kind, Kinds), Nodes -- [Old | Down] == []] end,
-      Ran = lists:keymember(Old, 1, Raft()), [begin NoNewQueue([classic, mirrored]), ok = rpc:call(Old, rabbit, stop, []) end || Ran],
+      Maintain = fun(Functions) -> [rpc:call(Old, rabbit_maintenance, F, [], 60000) || F <- Functions] end,
+      Close = fun() -> NoNewQueue([classic, mirrored]), Maintain([mark_as_being_drained, suspend_all_client_listeners, close_all_client_connections]), timer:sleep(1000),
+        try NoNewQueue([classic, mirrored]) catch Sort:Reason -> Maintain([unmark_as_being_drained, resume_all_client_listeners]), erlang:Sort(Reason) end end,
+      Ran = lists:keymember(Old, 1, Raft()), [begin Close(), ok = rpc:call(Old, rabbit, stop, []) end || Ran],
       try NoNewQueue([classic]), Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
       [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return
