@@ -215,17 +215,19 @@ package struct StepChecker: Sendable {
       if holds, let reason = reasonForNoAnswer(step, task, in: scope) { attempt.fail(for: reason) }
       if let expect, !holds {
         attempt.isDenied = true
-        if let sentence = try? step.otherwise.map(Query.compile)?.firstValue(parsed, bindings).stringValue {
-          attempt.outcome = .failed(reason: sentence)
+        if let otherwise = try? step.otherwise.map(Query.compile),
+          let sentence = try? otherwise.firstValue(parsed, bindings).stringValue
+        {
+          let namesThem = otherwise.variables.contains { ["cluster", "before"].contains($0.name) }
+          let troubles = namesThem ? [] : troubles(behind: expect, scope)
+          attempt.outcome = .failed(
+            reason: sentence + (troubles.isEmpty ? "" : " (\(troubles.joined(separator: "; ")))"))
           return attempt
         }
         let findings = expect.findings(parsed, bindings)
         if !findings.isEmpty { attempt.found = findings }
-        attempt.outcome = .failed(
-          reason:
-            "expected \(expect.line)\(findings.isEmpty ? "" : "; \(findings)")\(unhealthy(expect, scope))"
-            + "\(seen(parsed))\(disagreement(scope))"
-        )
+        let first = "expected \(expect.line)\(findings.isEmpty ? "" : "; \(findings)")\(seen(parsed))"
+        attempt.outcome = .failed(reason: ([first] + troubles(behind: expect, scope)).joined(separator: "; "))
       }
     } catch let error as QueryError {
       // Without agreed members, most queries meet a null. Their error would only hide that cause.
@@ -246,12 +248,13 @@ package struct StepChecker: Sendable {
     return "; \(now.reasonForNoMembership)"
   }
 
-  /// Names the members behind a `$cluster.healthy` or `$before.healthy` that is false.
-  private func unhealthy(_ expect: Query, _ scope: Scope) -> String {
-    let use = expect.variables.first { ["cluster", "before"].contains($0.name) && $0.path == ["healthy"] }
-    let observation = use.flatMap { $0.name == "before" ? scope.before : scope.now }
-    let members = observation?.membership?.members.filter { $0.health != .healthy } ?? []
-    return members.map { "; \($0.label) is \($0.health.rawValue)" }.joined()
+  /// What is wrong with the cluster that a false `expect:` has read: who is not healthy, or why the members do not agree.
+  private func troubles(behind expect: Query, _ scope: Scope) -> [String] {
+    let readsNow = expect.variables.contains { $0.name == "cluster" }
+    let readsBefore = expect.variables.contains { $0.name == "before" && $0.path == ["healthy"] }
+    guard let seen = readsNow ? scope.now : readsBefore ? scope.before : nil else { return [] }
+    guard let members = seen.membership?.members else { return [seen.reasonForNoMembership] }
+    return members.filter { $0.health != .healthy }.map { "\($0.label) is \($0.health.rawValue)" }
   }
 
   private func seen(_ parsed: Value) -> String {

@@ -44,14 +44,20 @@ import Transport
   }
 
   /// The undo too. Programs that say that they are root's stand for a node where belay works as root.
-  @Test func aStepThatExpectsAHealthyClusterNamesTheUnhealthyMember() async throws {
-    let bench = try Bench("whole: { verify: All serve, expect: $before.healthy }")
+  @Test(arguments: [
+    ("", "expected $before.healthy; $before.healthy is false; n2 is unhealthy"),
+    (#", otherwise: '"One is down"'"#, "One is down (n2 is unhealthy)"),
+    (", otherwise: '$before.members[1].name'", "n2"),
+  ])
+  func aStepThatExpectsAHealthyClusterNamesTheUnhealthyMember(otherwise: String, reason: String) async throws
+  {
+    let bench = try Bench("whole: { verify: All serve, expect: $before.healthy\(otherwise) }")
     var before = Bench.observation
     before.membership?.members[1].health = .unhealthy
     let step = try #require(try bench.plan().steps.first)
     let attempt = await StepChecker(transport: bench.transport(), observer: nil).attempt(
       step, step.tasks[0], in: Scope(nodes: [:], inputs: [:], before: before, now: before))
-    #expect(attempt.reason == "expected $before.healthy; $before.healthy is false; n2 is unhealthy")
+    #expect(attempt.reason == reason)
   }
 
   @Test func aStepRunsAsTheUserThatItNames() async throws {

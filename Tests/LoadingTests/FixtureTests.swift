@@ -18,7 +18,7 @@ import Testing
   }
 }
 
-/// The shipped runbooks must load without any diagnostics.
+/// The shipped runbooks must load without any diagnostics, and explain each failed check in a sentence.
 @Suite struct ShippedRunbookTests {
   @Test func haveNothingToSay() throws {
     let here = #filePath
@@ -27,7 +27,17 @@ import Testing
     let entries = library.entries()
     #expect(entries.count >= 3)
     for entry in entries {
-      #expect(library.loadRunbook(entry.name.rawValue).diagnostics == [], "\(entry.name)")
+      let loaded = library.loadRunbook(entry.name.rawValue)
+      #expect(loaded.diagnostics == [], "\(entry.name)")
+      #expect(wordless(try #require(loaded.value).runbook.steps) == [], "\(entry.name) needs otherwise:")
+    }
+  }
+
+  /// The queries that belay would print at an operator if they were false.
+  private func wordless(_ steps: [Step]) -> [String] {
+    steps.flatMap { step -> [String] in
+      if case .loop(let loop) = step.kind { return wordless(loop.steps) }
+      return step.otherwise == nil ? step.expect.map { [$0.text] } ?? [] : []
     }
   }
 }

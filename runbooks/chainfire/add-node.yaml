@@ -38,6 +38,8 @@ steps:
       ping -q -c 100 -i 0.01 -w 20 ${peer.address}
     parse: { lines: '(?<down>it is down)|(?<lost>[0-9.]+)% packet loss|rtt [a-z/]+ = [0-9.]+/(?<average>[0-9.]+)/' }
     expect: .[0].down != null or ((.[0].lost | tonumber) <= $inputs.loss and (.[1].average | tonumber) < $inputs.max_rtt)
+    otherwise: |
+      "\(.[0].lost) % of the packets are lost, and a round trip takes \(.[1].average // "?") ms. The limits are --set loss=\($inputs.loss) and --set max_rtt=\($inputs.max_rtt)"
 
   install:
     needs: []
@@ -67,6 +69,7 @@ steps:
     at: leader
     run: chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
     expect: . == $steps.vacant.version
+    otherwise: '"The leader has \(.), and \($inputs.node.name) has \($steps.vacant.version). Install the same version"'
 
   listens:                                  # a new member must not be open to more networks than the others
     diagnose: Read where the leader listens

@@ -61,6 +61,7 @@ steps:
   serves:
     verify: The member is healthy again, and the cluster has a leader
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.members | any(.name == $inputs.node.name and .healthy))
+    otherwise: '"\($inputs.node.name) is not healthy, or the cluster has no leader"'
     within: ${patience}
     every: 500ms
     steady: 2

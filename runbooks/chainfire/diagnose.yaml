@@ -22,6 +22,7 @@ steps:
     run: status ${here.client_url} && sleep 1 && status ${here.client_url}
     parse: { lines: '^\s*(?<key>leader|raft_term|raft_index): (?<value>none|[0-9]+)\b' }
     expect: length == 6
+    otherwise: '"Its status lacks the leader, the term or the index"'
     out:
       leader: '[.[] | select(.key == "leader") | .value][1]'
       term: '[.[] | select(.key == "raft_term") | .value | tonumber][1]'

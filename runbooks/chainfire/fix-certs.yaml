@@ -26,5 +26,6 @@ steps:
     at: ${node}
     run: status ${node.client_url}
     expect: 'test("(?m)^\\s*leader: [0-9]")'
+    otherwise: '"It reports no leader. See belay diagnose chainfire/tls"'
     within: ${patience}
     every: 500ms

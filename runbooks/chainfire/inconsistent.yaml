@@ -25,6 +25,7 @@ steps:
     run: status ${here.client_url} && sleep 2 && status ${here.client_url}
     parse: { lines: '^\s*raft_index: (?<index>\d+)\b' }
     expect: length == 2
+    otherwise: '"Its status lacks the index"'
     out: { index: '.[1].index | tonumber', moved: '(.[1].index | tonumber) - (.[0].index | tonumber)' }
     timeout: 25s
 

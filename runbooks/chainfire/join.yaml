@@ -90,6 +90,7 @@ steps:
       and ($cluster.members | any(.name == $inputs.node.name and .healthy and .voter == ($inputs.way != "learner-only")))
       and ([$cluster.members[] | select(.healthy) | .name] as $now | $served - $now | length == 0)
       and ([$cluster.members[] | select(.leader or .name == $inputs.node.name) | .index] | max - min <= $inputs.max_lag)
+    otherwise: '"\($inputs.node.name) has not joined or is behind, or a member is no longer healthy"'
     within: ${patience}
     every: 500ms
     steady: 2

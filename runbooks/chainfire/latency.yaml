@@ -33,6 +33,7 @@ steps:
         | group_by(.le) | map({le: .[0].le, n: (map(.n) | add)}) as $new | ($new[-1].n // 0) as $all
         | if $all <= 0 then null else [(0.5, 0.95, 0.99) as $share | [$new[] | select(.n >= $all * $share) | .le][0]] end
     expect: '[.[] | select(.name | startswith("chainfire_"))] | length > 0'
+    otherwise: '"It shows no metrics of Chainfire"'
     timeout: 6m
 
   disk:

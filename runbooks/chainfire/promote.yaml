@@ -15,6 +15,7 @@ steps:
     expect: >-
       ([$cluster.members[] | select(.leader) | .index][0]) as $head | [$cluster.members[] | select(.name == $inputs.node.name) | .index][0] as $index
       | $head != null and $index != null and $head - $index <= $inputs.max_lag
+    otherwise: '"\($inputs.node.name) is more than \($inputs.max_lag) entries behind the leader, or one of them shows no index"'
     within: ${patience}
     every: 500ms
     progress: >-
@@ -49,6 +50,7 @@ steps:
   votes:
     verify: The node is a healthy voter
     expect: $cluster.agreed and $cluster.leader != null and ($cluster.voters | any(.name == $inputs.node.name and .healthy))
+    otherwise: '"\($inputs.node.name) is not a healthy voter, or the cluster has no leader"'
     within: 1m
     every: 500ms
     steady: 2

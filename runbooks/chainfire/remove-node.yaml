@@ -27,6 +27,7 @@ steps:
       echo $(($(date +%s) - last))
     parse: { lines: '^(?<age>\d+)$' }
     expect: (.[0].age | tonumber) >= $inputs.settle
+    otherwise: '"A member was removed \(.[0].age) s ago, and the next removal must wait \($inputs.settle) s"'
     within: 31m
     every: 1s
 
@@ -78,6 +79,7 @@ steps:
     expect: >-
       $cluster.agreed and $cluster.leader != null and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) > ($cluster.voters | length) / 2
+    otherwise: '"The cluster still lists \($inputs.node.name), or has no leader or no quorum"'
     within: 1m
     every: 500ms
     steady: 2

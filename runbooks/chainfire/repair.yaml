@@ -77,6 +77,7 @@ steps:
     expect: >-
       $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.members[] | select(.leader or .name == $inputs.node.name) | .index] | max - min <= $inputs.max_lag)
+    otherwise: '"\($inputs.node.name) is not healthy, or is more than \($inputs.max_lag) entries behind the leader"'
     within: ${patience}
     every: 500ms
     steady: 2

@@ -25,6 +25,7 @@ steps:
     expect: >-
       $cluster.healthy and ($cluster.voters | length) == ($before.voters | length)
       and ($cluster.members | all(.name != $inputs.old.name)) and ($cluster.voters | any(.name == $inputs.new.name))
+    otherwise: '"\($inputs.new.name) has not taken the place of \($inputs.old.name), or a member is not healthy"'
     within: 1m
     every: 500ms
     steady: 2

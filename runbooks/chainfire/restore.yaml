@@ -30,6 +30,7 @@ steps:
     parse: keys
     out: { path: .backup, sum: .sum }
     expect: .backup != null and .sum != null
+    otherwise: '"belay could not read the name and the checksum of the backup"'
 
   disks: { use: common/check-disks, with: { node: "${node}" } }
 
@@ -100,6 +101,7 @@ steps:
     expect: >-
       $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy))
       and ([$cluster.members[] | select(.leader or .name == $inputs.node.name) | .index] | max - min <= $inputs.max_lag)
+    otherwise: '"\($inputs.node.name) is not healthy, or is more than \($inputs.max_lag) entries behind the leader"'
     within: ${patience}
     every: 500ms
     steady: 2

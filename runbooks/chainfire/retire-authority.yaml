@@ -11,6 +11,7 @@ steps:
     diagnose: Every member is healthy
     needs: []
     expect: $before.healthy
+    otherwise: '"A member is not healthy. See belay diagnose"'
 
   handed:
     diagnose: Read the new CA

@@ -19,6 +19,7 @@ steps:
     diagnose: Every member is healthy
     needs: []
     expect: $before.healthy
+    otherwise: '"A member is not healthy. See belay diagnose"'
 
   sound:
     needs: []

@@ -20,6 +20,7 @@ steps:
     diagnose: Every member is healthy
     needs: []
     expect: $before.healthy
+    otherwise: '"A member is not healthy. See belay diagnose"'
 
   memory:
     diagnose: Every member has enough memory for the profile
@@ -106,3 +107,5 @@ steps:
     expect: >-
       $steps.before.p99 == null or $steps.after.p99 == null
       or $steps.after.p99 <= $steps.before.p99 * $inputs.worse / 100
+    otherwise: |
+      "The p99 of writes has risen from \($steps.before.p99) to \($steps.after.p99), which is more than --set worse=\($inputs.worse) percent of it"

@@ -18,6 +18,7 @@ steps:
         index(server, $1 "/") == 1 && $2 != "BACKEND" && $18 ~ /^(UP|no check)/ { other = 1 }
         END { if (!known) print "HAProxy does not answer, or does not know it"; else if (!other) print "no other server is up" }'
     expect: . == ""
+    otherwise: .
 
   # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   drain:
@@ -52,4 +53,5 @@ steps:
       echo show stat | ssh -o BatchMode=yes ${proxy} socat stdio ${socket} |
         awk -F, -v server=${server} '$1 "/" $2 == server { print $5 }'
     expect: . == "0"
+    otherwise: 'if . == "" then "HAProxy does not answer" else "It still has \(.) clients. Wait longer, or add --set disconnect=true" end'
     within: ${patience}

@@ -17,4 +17,5 @@ steps:
     at: controller
     run: ssh -o BatchMode=yes ${proxy} ss -Htn state established dst ${server}
     expect: . == ""
+    otherwise: '"nginx still has \(split("\n") | length) connections to it"'
     within: ${patience}

@@ -30,6 +30,7 @@ steps:
         /}/ { if (has && !other && down == "true") print "no other server is up in " name; has = 0 }
         END { if (!known) print "the file has no line with only this server" }'
     expect: . == ""
+    otherwise: .
 
   # belay: allow nested-ssh because the machine with nginx is not a node of the cluster
   mark:                                     # a reload only sends a signal: the old workers show whether it worked

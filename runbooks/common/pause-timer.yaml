@@ -16,4 +16,5 @@ steps:
     at: ${node}
     run: systemctl show -P ActiveState "$(systemctl show -P Unit ${timer})"
     expect: . == "inactive" or . == "failed"
+    otherwise: '"Its job is still \(.)"'
     within: ${patience}

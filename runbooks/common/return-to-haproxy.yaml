@@ -15,6 +15,7 @@ steps:
       echo show stat | ssh -o BatchMode=yes ${proxy} socat stdio ${socket} |
         awk -F, -v server=${server} '$1 "/" $2 == server { print $18 }'
     expect: . != ""
+    otherwise: '"HAProxy does not answer, or does not know \($inputs.server)"'
 
   # belay: allow nested-ssh because the machine with HAProxy is not a node of the cluster
   ready:
@@ -37,4 +38,5 @@ steps:
       echo show stat | ssh -o BatchMode=yes ${proxy} socat stdio ${socket} |
         awk -F, -v server=${server} '$1 "/" $2 == server { print $18 }'
     expect: . == "UP" or . == "no check"
+    otherwise: 'if . == "" then "HAProxy does not answer" else "HAProxy says that it is \(.)" end'
     within: ${patience}

@@ -135,6 +135,7 @@ steps:
     at: any(members)
     run: flaredb-client --endpoint ${here.store_url} get belay-probe
     expect: split("\n") | any(. == $run.id)
+    otherwise: '"It returns another value for the test key"'
     within: 30s
 
   one_more:
@@ -143,6 +144,7 @@ steps:
       $cluster.agreed and ($cluster.voters | length) == ($before.voters | length) + 1
       and ([$before.members[] | select(.healthy) | .name] + [$inputs.node.name]
            - [$cluster.members[] | select(.healthy) | .name] | length) == 0
+    otherwise: '"PD does not list \($inputs.node.name) as one more store, or a store has gone down"'
     within: 1m
     every: 500ms
     steady: 2

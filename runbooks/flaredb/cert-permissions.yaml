@@ -30,6 +30,7 @@ steps:
   whole:
     verify: Every store is healthy, and all replicas are complete
     expect: $cluster.healthy and ($cluster.members | all(.pending == 0))
+    otherwise: '"A store is not healthy, or has incomplete replicas"'
     within: ${patience}
 
   rolling:

@@ -39,6 +39,7 @@ steps:
     expect: >-
       $inputs.node.store_id > 0
       and ([.stores[] | (.store // .).id] | (all(type == "number") and (index($inputs.node.store_id) | not)))
+    otherwise: '"PD knows the store_id \($inputs.node.store_id), or it is 0. Give \($inputs.node.name) an unused one in the inventory"'
 
   firewall:                                 # Debian comes without firewalld
     diagnose: firewalld is installed on PD's machine

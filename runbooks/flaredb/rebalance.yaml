@@ -14,12 +14,14 @@ steps:
   up:
     diagnose: Every store is up (if not, use restart-node or remove-node)
     expect: $cluster.healthy
+    otherwise: '"A store is not up. Use belay restart-node or belay remove-node"'
 
   room:
     diagnose: No store is full (if one is, use add-node)
     needs: []
     out: { full: '[$cluster.members[] | select(.available * 100 < .capacity * $inputs.free) | .name]' }
     expect: $cluster.agreed and ($cluster.members | all(.capacity > 0 and .available * 100 >= .capacity * $inputs.free))
+    otherwise: '"A store has less than \($inputs.free) % free, or does not report its size. Use belay add-node"'
 
   limits:
     diagnose: Read PD's current limits
@@ -34,6 +36,7 @@ steps:
         [."max-snapshot-count", ."max-pending-peer-count"] | if . == [$inputs.snapshots, $inputs.pending] then ""
         else "PD keeps the new limits. Before, it allowed \(.[0]) snapshots and \(.[1]) incomplete replicas" end
     expect: (."max-snapshot-count" | type) == "number" and (."max-pending-peer-count" | type) == "number"
+    otherwise: '"PD does not show max-snapshot-count and max-pending-peer-count"'
 
   schedulers:
     diagnose: List the enabled schedulers
@@ -84,6 +87,7 @@ steps:
     run: request --fail ${here.pending_peers}
     parse: json
     expect: (.pending_peers // (if has("regions") then .count else null end)) == 0
+    otherwise: '"PD still counts incomplete replicas, or does not count them"'
     within: ${patience}
     every: 1s
     steady: 3
@@ -95,6 +99,7 @@ steps:
     expect: >-
       $cluster.agreed and ([$cluster.members[].regions] | any(. == null)
       or (max - min) * 100 <= max * $inputs.spread + 100)
+    otherwise: '"The numbers of regions differ by more than \($inputs.spread) %"'
     within: ${patience}
     every: 1s
     progress: '[$cluster.members[].regions] | max - min'

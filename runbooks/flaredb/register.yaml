@@ -75,6 +75,7 @@ steps:
   registered:
     verify: PD lists it as Up, and its port is open
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
+    otherwise: '"PD does not list \($inputs.node.name) as Up, or its port is closed. See belay diagnose flaredb/registration"'
     within: ${patience}
     every: 500ms
     steady: 2

@@ -101,6 +101,7 @@ steps:
     expect: >-
       $cluster.agreed and ([$cluster.members[] | select(.healthy)] | length) >= $inputs.node.replicas
       and ($cluster.members | all(.name != $inputs.node.name))
+    otherwise: '"PD still lists \($inputs.node.name), or fewer than \($inputs.node.replicas) stores are healthy"'
     within: 1m
     every: 500ms
     steady: 2

@@ -20,6 +20,7 @@ steps:
   settled:
     verify: Every replica is complete
     expect: $cluster.agreed and ($cluster.members | all(.pending == 0 or .name == $inputs.old.name))
+    otherwise: '"A store has incomplete replicas, or does not report how many"'
     within: ${patience}
     every: 1s
     steady: 3

@@ -28,6 +28,7 @@ steps:
   serves:
     verify: The store is healthy, and PD lists it as Up
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy)
+    otherwise: '"\($inputs.node.name) is not healthy. See belay diagnose flaredb/registration"'
     within: ${patience}
     every: 500ms
     steady: 3

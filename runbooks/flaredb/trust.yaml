@@ -14,6 +14,7 @@ steps:
     diagnose: You set authorities or certs
     needs: []
     expect: $inputs.authorities + $inputs.certs != ""
+    otherwise: '"There is nothing to install. Add --set authorities=FILE or --set certs=DIRECTORY"'
 
   paths:
     diagnose: The stores read the files that belay replaces
@@ -123,9 +124,10 @@ steps:
   pd_serves:
     verify: Every store is healthy again
     expect: $cluster.healthy
+    otherwise: '"A store has not returned to PD. See belay diagnose flaredb/tls"'
     within: ${patience}
-    every: 500ms
-    steady: 2
+    every: 1s
+    steady: 22                              # PD lists a store as Up for 20 s after its last heartbeat
 
   pd_shows:
     verify: PD shows its new certificate

@@ -16,6 +16,7 @@ steps:
   whole:
     diagnose: Every store is up
     expect: $cluster.healthy
+    otherwise: '"A store is not up. See belay diagnose"'
 
   memory:                                   # 256 MiB × 6 and 4 GiB are more than small machines have
     diagnose: The settings fit into the memory of every store
@@ -101,4 +102,5 @@ steps:
         at: ${store}
         run: time_get
         expect: tonumber <= $inputs.latency
+        otherwise: '"A get took \(.) ms, and the limit is --set latency=\($inputs.latency)"'
         within: 30s

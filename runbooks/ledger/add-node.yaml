@@ -14,10 +14,13 @@ steps:
   whole:                    # LG1
     diagnose: Every member serves, and the cluster has a leader
     expect: $before.agreed and $before.leader != null and ($before.members | all(.healthy or .name == $inputs.without))
+    otherwise: |
+      [($before.members[] | select((.healthy or .name == $inputs.without) | not) | "\(.name) is \(.health)"), $before.problems[]][0] // "The cluster has no leader"
 
   measured:                 # otherwise belay could not tell when the new node has caught up
     diagnose: The leader reports its commit index
     expect: $before.members | any(.leader and .index != null)
+    otherwise: '"The leader shows no commit index, so belay could not tell when the new node has caught up"'
 
   machine:
     use: ledger/start-node
@@ -58,6 +61,7 @@ steps:
     parse: json
     out: { id: .nodeId // .node_id | tostring, voters: $cluster.voters | length }
     expect: (.nodeId // .node_id | tostring) as $id | $cluster.members | all(.id != $id or .name == $inputs.node.name)
+    otherwise: '"Another member has the identifier \(.nodeId // .node_id). Give \($inputs.node.name) a new one"'
     within: ${patience}
 
   join:                     # the exit status is not enough: a follower redirects and exits with 0
@@ -75,6 +79,7 @@ steps:
   caught_up:
     verify: The node has reached the leader's index from the time of the join
     expect: $cluster.members | any(.name == $inputs.node.name and .index != null and .index >= $steps.join.index)
+    otherwise: '"\($inputs.node.name) has not reached the index \($steps.join.index)"'
     within: ${patience}
     every: 1s
     progress: $steps.join.index - ($cluster.members[] | select(.name == $inputs.node.name) | .index // 0)

@@ -103,6 +103,7 @@ steps:
     run: rpc ${peer.rpc} ledger.v1.HealthService/Check
     parse: json
     expect: .status == $here.serving
+    otherwise: '"Its health is \(.status // "missing"), not \($here.serving)"'
     timeout: 15s
 
   backups:

@@ -17,6 +17,7 @@ steps:
     diagnose: Read the member's identifier
     out: { id: $node.member.id }
     expect: $node.member.id != null
+    otherwise: '"The cluster shows no identifier for \($inputs.node.name)"'
 
   silent:                   # the cluster may still reach a node that belay cannot reach
     diagnose: The leader does not reach it either
@@ -55,6 +56,7 @@ steps:
       $cluster.agreed and $cluster.leader != null and ($cluster.voters | length) == ([$before.voters[].name] - [$inputs.node.name] | length)
       and ($cluster.members | all(.name != $inputs.node.name))
       and ([$cluster.voters[] | select(.healthy)] | length) * 2 > ($cluster.voters | length)
+    otherwise: '"The cluster still lists \($inputs.node.name), has lost another voter, or has no leader or no quorum"'
     within: 1m
     every: 1s
     steady: 2

@@ -41,6 +41,7 @@ steps:
     diagnose: Read the member's identifier
     out: { id: $node.member.id }
     expect: $node.member.id != null
+    otherwise: '"The cluster shows no identifier for \($inputs.node.name)"'
 
   last:
     diagnose: Its pod is the last one, which Kubernetes stops first
@@ -141,6 +142,7 @@ steps:
       ($cluster.members | any(.leader and .pending != null) and all((.pending // 0) < $inputs.backlog))
       and ([$cluster.members[] as $now | $steps.leave.then[] | select(.name == $now.name and .failed != null)
             | (($now.failed // .failed) - .failed) * 100 > (($now.writes // .writes) - .writes) * $inputs.failing] | any | not)
+    otherwise: '"Too many writes are pending or have failed, or the leader does not count them"'
     within: ${patience}
     every: 1s
 

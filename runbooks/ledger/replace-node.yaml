@@ -50,6 +50,7 @@ steps:
     expect: >-
       $cluster.healthy and ($cluster.voters | length) == ($before.voters | length)
       and ($cluster.voters | any(.name == $inputs.new.name)) and ($cluster.members | all(.name != $inputs.old.name))
+    otherwise: '"\($inputs.new.name) has not taken the place of \($inputs.old.name), or a member is not healthy"'
     within: 1m
     every: 1s
     steady: 2

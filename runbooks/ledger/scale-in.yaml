@@ -14,6 +14,11 @@ steps:
     expect: >-
       $before.healthy and $before.learners == []
       and (($before.voters | length) - ($inputs.leaving | length) | . >= $inputs.least and . % 2 == 1)
+    otherwise: |
+      (($before.voters | length) - ($inputs.leaving | length)) as $stay
+      | if $before.healthy | not then "A member is not healthy. See belay diagnose"
+        elif $before.learners != [] then "The cluster has a learner. Promote or remove it first"
+        else "\($stay) voters would stay. Their number must be odd, and at least \($inputs.least)" end
 
   calm:                     # Ledger does not report this, so belay asks you
     approve: Have all migrations and recoveries finished?
@@ -28,6 +33,7 @@ steps:
   smaller:
     verify: The expected number of voters remains, and all are healthy
     expect: $cluster.healthy and ($cluster.voters | length) == $steps.enough.stay
+    otherwise: '"The cluster does not have exactly \($steps.enough.stay) voters, or a member is not healthy"'
     within: 1m
     every: 1s
     steady: 2

@@ -13,6 +13,9 @@ steps:
     diagnose: Every member serves, and the number of voters will be odd
     out: { voters: '($before.voters | length) + ($inputs.joining | length)' }
     expect: $before.healthy and (($before.voters | length) + ($inputs.joining | length)) % 2 == 1
+    otherwise: |
+      if $before.healthy then "There would be \(($before.voters | length) + ($inputs.joining | length)) voters. Their number must be odd"
+      else "A member is not healthy. See belay diagnose" end
 
   one:
     for: { new: "${joining}" }
@@ -24,6 +27,7 @@ steps:
   larger:
     verify: All nodes are healthy voters, and the cluster has a leader
     expect: $cluster.healthy and ($cluster.voters | length) == $steps.odd.voters
+    otherwise: '"The cluster does not have exactly \($steps.odd.voters) voters, or a member is not healthy"'
     within: 1m
     every: 1s
     steady: 2

@@ -23,6 +23,7 @@ steps:
   units:                    # the steps below would move the data of a running container
     diagnose: All of them run under systemd, not in Docker or Kubernetes
     expect: '[$inputs.survivor, $inputs.others[]] | all(.pod + .container == "")'
+    otherwise: '"belay cannot do this for a member in Docker or Kubernetes"'
 
   directories:
     diagnose: Their data is where the inventory says

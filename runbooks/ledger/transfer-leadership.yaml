@@ -12,6 +12,7 @@ steps:
       rpc: '[$cluster.voters[] | select(.healthy and .name != $inputs.node.name)][0].address'
       old: '[$cluster.members[] | select(.name == $inputs.node.name)][0].id'
     expect: $cluster.voters | any(.healthy and .name != $inputs.node.name)
+    otherwise: '"No voter but \($inputs.node.name) is healthy"'
 
   # belay: allow text-may-run because an address has no special shell characters
   transfer:                 # LG8. If the server lacks this request, LG7: stop the leader until another is elected
@@ -50,5 +51,6 @@ steps:
     expect: >-
       $cluster.agreed and $cluster.leader != null and $cluster.leader != $inputs.node.name
       and ($cluster.voters | all(.healthy or (.name as $n | $before.members | any(.name == $n and .healthy) | not)))
+    otherwise: '"\($inputs.node.name) still leads, nobody leads, or a voter is no longer healthy"'
     within: 2m
     every: 500ms

@@ -38,6 +38,7 @@ steps:
   serves:
     verify: It serves again, and every member sees it
     expect: $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name) and all(.healthy and .whole))
+    otherwise: '"\($inputs.node.name) does not serve, or a member does not see all others"'
     within: ${patience}
     every: 1s
     steady: 2

@@ -19,6 +19,8 @@ steps:
     needs: []
     out: { count: '$before.members[0].assertion_count' }
     expect: ($before.members | length) == 1 and $before.members[0].alone and $inputs.second.name != $inputs.third.name
+    otherwise: |
+      if $inputs.second.name == $inputs.third.name then "Name two different spares" else "The first node is not standalone. To grow a cluster, use belay add-node" end
 
   seeds:
     diagnose: List the gossip addresses of the two new nodes
@@ -64,6 +66,7 @@ steps:
     run: curl -fsS --max-time 5 ${here.health_url}
     parse: json
     expect: .status == "healthy" and .assertion_count == 0
+    otherwise: '"Its health is \(.status // "missing"), and it has \(.assertion_count // "an unknown number of") assertions"'
     within: 30s
 
   directory:                                # a standalone node needs no settings
@@ -162,6 +165,7 @@ steps:
     when: $inputs.first.counts == "equal"
     expect: |
       [$cluster.members[].assertion_count] | length == 3 and all(type == "number" and . >= $steps.alone.count)
+    otherwise: '"A node is missing, or has fewer than \($steps.alone.count) assertions"'
     within: ${patience}
     every: 1s
     progress: '[$cluster.members[].assertion_count | numbers] | if length == 0 then error("no counts") else max - min end'

@@ -13,6 +13,7 @@ steps:
   up:
     verify: Every member sees every member UP and a quorum, several times in a row
     expect: $cluster.agreed and ($cluster.members | all(.healthy and .whole))
+    otherwise: '"A member is not healthy, or does not see all others. See belay diagnose"'
     within: ${settle}
     every: 1s
     steady: 3

@@ -34,6 +34,7 @@ steps:
         -d '{"concept_path": "test/belay", "lens": "recency"}' "${here.query_url}#[1-100]" 2>&1 || [ $? = 124 ]
     parse: { lines: '^200 (?<seconds>[\d.]+)$' }
     expect: length > 0
+    otherwise: '"No query succeeded"'
     out: { p99: 'map(.seconds | tonumber) | sort | .[(length * 0.99 | ceil) - 1]', asked: length }
     timeout: 12s
 

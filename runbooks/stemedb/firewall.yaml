@@ -13,6 +13,7 @@ steps:
     run: aws ec2 describe-security-groups --group-ids ${group} --output json
     parse: json
     expect: .SecurityGroups | length == 1
+    otherwise: '"AWS lists \(.SecurityGroups | length) such security groups, not one"'
     out:
       missing: |
         [.SecurityGroups[0].IpPermissions[]] as $there
@@ -47,4 +48,5 @@ steps:
   gossiped:                                 # UDP does not answer a probe, so check the gossip status
     verify: Every member sees all others as UP
     expect: '[$cluster.members[] | (.sees // {})[]] | length > 0 and all(. == "UP")'
+    otherwise: '"A member does not see all others as UP. See belay diagnose"'
     within: 30s

@@ -26,6 +26,7 @@ steps:
   gone:
     verify: It is gone from every member's list
     expect: $cluster.agreed and ($cluster.members | length > 0 and all(.name != $inputs.node.name))
+    otherwise: '"A member still lists \($inputs.node.name)"'
     within: 1m
     every: 1s
     steady: 2

@@ -22,6 +22,7 @@ steps:
         [$before.members[] | select(.name != $inputs.without) | .gossip | values] + ($inputs.also | split(" "))
         - ["\($inputs.node.address):\($inputs.node.gossip_port)"]
     expect: '[$before.members[] | select(.name != $inputs.without) | .gossip | values] | length > 0'
+    otherwise: '"No member shows its gossip address"'
 
   known:                                    # such a table may protect the server
     diagnose: The members have no settings that belay would leave out

@@ -15,11 +15,13 @@ steps:
     run: curl -fsS --max-time 5 ${peer.health_url}
     parse: json
     expect: .status == "healthy"
+    otherwise: '"Its health is \(.status // "missing"), not healthy"'
 
   backends:                                 # the observation has no address for an unreachable member
     diagnose: List the members as backends
     needs: []
     expect: $before.members | length > 0 and all(.healthy)
+    otherwise: '"A member is not healthy. See belay diagnose"'
     out:
       nginx: |
         [$before.members[] | "    server \(.address):\(.api_port) weight=1 max_fails=3 fail_timeout=15s;  # \(.name)"] | join("\n")
@@ -187,6 +189,7 @@ steps:
         https://${balancer.server_name}/v1/health
     parse: json
     expect: .status == "healthy"
+    otherwise: '"Its health is \(.status // "missing"), not healthy"'
     within: 15s
     steady: 3
 

@@ -21,6 +21,7 @@ steps:
     expect: |
       $inputs.node.node_id as $id | ($id | test("^[A-Za-z0-9._-]+$"))
       and ($before.members | all(.id != $id))
+    otherwise: '"The node_id of \($inputs.node.name) is empty, has special characters, or belongs to a member. Change it in the inventory"'
 
   near:
     diagnose: The round trip to every member is within the limit
@@ -32,6 +33,7 @@ steps:
       ping -q -c 5 -i 0.2 -W 2 -- ${peer.address}
     parse: { lines: '= [\d.]+/(?<average>[\d.]+)/' }
     expect: (.[0].average | tonumber) < $inputs.rtt_limit
+    otherwise: '"A round trip takes \(.[0].average) ms, and the limit is --set rtt_limit=\($inputs.rtt_limit)"'
     out: { milliseconds: '.[0].average' }
     within: 15s
     every: 2s
@@ -80,6 +82,7 @@ steps:
     expect: |
       $cluster.agreed and ($cluster.members | map(select(.name != $inputs.without))
       | length > 0 and all(.healthy and .status == "UP" and (if $inputs.without == "" then .whole else .quorum end)))
+    otherwise: '"A member is not UP, has no quorum, or does not see all others. See belay diagnose"'
     within: 20s
     every: 1s
     steady: 2
@@ -88,3 +91,4 @@ steps:
     diagnose: The members report their replication lag
     needs: []
     expect: $before.members | any(.alone or (.lags // [] | length > 0))
+    otherwise: '"No member reports its replication lag, so belay could not tell when the new node has caught up"'

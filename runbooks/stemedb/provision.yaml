@@ -16,6 +16,7 @@ steps:
     run: aws ec2 describe-instances --filters Name=tag:Name,Values=${name} --output json
     parse: json
     expect: '[.Reservations[].Instances[]] | length == 0'
+    otherwise: '"An instance has this name already. Choose another one"'
 
   launch:                                   # with the token, a retry returns the same instance
     act: Launch ${name}
@@ -42,6 +43,7 @@ steps:
     run: aws ec2 describe-instances --filters Name=tag:belay-run,Values=${run.id} --output json
     parse: json
     expect: '[.Reservations[].Instances[]] | length == 1 and .[0].PrivateIpAddress != null'
+    otherwise: '"AWS does not list exactly one such instance with an address"'
     out: { id: '.Reservations[0].Instances[0].InstanceId', address: '.Reservations[0].Instances[0].PrivateIpAddress' }
     within: 2m
     every: 5s

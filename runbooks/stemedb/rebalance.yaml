@@ -64,6 +64,7 @@ steps:
     expect: |
       [$cluster.members[].shards] | length > 0 and all(type == "number")
       and (max - min) <= ([2, (add / length / 4)] | max)
+    otherwise: '"A member holds many more shards than another, or does not report its shards"'
     out: { counts: '[$cluster.members[] | "\(.name): \(.assertion_count // "unknown")"] | join(", ")' }
     within: 30s
 

@@ -10,6 +10,7 @@ steps:
     diagnose: The node is reachable, or the other members do not see it as UP
     needs: []
     expect: $before.members | all(.name != $inputs.node.name or .health != "unknown" or .status != "UP")
+    otherwise: '"belay cannot ask \($inputs.node.name), but the others see it as UP. Repair SSH to it, or switch it off"'
 
   heard: { use: stemedb/check-heard, with: { node: "${node}" } }
 
@@ -45,6 +46,7 @@ steps:
     expect: |
       ($cluster.agreed and ($cluster.members | all(.name != $inputs.node.name)))
       or now > $steps.begun.deadline
+    otherwise: '"A member still lists \($inputs.node.name)"'
     out: { stuck: '($cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))) | not' }
     within: 24h
     every: 1s
@@ -57,6 +59,7 @@ steps:
     verify: No member lists the node after the second wait
     when: $steps.drained.stuck
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
+    otherwise: '"A member still lists \($inputs.node.name)"'
     within: ${patience}
     every: 1s
 

@@ -103,6 +103,7 @@ steps:
       curl -fsS --max-time 5 ${node.health_url}
     parse: json
     expect: .status == "healthy"
+    otherwise: '"Its health is \(.status // "missing"), not healthy"'
     out: { count: .assertion_count, took: now - $steps.whole.began | floor }
     within: ${rto}
 

@@ -119,7 +119,7 @@ extension ChainfireTable {
           what: "a member is down",
           trouble: [.run("systemctl stop chainfire", on: "{other}", cure: "systemctl start chainfire")],
           exit: 4,
-          says: ["expected $before.healthy"]),
+          says: ["A member is not healthy"]),
       ]),
   ]
 
