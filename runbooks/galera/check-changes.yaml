@@ -75,6 +75,17 @@ steps:
     otherwise: |
       "Its files give \($steps.compare.names | join(", ")) another value than the server has, and belay cannot tell whether that is safe. If you want this change, override this guard"
 
+  authority:
+    diagnose: It would accept the same certificates of clients
+    when: $before.members | any(.name == $inputs.node.name and (.usable or .state == "Synced"))
+    at: ${node}
+    run: |
+      ! is_stopped || exit 0
+      file=$(sql -NBre "set session wsrep_on = off; select @@ssl_ca from mysql.user where ssl_type in ('X509', 'SPECIFIED') and @@ssl_ca <> '' limit 1") || exit
+      [ -n "$file" ] || exit 0
+      began=$(since ActiveEnter) && cd ${here.data_dir} && changed=$(stat -Lc %Z -- "$file") || exit
+      [ "$changed" -le "$began" ] || fail "$file (ssl_ca) has changed since MariaDB started. If it still has the CA of each client, override this guard"
+
   plugins:                                  # `plugin_load_add` is not a variable
     diagnose: It would load its plugins again
     when: $before.members | any(.name == $inputs.node.name and (.usable or .state == "Synced"))

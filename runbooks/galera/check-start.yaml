@@ -15,6 +15,20 @@ steps:
     at: ${node}
     run: check_copy_script
 
+  # belay: allow lost-answer because a member that has failed since must not keep this one from starting
+  senders:
+    diagnose: Check the certificates with which the members would send them
+    at: healthy - ${node}
+    empty: ok
+    max_failures: 100%
+    run: copy_certificate
+    out: { wrong: 'if . == "" then null else "on \($here.name), \(.)" end' }
+
+  sent:
+    diagnose: Each member could send them
+    expect: '[$steps.senders.nodes[]?.wrong | values] == []'
+    otherwise: '"A donor could not send the missed writes: \([$steps.senders.nodes[].wrong | values] | join("; ")). Replace that file"'
+
   reach:                                    # the others relay for a member that runs. Its join without a link would stop all writes
     diagnose: Try to connect to each healthy member
     at: ${node}

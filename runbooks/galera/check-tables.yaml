@@ -9,14 +9,22 @@ steps:
   risk:                                     # for the undo of a stop, belay has asked before that stop
     diagnose: Decide whether ${node} gives up a copy or may get one
     out:
-      gives_up: $inputs.served and ($inputs.effect | IN("stop", "restart", "remove")) and ($before.members | any(.name == $inputs.node.name and .healthy))
+      gives_up: $inputs.served and ($inputs.effect | IN("stop", "restart", "remove")) and ($before.members | any(.name == $inputs.node.name and (.healthy or .usable)))
       gets: $inputs.effect != "remove" and ($before.members | all(.name != $inputs.node.name))
 
   members:
     diagnose: Read which tables each member cannot open
     when: $steps.risk.gives_up or $steps.risk.gets
-    at: healthy
+    at: healthy - ${node}
     empty: ok
+    run: unreadable
+    out: { tables: split("\n") | map(sub("/"; ".")) }
+    timeout: 10m
+
+  own:                                      # it is not healthy with wsrep_desync, and may still have the only good copy
+    diagnose: Read which tables ${node} has lost
+    when: $steps.risk.gives_up and [$steps.members.nodes[]?.tables[]] != []
+    at: ${node}
     run: unreadable
     out: { tables: split("\n") | map(sub("/"; ".")) }
     timeout: 10m
@@ -34,7 +42,7 @@ steps:
     out:
       damage: |
         [$steps.members.nodes[]?] as $all
-        | (if $steps.risk.gives_up then [$all[] | select(.node == $inputs.node.name)]
+        | (if $steps.risk.gives_up then [$steps.own | select(.tables != null)]
            elif $steps.stopped.has_data == true then $all + [$steps.stopped] else $all end) as $good
         | [$all[] | .node as $name | [.tables - $good[].tables | .[]] | unique | select(. != []) | "\($name) cannot open \(.[:5] | join(", "))"]
 

@@ -38,6 +38,14 @@ steps:
     out: { damaged: split("\n") }
     timeout: 10m
 
+  certificate:
+    diagnose: Check the certificates for copies
+    needs: []
+    at: members
+    run: copy_certificate
+    out: { wrong: . }
+    timeout: 10s
+
 findings:
   nobody_serves:
     severity: critical
@@ -55,6 +63,11 @@ findings:
     when: '[$steps.tables.nodes[]? | select(.ok and .damaged != [])]'
     means: ${it.node} cannot open some tables. A full copy from it would spread the damage. If another member has them, remove this one and add it again
     evidence: $it.damaged[:10] | join(", ")
+  copy_certificate:
+    severity: critical
+    when: '[$steps.certificate.nodes[] | select(.ok and .wrong != "")]'
+    means: ${it.node} can neither fetch nor send missed writes, so a member that restarts may stay down. Replace its certificate
+    evidence: $it.wrong
   single_failure:                           # after a crash, the others need more than half of the weight
     when: |
       [$cluster.members | select(length > 1 and all(.weight != null)) | (map(.weight) | add) as $sum | .[] | select(.weight * 2 >= $sum)]

@@ -341,23 +341,32 @@ steps:
     within: 2m
     every: 1s
 
+  behind:
+    diagnose: Find the nodes that need a full copy
+    out:
+      names: |
+        [$steps.position.nodes[] | select(.node != $steps.first.name) | . as $own
+          | select($cluster.id != .cluster or ($steps.check_data.nodes | any(.node == $own.node and .half_done))
+            or ($cluster.members | any(.cached_from != null and .cached_from <= $own.position + 1) | not)).node] | join(",")
+
   donors:                                   # without a comma at the end of that list, Galera takes no other donor
     verify: Each node that needs a full copy accepts a donor that runs
     at: ${nodes}
     run: setting 'wsrep[_-]sst[_-]donor'
     expect: |
-      . == "" or $cluster.id == $steps.position.nodes[0].cluster or ($here.name | IN($cluster.members[].name))
+      . == "" or ($here.name | IN($steps.behind.names | splits(",")) | not) or ($here.name | IN($cluster.members[].name))
       or (split(",") | any(IN("", ($cluster.members[] | .id, .node_name))))
     otherwise: '"\($steps.first.name) serves, but \($here.name) copies only from \(.). Add a comma at the end of its wsrep_sst_donor, and resume"'
     within: 5s
 
   own_ids:                                  # a full copy enables an event on each server with the server_id of its creator
     verify: No full copy would start a scheduled event a second time
-    when: $cluster.id != $steps.position.nodes[0].cluster
+    when: $steps.behind.names != ""
     at: ${nodes}
     run: setting 'server[_-]id'
     expect: |
-      (if . == "" then "1" else . end) as $id | ($here.name | IN($cluster.members[].name)) or ($cluster.members | all((.events // []) == [] or .server_id != $id))
+      (if . == "" then "1" else . end) as $id | ($here.name | IN($cluster.members[].name) or (IN($steps.behind.names | splits(",")) | not))
+      or ($cluster.members | all((.events // []) == [] or .server_id != $id))
     otherwise: '"\($steps.first.name) serves, but its scheduled events could run twice: \($here.name) has the same server_id. Give it its own, and resume"'
     within: 5s
 
@@ -368,16 +377,18 @@ steps:
 
   keep:                                     # no file proves that a node has nothing of its own
     act: Copy the data that a full copy will replace, if the disk has room
-    when: $cluster.id != $steps.position.nodes[0].cluster
+    when: $steps.behind.names != ""
     at: ${nodes}
     # belay: allow text-may-run because only the comparison gets the value
     run: |
-      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: the others get its data"; exit; }
+      case ,${steps.behind.names}, in *,${here.name},*) ;; *) echo "not needed: it keeps its data"; exit ;; esac
       cd ${here.data_dir} && others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
       places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
       for place in $places; do
         free=$(df --output=avail -k -- "$${place%/*}/") || exit
-        [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] || { echo "not needed: there is no room beside $place, so belay keeps no copy"; exit; }
+        [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] && continue
+        [ -z "$log" ] || fail "a full copy would delete the binary logs $log.*, and there is no room to keep them. Move them to a safe place, and resume"
+        echo "not needed: there is no room beside $place, so belay keeps no copy" && exit
       done
       for place in $places; do
         kept=$place.set-aside-${run.id}

@@ -53,7 +53,7 @@ before_run: |
   }
   plugins() {                 # the options that load those from INSTALL PLUGIN. Without them, the server rejects their settings
     { sql -NBe 'set session wsrep_on = off; select dl from mysql.plugin' 2>/dev/null || grep -saoE '[a-z0-9_]+[.]so' ${here.data_dir}/mysql/plugin.MAD; } |
-      sort -u | sed 's/^/--plugin-load-add=/'
+      sort -u | sed -nE 's/^[[:alnum:]_.+-]+$/--plugin-load-add=&/p'    # a client may write other options into that table
   }
   ask_stopped() (             # SELECT, for a server that is stopped
     place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
@@ -222,11 +222,26 @@ before_run: |
     provider ssl | grep -qixE 'no|off|false|0' ||
       check_pair socket.ssl "$(provider ssl_cert)" "$(provider ssl_key)" "$(provider ssl_ca)" "file:$(provider ssl_password_file)" || exit
   }
+  copy_certificate() (        # prints why the script that sends or fetches the missed writes would reject its own certificate
+    method=$(setting 'wsrep[_-]sst[_-]method') && options=$(my_print_defaults sst && my_print_defaults --mysqld) || exit
+    value() { printf '%s\n' "$options" | sed -nE "s/^--(loose.)?$1=//p" | tail -n 1; }
+    case $${method:-rsync},$(value encrypt),$(value ssl.mode | tr a-z A-Z) in rsync* | mariabackup,[234],* | mariabackup,*,VERIFY*) ;; *) exit 0 ;; esac
+    if [ -n "$(value 't(ca|capath|cert|key)')" ]; then from=t; else from=ssl.; fi
+    file=$(value $${from}cert) trusted=$(value $${from}ca) folder=$(value $${from}capath)
+    [ ! -d "$trusted" ] || folder=$trusted trusted=
+    [ -n "$file" ] && [ -n "$trusted$folder" ] || exit 0
+    user=$(systemctl show -P User ${here.service}) && { cd ${here.data_dir} 2>/dev/null || cd /; } || exit
+    set -- && { [ -z "$trusted" ] || set -- -CAfile "$trusted"; } && { [ -z "$folder" ] || set -- "$@" -CApath "$folder"; }
+    said=$(runuser -u "$${user:-root}" -- openssl verify "$@" -untrusted "$file" -- "$file" 2>&1) ||
+      echo "$file is not valid under $${trusted:-$folder} ($(printf '%s\n' "$said" | sed -n 's/.*lookup: //p; $p' | head -n 1))"
+  )
   check_copy_script() (       # it runs at each start that misses a write, also without a full copy
     method=$(setting 'wsrep[_-]sst[_-]method') && options=$(my_print_defaults --mysqld sst) || exit
     has() { printf '%s\n' "$options" | grep -iE "^--($1)=." | tail -n 1 | cut -d = -f 2 | grep -qixE "$2"; }
     needs() { for program; do command -v "$program" >/dev/null || fail "it could not fetch the writes that it misses: $program is not installed$hint"; done; }
     hint=
+    wrong=$(copy_certificate) || exit
+    [ -z "$wrong" ] || fail "it could not fetch the writes that it misses: $wrong. Replace that file"
     case $${method:=rsync} in
       skip | mysqldump) ;;
       rsync*)

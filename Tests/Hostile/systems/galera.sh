@@ -1652,6 +1652,10 @@ case_donor_with_a_damaged_table() {
   says 'could bring that damage to n4'
   belay 4 remove-node n2 --yes
   says 'n2 has a good copy'
+  as_root n2 'set global wsrep_desync = on'
+  belay 4 remove-node n2 --yes
+  says 'n2 has a good copy'
+  as_root n2 'set global wsrep_desync = off'
   belay 4 restart-node n3 --yes
   says 'could bring that damage to n3'
   on n3 'systemctl stop mariadb'
@@ -1845,4 +1849,61 @@ case_rollback_of_a_member_that_does_not_start_at_boot() {
   belay 5 remove-node "$node" --yes --rehearse-failure stop:after
   prints disabled on "$node" "systemctl is-enabled $service || true"
   eventually 60 prints 3 member_count
+}
+
+case_options_in_the_table_of_plugins() {
+  start 0
+  as_root n2 "set wsrep_on = off; insert into mysql.plugin values ('p', 'p.so --no-such-option')"
+  belay 0 plan restart-node n2
+}
+
+case_recover_of_a_node_that_is_behind_the_cache() {
+  start 0
+  on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart $service"
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  write_data n3
+  on n3 "systemctl stop $service"
+  local node logs
+  logs=$(on n3 'cat /srv/logs/bin.0* | cksum')
+  overrun_cache
+  for node in n2 n1; do on $node "systemctl stop $service"; done
+  recover_all
+  belay 7 "${words[@]}" --yes
+  says 'n3 has the same server_id'
+  on n3 "echo server_id=3 >> $config"
+  belay 0 resume last
+  prints "$logs" on n3 'cat /srv/logs.set-aside-*/bin.0* | cksum'
+  prints '' on n2 'find /var/lib -maxdepth 1 -name "mysql.set-aside-*"'
+  prints 3 member_count
+  data_is_whole
+}
+
+case_certificate_that_the_copy_rejects_and_a_new_ca() {
+  start 0
+  local name
+  for name in ca other; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$name -keyout $name.key -out $name.pem; done
+  openssl req -newkey rsa:2048 -nodes -subj /CN=db -keyout key.pem -out request
+  issue() { # CA DAYS
+    openssl x509 -req -in request -CA "$1.pem" -CAkey "$1.key" -days "$2" -out cert.pem
+    tar -c --mode 644 cert.pem | on n2 'tar -xC /etc/mysql'
+  }
+  tar -c --mode 644 ca.pem other.pem key.pem | on n2 'tar -xC /etc/mysql'
+  issue ca 1
+  on n2 "printf '[sst]\nssl-mode=DISABLED\n[mysqld]\nssl_ca=/etc/mysql/ca.pem\nssl_cert=/etc/mysql/cert.pem\nssl_key=/etc/mysql/key.pem\n' >> $config && systemctl restart $service"
+  as_root n1 'create user shop require x509'
+  belay 0 plan restart-node n2
+  issue ca -1
+  belay 4 restart-node n2 --yes
+  says 'certificate has expired'
+  belay 4 restart-node n3 --yes
+  says 'A donor could not send the missed writes: on n2'
+  belay 4 diagnose lab
+  says copy_certificate
+  issue other 1
+  belay 4 restart-node n2 --yes
+  says 'is not valid under /etc/mysql/ca.pem'
+  on n2 'cp /etc/mysql/other.pem /etc/mysql/ca.pem'
+  belay 4 restart-node n2 --yes
+  says 'has changed since MariaDB started'
+  prints 3 member_count
 }
