@@ -10,7 +10,7 @@ flaredb.contract.json lists the commands and routes that the documents show. Eve
 (exit status 2), or with 404.
 
 Faults: pd-answers garbage|half|html|500|nothing|stale, delete-answers CODE, stuck, scheduler-off, pending NODE COUNT,
-disk NODE PERCENT, refuse-settings NODE KEY, metrics NODE refused|absent, slow NODE SECONDS, say NODE LINE,
+disk NODE PERCENT, refuse-settings NODE KEY, metrics NODE refused|absent, slow NODE SECONDS, say NODE LINE, mute NODE,
 without ASSUMPTION… (of the contract), noisy.
 """
 import contextlib, fcntl, functools, http.client, http.server, json, os, pathlib, shutil, socket, ssl
@@ -537,6 +537,8 @@ class Store:
         self.complained = text
 
     def beat(self):
+        if fault_here("mute"):
+            return
         body = {"id": self.id, "address": self.address, "node": me()["name"], "instance": self.instance} | self.capacity()
         try:
             status, answer = request("POST", self.given["pd_addr"], "/heartbeat", body, self.table)
@@ -894,7 +896,7 @@ def hash_of(path):
 
 def inject(words):
     name, rest = words[0], words[1:]
-    known = ("pd-answers", "delete-answers", "stuck", "scheduler-off", "pending", "disk", "refuse-settings", "metrics", "slow", "say", "without", "noisy")
+    known = ("pd-answers", "delete-answers", "stuck", "scheduler-off", "pending", "disk", "refuse-settings", "metrics", "slow", "say", "mute", "without", "noisy")
     if name not in known:
         sys.exit(f"no such fault: {name}; there are: {', '.join(known)}")
     with truth() as there:

@@ -59,6 +59,10 @@ extension FlareDBTable {
           more: ["--rehearse-failure", "stores.n3.start.start:after"], exit: 6,
           says: ["n1 has started with the file of", "Restart it"]),
         ProcedureFault(
+          what: "a store does not return to the restarted PD, which still lists it as Up",
+          trouble: [.standIn("mute n3")], once: "Start PD again", exit: 6,
+          says: ["A store has not returned to PD"], calls: ["flaredb-server": 0]),
+        ProcedureFault(
           what: "wrong CA: it did not sign the certificates in use",
           more: ["--set", "authorities={new}/ca.crt"],
           exit: 4, says: ["n1: ", "verification failed"], calls: ["flaredb-server": 0]),
