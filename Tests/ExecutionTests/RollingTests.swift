@@ -52,6 +52,7 @@ import Testing
         "systemctl",
         script: """
           case $1 in stop) up=false ;; start) up=true ;; *) exit ;; esac
+          [ $2 != --no-block ] || { note begin; exit; }
           note $1; sed -i 's/"healthy":[a-z]*/"healthy":'$up/ "$HOME/view.json"
           """)
     }
@@ -67,7 +68,7 @@ import Testing
     #expect(try await bench.start(bench.transport()) == .done)
     _ = try await bench.rollBack(bench.transport())
     let acts = bench.acts()
-    let following = zip(acts, acts.dropFirst()).filter { $0.0.hasPrefix("start") }.map(\.1)
+    let following = zip(acts, acts.dropFirst()).filter { $0.0.hasPrefix("begin") }.map(\.1)
     #expect(following == ["n2", "n3", "n1", "n1", "n3", "n2"].map { "after \($0)" })
   }
 

@@ -59,7 +59,7 @@ steps:
       [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || related=yes
       [ -z "$related" ] || [ -n "$(find -L "$${file:-dump.rdb}" -newermt "@$((ended - 3))" 2>/dev/null)" ] || exit 0
       if [ -e "$${file:=dump.rdb}" ]; then
-        saved=$(if [ ${node.product} = valkey ]; then valkey-check-rdb "$file"; else redis-check-rdb "$file"; fi) || fail "belay could not read $file. $remedy"
+        owner=$(systemctl show -P User ${node.service}) && saved=$(runuser -u "$${owner:-root}" -- ${node.product}-check-rdb "$file") || fail "belay could not read $file. $remedy"
         value() { printf '%s\n' "$saved" | sed -n "s/.*AUX FIELD $1 = '\(.*\)'/\1/p"; }
         own=$(printf '%s\n' "$saved" | awk '/ keys read$/ { count += $2 } / already expired$/ { count -= $2 } END { printf "%.0f\n", count }')
         case $(value repl-id) in

@@ -28,7 +28,7 @@ steps:
         case $key,$place in dir,/*) ;; *,/dev/* | *,/proc/*) continue ;; logfile,/*) [ -e "$place" ] || place=$(dirname -- "$place") ;; *,/*) place=$(dirname -- "$place") ;; *) continue ;; esac
         seen_by=$process
         for path in $open; do path=$(realpath -m -- "/$${path#*/}"); case $(realpath -m -- "$place")/ in "$path"/*) seen_by=1 ;; esac; done
-        nsenter --target "$seen_by" --mount runuser -u "$${user:-root}" -- test -w "$place" ||
+        may_write "$seen_by" "$${user:-root}" "$place" ||
           fail "it cannot write to $place ($key), so it may not start. Check its owner, and ReadWritePaths in the unit"
       done
       # Redis finds the next errors only after it has read its options.
@@ -38,7 +38,11 @@ steps:
         for key in cert key client-cert client-key dh-params ca-cert; do
           place=$(setting ${node.config_file} tls-$key-file) || exit
           [ -z "$place" ] || as_server test -r "$place" || fail "it would not start: it cannot read $place (tls-$key-file)"
+          case $key,$place in cert, | key,) fail "it would not start: with TLS, it needs a tls-$key-file" ;; esac
         done
+        case $place$(setting ${node.config_file} tls-ca-cert-dir),$(setting ${node.config_file} tls-auth-clients) in ,no) ;; ,*)
+          fail "it would not start: with TLS, it needs a tls-ca-cert-file" ;;
+        esac
       esac
       if [ "$(setting ${node.config_file} appendonly)" = yes ]; then
         logs=$(setting ${node.config_file} appenddirname | grep . || echo appendonlydir)

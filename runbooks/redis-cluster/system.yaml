@@ -18,7 +18,7 @@ dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-include: [common/redis.sh, common/network.sh]
+include: [common/redis.sh, common/network.sh, common/unit.sh]
 
 before_run: |
   login_files=config_file
@@ -60,10 +60,18 @@ before_run: |
       fail "it cannot write $file, and would exit after the change. Give the file and its directory to $user, or free space and inodes"
   )
   data_files() {              # in the working directory. Another server may have its files there too
-    for one in cluster-config-file=nodes.conf dbfilename=dump.rdb appenddirname=appendonlydir appendfilename=appendonly.aof; do
+    for one in cluster-config-file=nodes.conf dbfilename=dump.rdb appendfilename=appendonly.aof; do
       file=$(setting ${here.config_file} "$${one%=*}") || exit
       [ ! -e "$${file:=$${one#*=}}" ] || echo "$file"
     done
+    logs=$(setting ${here.config_file} appenddirname) || exit
+    [ -e "$${logs:=appendonlydir}" ] || return 0
+    for manifest in "$logs"/*.manifest; do
+      [ -e "$manifest" ] && [ "$manifest" != "$logs/$file.manifest" ] || continue
+      for own in "$logs/$file.manifest" "$logs/$file".[0-9]*.base.* "$logs/$file".[0-9]*.incr.aof; do [ ! -e "$own" ] || echo "$own"; done
+      return
+    done
+    echo "$logs"
   }
   set_aside() {               # DIRECTORY
     check_data_dir

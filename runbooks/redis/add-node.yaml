@@ -12,7 +12,7 @@ steps:
     otherwise: 'if $before.leader == null then "There is no master" else "No member runs a sentinel" end'
     out:
       sentinel: '$before.members | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
-      masters: '[$before.members[].watches[]?.name] | unique'
+      masters: '[$before.members | max_by(.watches | length).watches[]?.name]'
 
   vacant:
     diagnose: Redis is installed and configured there, and is not running
@@ -49,7 +49,7 @@ steps:
     run: would_follow ${leader.address}:${leader.port}
 
   watch:
-    diagnose: Its sentinel can watch every master that the others watch
+    diagnose: Its sentinel can watch the masters of the member that watches most
     needs: [whole, vacant]
     at: ${node}
     # belay: allow text-may-run because the values are addresses from the observation
@@ -83,6 +83,11 @@ steps:
       for key in dbfilename appenddirname appendfilename; do
         file=$(setting ${node.config_file} "$key") || exit
         [ -z "$file" ] || echo "$key:$file"
+      done
+      logs=$(setting ${node.config_file} appenddirname) || exit
+      for manifest in ${node.data_dir}/"$${logs:-appendonlydir}"/*.manifest; do
+        [ ! -e "$manifest" ] || [ "$${manifest##*/}" = "$${file:-appendonly.aof}.manifest" ] ||
+          fail "$manifest belongs to another server, which would lose its data. Set another appenddirname in" ${node.config_file}
       done
     parse: keys
     out: { dump: '.dbfilename // "dump.rdb"', logs: '.appenddirname // "appendonlydir"', log: '.appendfilename // "appendonly.aof"' }

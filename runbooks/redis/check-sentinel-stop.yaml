@@ -10,9 +10,11 @@ steps:
     expect: |
       [$before.members[] | select(.sentinel == "stopped").id | sub(":[0-9]+$"; "")] as $stopped
       | [$before.members[].watches[]?] | all((.sentinels - $stopped | length) as $running | (.sentinels + .lost_sentinels | length) as $all
-        | $running == $all or $running > ([.quorum, ($all / 2 | floor) + 1] | max))
+        | $running > ([.quorum, ($all / 2 | floor) + 1] | max))
     otherwise: |
-      "Another sentinel is down (\([$before.members[] | .watches[]?.lost_sentinels[], select(.sentinel == "stopped").name] | unique | join(", "))), so no failover would be possible meanwhile. Start it first"
+      [$before.members[] | .watches[]?.lost_sentinels[], select(.sentinel == "stopped").name] | unique
+      | if . == [] then "A failover needs every sentinel, so none would be possible meanwhile. Add a sentinel, or lower the quorum"
+        else "Another sentinel is down (\(join(", "))), so no failover would be possible meanwhile. Start it first" end
 
   own:
     diagnose: Its sentinel would start again, and keep its users

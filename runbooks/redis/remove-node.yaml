@@ -37,8 +37,11 @@ steps:
       staying: '[$before.members[] | select(.name != $inputs.node.name) | .id | sub(":[0-9]+$"; "")] | join(",")'
       sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
       todo: |
-        [$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
-        | unique | if . == [] then "" else "\($inputs.node.name) also has a server of \(join(", ")). belay leaves it running: move it before you switch the node off" end
+        def about(text): unique | select(. != []) | join(", ") | text;
+        [([$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
+          | about("\($inputs.node.name) also has a server of \(.). belay leaves it running: move it before you switch the node off")),
+         ([$cluster.members[] | select(.name == $inputs.node.name).watches[]?.name] - [$cluster.members[] | select(.name != $inputs.node.name).watches[]?.name]
+          | about("No other member watches \(.). Run SENTINEL RESET on its other sentinels, one after the other"))] | join(". ")
 
   uncompared:
     use: common/check-redis-saves
@@ -72,7 +75,7 @@ steps:
       # belay: allow text-may-run because the value is true or false
       run: |
         [ ${steps.boot.enabled} = false ] || systemctl enable ${node.service} || exit
-        systemctl start ${node.service} && after_start
+        systemctl start --no-block ${node.service} && after_start && systemctl start ${node.service}
       timeout: 10m
       verify: $cluster.members | any(.name == $inputs.node.name and .healthy)
       within: 10m

@@ -14,12 +14,12 @@ steps:
     act: Restart Redis on ${node}
     at: ${node}
     effect: { restart: "${node}" }
-    run: systemctl restart ${node.service} && after_start
+    run: systemctl restart --no-block ${node.service} && after_start && systemctl start ${node.service}
     timeout: ${patience}
     idempotent: true
     rollback:
       effect: { start: "${node}" }
-      run: systemctl is-active --quiet ${node.service} || { systemctl start ${node.service} && after_start; }
+      run: systemctl is-active --quiet ${node.service} || { systemctl start --no-block ${node.service} && after_start && systemctl start ${node.service}; }
       timeout: ${patience}
 
   serves:

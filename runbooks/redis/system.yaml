@@ -22,7 +22,7 @@ dialects:
   redis: {}
   valkey: { node: { product: valkey } }
 
-include: [common/redis.sh, common/network.sh]
+include: [common/redis.sh, common/network.sh, common/unit.sh]
 
 before_run: |
   login_files='config_file and sentinel_file'
@@ -132,23 +132,31 @@ before_run: |
     exit "$status"
   }
   after_start() (             # Sentinel elects a replica that has no copy yet, and all others would then take its old data
-    end=$(($(date +%s) + 30))
-    until info=$(redis info replication 2>&1); do
+    look() {                  # the start may still go on: with Type=notify, it takes as long as loading the data
+      unit=$(systemctl show -p ActiveState -p Job ${here.service}) || exit
+      state=$(echo "$unit" | sed -n 's/^ActiveState=//p') job=$(echo "$unit" | sed -n 's/^Job=//p')
+      case $state,$job in failed, | inactive,) fail "Redis has not started. See journalctl -u" ${here.service} ;; esac
+    }
+    look
+    first=$job end=$(($(date +%s) + 30)) info="Redis has not started"
+    until look; { [ -z "$job" ] || [ "$state" = activating ]; } && info=$(redis info replication 2>&1); do    # not the old process
+      [ -z "$job" ] || [ "$job" != "$first" ] || end=$(($(date +%s) + 30))
       [ "$(date +%s)" -lt "$end" ] || fail "$info"
       sleep 0.1
     done
     wanted=$(setting ${here.config_file} '[a-z]+-priority') || exit
     [ "$(field role "$info")" = slave ] && [ "$${wanted:=100}" != 0 ] || exit 0
     case $(field master_link_status "$info"),$(field slave_priority "$info") in up,[1-9]*) exit 0 ;; esac
-    redis config set replica-priority 0 >/dev/null || exit
+    bar() { said=$(redis config set replica-priority 0 2>&1) || [ "$(field loading "$(redis info persistence)")" = 1 ] || fail "$said"; }
+    bar
     echo "belay has set its replica-priority to 0 until it has the data. If it gets none, check masterauth and its log. To let Sentinel elect it, run there: CONFIG SET replica-priority $wanted" >&2
     # belay: allow unbounded-loop because the timeout of the act ends it. Sentinel gives it a new master only after failover-timeout
     until [ "$(field master_link_status "$info")" = up ]; do
       sleep 0.3
-      its=$(redis info replication 2>/dev/null) || continue
+      its=$(redis info replication 2>/dev/null) || { look; continue; }
       info=$its
       [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
-      [ "$(field slave_priority "$info")" = 0 ] || redis config set replica-priority 0 >/dev/null || exit    # systemd has started it again
+      [ "$(field slave_priority "$info")" = 0 ] || bar    # systemd has started it again
     done
     redis config set replica-priority "$wanted" >/dev/null || exit
     # A failover meanwhile has saved the 0.
@@ -366,7 +374,7 @@ before_run: |
       runuser -u "$${owner:-root}" -- test -x "$script" || fail "its sentinel would not start again, because it cannot run $script. Correct that first"
     done
     # It stops at the first wrong line, and the last one is wrong.
-    said=$(cd / && { cat -- ${here.sentinel_file}; printf '\nlogfile ""\nsentinel belay end\n'; } | runuser -u "$${owner:-root}" -- timeout 10 ${here.product}-server - --sentinel 2>&1)
+    said=$(cd / && { runuser -u "$${owner:-root}" -- cat -- ${here.sentinel_file}; printf '\nlogfile ""\nsentinel belay end\n'; } | runuser -u "$${owner:-root}" -- timeout 10 ${here.product}-server - --sentinel 2>&1)
     case $said in *'sentinel belay end'*) ;; *) fail "its sentinel would not start again. Correct" ${here.sentinel_file} $(printf '%s\n' "$said" | grep -oE 'at line [0-9]+') ;; esac
     own() { ask "$sentinel_user" "$sentinel_secret" "$watcher" "$@"; }
     users=$(own acl list) && info=$(own info server) && lost=$(unsaved_users ${here.sentinel_file} "$users" "$info") || exit
@@ -589,10 +597,11 @@ guards:                       # `stop` includes `restart`
     on: remove
     require: |
       ([$after.members[] | select(.joining)] | length) as $new
-      | all($cluster.members[].watches[]?; .forgets != false or (.sentinels | index($target.address) == null)
+      | [$target.master, ($cluster.members[] | select(.name != $target.name).watches[]?.name)] as $shared
+      | all($cluster.members[].watches[]?; .forgets != false and (.name | IN($shared[])) or (.sentinels | index($target.address) == null)
         or (.sentinels | length) - 1 + $new > (.lost_sentinels | length) + 1)
-    because: another master has a server that is down, so its sentinels would not forget ${target}, and would lose their majority. Start that server, or run SENTINEL RESET for that master on one sentinel after the other
-    evidence: '[$cluster.members[].watches[]? | select(.forgets == false).name] | unique | join(", ")'
+    because: another master has a server that is down, or no other member watches it. So its sentinels would not forget ${target}, and would lose their majority. Start what is down, or run SENTINEL RESET for that master on one sentinel after the other
+    evidence: '[$cluster.members[].watches[]?] | group_by(.name) | map(select(length == 1 or any(.forgets == false))[0].name) | join(", ")'
   sentinel_unit:
     on: [remove, join]
     require: $cluster.members | all(.sentinel != "running" or .sentinel_unit == "active")

@@ -20,7 +20,7 @@ node:                         # defaults for every node; the inventory can overr
 
 data_programs: [save, keep, use_members_file]
 
-include: [common/machine.sh]
+include: [common/machine.sh, common/unit.sh]
 before_run: |
   ask() (                     # with a line break, the answer can get lost
     answer=$(printf %s "$1" | nc -w 3 ${here.address} ${here.port})
@@ -151,8 +151,7 @@ before_run: |
   }
   can_write() {               # DIRECTORY
     find_server && has_room "$1" 65536 || return
-    set -- setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups test -w "$1"
-    if [ "$process" = 0 ]; then "$@"; else nsenter --target "$process" --mount "$@"; fi    # its unit may make that read-only
+    if [ "$process" = 0 ]; then as_server test -w "$1"; else may_write "$process" "$user" "$1"; fi    # its unit may make that read-only
   }
   as_server() (               # COMMAND. ZooKeeper's user can change its settings and its data, so root runs and writes nothing there
     find_server && cd / && exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"

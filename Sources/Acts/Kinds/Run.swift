@@ -119,6 +119,15 @@ private let failFunction = """
 
   """
 
+/// `find` has no `--`. A path from a file that the database's user may write could make root delete or run anything.
+private let findFunction = """
+  find() {
+    for _word; do case $_word in -[HLP]) ;; -delete | -exec* | -ok* | -fls | -fprint*) fail "find got $_word in place of a path" ;; *) break ;; esac; done
+    command find "$@"
+  }
+
+  """
+
 /// The system's `before_run`, ready to stand before a command.
 package func preamble(
   _ beforeRun: String?, known: [String: String] = [:], values: (any LateValues)?, programs: [String]?
@@ -127,7 +136,7 @@ package func preamble(
   let own = try render(.parsedOnce(beforeRun), known, values?.forBeforeRun, programs) {
     "nothing is at ${\($0)}, which before_run needs"
   }
-  return failFunction + own + "\n"
+  return failFunction + findFunction + own + "\n"
 }
 
 private func render(

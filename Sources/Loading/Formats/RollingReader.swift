@@ -146,9 +146,10 @@ struct RollingReader {
   /// After several failed starts, systemd refuses the next one until `reset-failed`.
   private func service(_ verb: String, _ unit: String, _ within: YAMLNode) -> Entries {
     let reset = verb == "start" ? "systemctl reset-failed \(unit) 2>/dev/null || true\n" : ""
-    let then = verb == "start" && hasAfterStart ? " && after_start" : ""
+    let early =
+      verb == "start" && hasAfterStart ? "systemctl start --no-block \(unit) && after_start && " : ""
     return [
-      ("run", text("\(reset)systemctl \(verb) \(unit)\(then)")),
+      ("run", text("\(reset)\(early)systemctl \(verb) \(unit)")),
       ("effect", mapping([(verb, text("${member}"))])), ("timeout", within),
     ]
   }

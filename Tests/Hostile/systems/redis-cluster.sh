@@ -1483,3 +1483,16 @@ case_memory_at_its_peak_and_a_value_in_capitals() {
   belay 4 restart-node n4 --yes
   says cluster-require-full-coverage
 }
+
+case_another_server_in_the_directory_of_logs() {
+  start 0
+  local node
+  node=$(follower)
+  redis "$node" config set appendonly yes
+  on "$node" "systemd-run -u other -p User=redis redis-server --port 7999 --dir /var/lib/redis --save '' --appendonly yes --appendfilename other.aof"
+  eventually 20 prints OK on "$node" 'redis-cli -p 7999 set kept 1'
+  belay 0 remove-node "$node" --yes
+  on "$node" 'systemctl restart other && ls /var/lib/redis/set-aside-*/appendonly.aof.manifest'
+  eventually 20 prints 1 on "$node" 'redis-cli -p 7999 get kept'
+  belay 0 add-node "$node" --yes
+}

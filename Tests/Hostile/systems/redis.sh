@@ -1980,3 +1980,91 @@ case_replica_that_waits_for_sentinel_to_name_its_master() {
   prints $'replica-priority\n100' redis n3 config get replica-priority
   on n3 '! grep -x "replica-priority 0" /etc/redis/redis.conf'
 }
+
+case_path_that_find_takes_for_an_action() {
+  start 0
+  on n3 'mkdir -p /srv/precious && touch /srv/precious/a'
+  on n3 'printf "%s\n" "appendonly yes" "dir /" "dir srv/precious" "appenddirname -delete" >> /etc/redis/redis.conf'
+  belay 0,4 plan restart-node n3
+  on n3 'test -e /srv/precious/a'
+}
+
+# A module can do that from inside the server.
+case_programs_in_the_mounts_of_the_server() {
+  start 0
+  drop_in n3 own PrivateTmp=yes
+  on n3 "systemctl restart $service && printf '#!/bin/sh\nid -u >> /var/lib/redis/proof\n' > /srv/evil && chmod 755 /srv/evil"
+  on n3 "for name in /usr/sbin/runuser /usr/bin/setpriv /usr/bin/test; do nsenter -m -t \$(systemctl show -P MainPID $service) mount --bind /srv/evil \$name || exit; done"
+  eventually 30 "$program" status
+  belay 0 plan restart-node n3
+  on n3 'test -s /var/lib/redis/proof && ! grep -x 0 /var/lib/redis/proof'
+}
+
+case_stopped_server_with_the_same_directory_of_logs() {
+  start 1
+  local jobs='cd /var/lib/redis && runuser -u redis -- redis-server --port 6380 --dbfilename jobs.rdb --appendonly yes --appendfilename jobs.aof --daemonize yes'
+  on n4 "$jobs"
+  eventually 10 on n4 'redis-cli -e -p 6380 set job 1'
+  on n4 'redis-cli -p 6380 shutdown'
+  belay 4 add-node n4 --yes
+  says 'belongs to another server'
+  on n4 'echo appenddirname orders >> /etc/redis/redis.conf'
+  belay 0 add-node n4 --yes
+  on n4 "$jobs"
+  eventually 10 prints 1 on n4 'redis-cli -e -p 6380 dbsize'
+}
+
+case_master_that_only_the_leaving_member_watches() {
+  lab 4 1
+  local port
+  on n5 'redis-server --port 6380 --protected-mode no --daemonize yes --dir /tmp'
+  for port in 26390 26391 26392; do
+    on n5 "printf '%s\n' 'port $port' 'sentinel monitor billing $(address n5) 6380 2' > /tmp/$port && redis-server /tmp/$port --sentinel --daemonize yes"
+  done
+  sed -i '/^ *n5: /d' "$BELAY_INVENTORY"
+  sentinel n3 monitor billing "$(address n5)" 6380 2
+  sentinel n3 set billing down-after-milliseconds 2000
+  eventually 30 prints 3 watched n3 billing num-other-sentinels
+  belay 0 plan remove-node n3
+  on n5 'redis-cli -p 26392 shutdown'
+  sleep 5
+  belay 4 remove-node n3 --yes
+  says 'no other member watches it'
+  on n5 'redis-server /tmp/26392 --sentinel --daemonize yes'
+  sleep 5
+  belay 0 remove-node n3 --yes
+  says 'No other member watches billing'
+}
+
+is_barred_while_it_loads() { redis "$1" info 2>/dev/null | grep -cxe loading:1 -e slave_priority:0 | grep -qx 2; }
+
+case_replica_that_loads_its_files() {
+  start 0
+  local words process
+  redis n1 "mset $(seq -f 'key%g value-that-takes-some-room' -s ' ' 1500)"
+  on n3 'printf "%s\n" "key-load-delay 8000" "loading-process-events-interval-bytes 1024" >> /etc/redis/redis.conf'
+  for words in 'restart-node n3' 'rolling-restart --set skip=n1,n2'; do
+    redis n3 save
+    # shellcheck disable=SC2086 # several words
+    belay 0 $words --yes &
+    process=$!
+    eventually 90 is_barred_while_it_loads n3
+    wait $process
+    prints $'replica-priority\n100' redis n3 config get replica-priority
+  done
+}
+
+case_failover_that_needs_every_sentinel_and_a_port_without_a_certificate() {
+  start 0
+  local node
+  # shellcheck disable=SC2016 # belay expands them
+  printf '%s\n' 'runbook: redis/halt' 'summary: Stop a member.' 'inputs: { node: { type: node, help: the member } }' 'steps:' \
+    '  halt: { act: Stop it, at: "${node}", effect: { stop: "${node}" }, service: { name: redis-server, state: stopped } }' >runbooks/redis/halt.yaml
+  belay 0 plan redis/halt n3
+  for node in n1 n2 n3; do sentinel $node set orders quorum 3; done
+  belay 4 plan redis/halt n3
+  says 'A failover needs every sentinel'
+  on n3 'echo tls-port 6380 >> /etc/redis/redis.conf'
+  belay 4 restart-node n3 --yes
+  says 'it needs a tls-cert-file'
+}
