@@ -7,9 +7,9 @@ inputs:
 steps:
   ports:
     diagnose: Try the port for clients of each member from the others
-    when: $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy))
+    when: $before.members | any(.name == $inputs.node.name and if .healthy then $inputs.served else .usable == true end)
     at: healthy
-    each: { peer: healthy }
+    each: { peer: ["${node}", "healthy - ${node}"] }
     unreachable: skip                       # a member that has failed since must not keep this one from leaving
     run: '[ ${peer.name} = ${here.name} ] || client_port ${peer.address} ${peer.port}'
     out: { open: 'if . == "open" then $each.name else null end' }

@@ -9,7 +9,7 @@ steps:
   risk:                                     # for the undo of a stop, belay has asked before that stop
     diagnose: Decide whether ${node} gives up a copy or may get one
     out:
-      gives_up: $inputs.served and ($inputs.effect | IN("stop", "restart", "remove")) and ($before.members | any(.name == $inputs.node.name and (.healthy or .usable)))
+      gives_up: ($inputs.effect | IN("stop", "restart", "remove")) and ($before.members | any(.name == $inputs.node.name and if .healthy then $inputs.served else .usable == true end))
       gets: $inputs.effect != "remove" and ($before.members | all(.name != $inputs.node.name))
 
   members:

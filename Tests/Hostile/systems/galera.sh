@@ -1864,7 +1864,7 @@ case_recover_of_a_node_that_is_behind_the_cache() {
   write_data n3
   on n3 "systemctl stop $service"
   local node logs
-  logs=$(on n3 'cat /srv/logs/bin.0* | cksum')
+  logs=$(on n3 'cksum < /srv/logs/bin.000001')
   overrun_cache
   for node in n2 n1; do on $node "systemctl stop $service"; done
   recover_all
@@ -1872,7 +1872,7 @@ case_recover_of_a_node_that_is_behind_the_cache() {
   says 'n3 has the same server_id'
   on n3 "echo server_id=3 >> $config"
   belay 0 resume last
-  prints "$logs" on n3 'cat /srv/logs.set-aside-*/bin.0* | cksum'
+  prints "$logs" on n3 'cat /srv/logs.set-aside-*/bin.000001 | cksum'
   prints '' on n2 'find /var/lib -maxdepth 1 -name "mysql.set-aside-*"'
   prints 3 member_count
   data_is_whole

@@ -1992,12 +1992,14 @@ case_path_that_find_takes_for_an_action() {
 # A module can do that from inside the server.
 case_programs_in_the_mounts_of_the_server() {
   start 0
-  drop_in n3 own PrivateTmp=yes
-  on n3 "systemctl restart $service && printf '#!/bin/sh\nid -u >> /var/lib/redis/proof\n' > /srv/evil && chmod 755 /srv/evil"
-  on n3 "for name in /usr/sbin/runuser /usr/bin/setpriv /usr/bin/test; do nsenter -m -t \$(systemctl show -P MainPID $service) mount --bind /srv/evil \$name || exit; done"
+  on n3 "echo 'unixsocket /tmp/redis.sock' >> /etc/redis/redis.conf"
+  belay 0 plan restart-node n3 # Debian's unit lets no other program run in its mounts
+  on n3 "printf '#!/bin/sh\nid -u >> /var/lib/redis/proof\n' > /srv/evil && chmod 755 /srv/evil"
+  drop_in n3 own NoExecPaths= ExecPaths= BindReadOnlyPaths=/srv/evil:/usr/{sbin/runuser,bin/setpriv,bin/test}
+  on n3 "systemctl restart $service"
   eventually 30 "$program" status
   belay 0 plan restart-node n3
-  on n3 'test -s /var/lib/redis/proof && ! grep -x 0 /var/lib/redis/proof'
+  on n3 'test ! -e /var/lib/redis/proof'
 }
 
 case_stopped_server_with_the_same_directory_of_logs() {
