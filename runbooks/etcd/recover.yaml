@@ -54,21 +54,21 @@ steps:
       $cluster.nodes[] | select(.name == $inputs.keep.name)
       | if .state == "serves" then "\(.name) serves" else "could not check \(.name): \(.why)" end
 
-  voters:                                   # its database keeps old records too, and the ID of each removed member
+  voters:                                   # its database keeps old records too, and the ID of each removed member. In 3.5, a promoted member stays a learner there
     diagnose: Read the voters that ${keep} knows
     at: ${keep}
     run: |
       if list=$(etcdctl --endpoints=${keep.client_url} --dial-timeout=2s --command-timeout=3s member list 2>/dev/null); then
         printf '%s\n' "$list" | awk -F ', ' '$NF == "false" { print $1, $4 }'; exit
       fi
-      records=$(LC_ALL=C grep -aoE '[{]"id":[0-9]+,"peerURLs":[^]]+](,"isLearner")?|[0-9a-f]{8,16}removed' ${keep.data_dir}/member/snap/db) ||
+      records=$(LC_ALL=C grep -aoE '[{]"id":[0-9]+,"peerURLs":[^]]+]|[0-9a-f]{8,16}removed' ${keep.data_dir}/member/snap/db) ||
         fail "it does not answer, and belay finds no members in its database. Start etcd there"
       printf '%s\n' "$records" | sed -nE 's/^.{6}([0-9]+),"peerURLs":.(.*)]$/\1 \2/p' | tr -d '"' | sort -u | while read -r id urls; do
         case $records in *"$(printf %x "$id")removed"*) ;; *) echo "$id $urls" ;; esac
       done
     parse: { lines: '^(?<id>\w+) (?<urls>\S+)$' }
     expect: length > 0
-    otherwise: '"belay could not read the voters there. Start etcd on \($inputs.keep.name)"'
+    otherwise: '"belay could not read the voters there. Keep another member, or restore a snapshot"'
     out:
       unnamed: 'group_by(.id) | map([.[].urls | splits(",")] | select(. - [$inputs.keep, $inputs.lost[] | .peer_url] == .)[0])'
     timeout: 10m

@@ -54,21 +54,25 @@ before_run: |
     done) || return
     printf '%s\n' "$lines" | contents /dev/stdin
   }
-  start_script() {            # prints each text file that the command of the unit names
+  start_script() {            # prints each text file that the command of the unit names, after those that it reads with `.`
     command=$(systemctl show -P ExecStart etcd) || return
     for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do
-      [ ! -f "$file" ] || ! grep -qI . "$file" || contents "$file" || return
+      [ -f "$file" ] && grep -qI . "$file" || continue
+      for part in $(sed -nE 's,^([^#]*[;&| \t])?([.]|source) +[^/]?(/[[:alnum:]_./+@-]+).*,\3,p' "$file") "$file"; do
+        [ -f "$part" ] || continue
+        lines=$(sed -E 's/^[ \t]*(export|declare -x) +//' "$part") && printf '%s\n' "$lines" | contents /dev/stdin || return
+      done
     done
   }
-  settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its script and files, a configuration file, and the manifest of kubeadm
+  settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, the manifest of kubeadm, its script, and a configuration file
     unit=$(systemctl show-environment && systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
     own=${here.env_file}      # only a start script can read a file that the unit does not name
     case $unit in *'/etcd ; argv'*) own= ;; esac
     script=$([ -z "$own" ] || start_script) || return
     first=$(printf '%s\n' "$unit" | tr '#' _
-      printf '%s\n' "$script" | grep -E '^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)'
       contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped &&
-        variables $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')) || return
+        variables $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p') &&
+        printf '%s\n' "$script" | sed -nE '/^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)/p') || return
     ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
     # A variable such as OLD_DATA_DIR or ETCDCTL_KEY_FILE names a path of etcd only if another line uses it.
     printf '%s\n' "$first" | awk -F = '{ lines[NR] = $0; names[NR] = $1; all = all " " $0 } END { for (i = 1; i <= NR; i++)
@@ -357,6 +361,8 @@ observe:
       | join("") | sub("^0+"; "");
     .facts as $facts | ($facts.Leader | hex) as $leader
     | (if (.list | length) > 0 then [.list[] | . + {name: .etcd_name, link: .peer_url, learner: (.learner == "true")}] else null end) as $members
+    | if $members != null and ($members | all(.peer_url | contains($node.peer_url | sub("//.*"; "//")) | not))
+      then error("no member has the scheme of \($node.peer_url). Set the variable peer_url in the inventory, as `etcdctl member list` shows it") else . end
     | ([$facts.Errors | scan("(?:memberID:[0-9]+ +)?alarm:[A-Z]+")] | sort | join(", ")) as $alarms
     | (if $facts.Leader == "0" then "it has no leader"
        # A learner holds no election, so it remembers a leader that is gone.

@@ -2253,3 +2253,42 @@ case_second_address_an_http_port_and_a_key_of_root() {
   belay 4 restart-node n2 --yes
   says 'the user root cannot read /etc/etcd/pki/server.key'
 }
+
+case_start_script_that_exports_its_settings() {
+  start 1
+  local node
+  for node in n3 n4; do
+    on $node "printf '%s\n' '. /etc/etcd.more' 'export ETCD_QUOTA_BACKEND_BYTES=8589934592' 'exec /usr/bin/etcd' > /etc/start-etcd && : > /etc/etcd.more"
+    drop_in $node own ExecStart= 'ExecStart=/bin/sh /etc/start-etcd'
+  done
+  belay 0 plan add-node n4
+  on n4 'echo export ETCD_AUTO_COMPACTION_RETENTION=5s > /etc/etcd.more'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION=5s'
+  on n3 'sed -i s/8589934592/1000/ /etc/start-etcd && echo ETCD_QUOTA_BACKEND_BYTES=8589934592 >> /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'with a quota of 1000'
+}
+
+case_other_scheme_between_the_members() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sed -i "/^ *$node: /s|vars: {|&peer_url: 'http://$(address $node):2380', |" "$BELAY_INVENTORY"; done
+  belay 4 status
+  says 'Set the variable peer_url'
+  belay 4 plan remove-node n3
+  says 'Set the variable peer_url'
+}
+
+# etcd 3.5 leaves such a record for each member that it has promoted.
+case_recover_with_a_learner_record_that_nobody_named() {
+  start 1
+  eventually 30 etcd n1 member add n4 --learner "--peer-urls=https://$(address n4):2380"
+  sleep 1
+  sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
+  fault n2 stop-host && fault n3 stop-host
+  on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says "also has https://$(address n4):2380, which"
+}
