@@ -87,7 +87,13 @@ steps:
         set -f -- $${command:-$method}
         program=$(command -v "$1") && as_postgres test -x "$program" && has_scripts "$method" "$command" 2>/dev/null && exit
       done
-      fail "it cannot run any of its create_replica_methods ($methods). Install the program, or add basebackup to that list"
+      fail "it cannot run any of its create_replica_methods ($methods). Install the program, or add basebackup to that list and reload Patroni"
+
+  loaded:
+    diagnose: Patroni on ${node} has read its file
+    when: $inputs.effect == "wipe"
+    at: ${node}
+    run: check_loaded
 
   log:
     diagnose: It could make the directory for its log
@@ -126,9 +132,20 @@ steps:
           where strpos(line[2], current_setting('data_directory') || '/') = 0"
     out: { lines: 'if $here.member | .leads or .tags.clonefrom == true then split("\n") else [] end' }
 
+  others:                                   # such as the files of the logging collector
+    diagnose: Measure the other files that the copy includes
+    at: [leader, "healthy - ${node}"]
+    run: |
+      cd ${here.data_dir} && find . -ignore_readdir_race \( -path ./base -o -path ./global -o -path ./pg_wal -o -path ./pg_tblspc -o -path ./pg_replslot \) -prune -o -type f -printf '%s\n' |
+        awk '{ sum += $1 } END { printf "%.0f", sum }'
+    out: { bytes: 'if $here.member | .leads or .tags.clonefrom == true then tonumber else 0 end' }
+    timeout: 5m
+
   named:
     diagnose: List them
-    out: { lines: '[$steps.altered.nodes[]?.lines[]] | unique | join("\n")' }
+    out:
+      lines: '[$steps.altered.nodes[]?.lines[]] | unique | join("\n")'
+      bytes: '[0, $steps.others.nodes[]?.bytes] | max'
 
   libraries:
     diagnose: Read where ${node} has its libraries
@@ -154,7 +171,7 @@ steps:
     diagnose: Each of its disks has room for its part of the data
     at: ${node}
     run: |
-      { echo ${steps.size.tablespaces} | tr , '\n'
+      { echo ${steps.size.tablespaces} | tr , '\n' && echo ${steps.named.bytes}
         # Patroni deletes the old data first. The leader may keep much log for a broken replica, which a copy does not need.
         if [ ${effect} != wipe ]; then echo ${steps.size.log} ${steps.log.directory}
         else du -sB1 -- ${node.data_dir}/ ${node.data_dir}/pg_tblspc/*/ 2>/dev/null | while read -r used place; do printf '%s %s\n' "-$used" "$place"; done; fi

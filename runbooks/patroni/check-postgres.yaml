@@ -28,9 +28,18 @@ steps:
       log=$(sql -c "select case when file ~ '^/' then '' else current_setting('data_directory') || '/' end || file from pg_current_logfile() file") || exit
       [ -e "$log" ] || log=$${log%/*}
       [ ! -e "$log" ] || as_postgres test -w "$log" || fail "PostgreSQL would not start again: the user postgres cannot write $log"
+      collects=$(next logging_collector ::bool) && logs=$(next log_directory) && sockets=$(next unix_socket_directories) && data=$(next data_directory) && cd "$data" || exit
+      [ -e "$logs" ] || logs=$(dirname -- "$logs")
+      [ "$collects" = f ] || as_postgres test -w "$logs" || fail "PostgreSQL would not start again: the user postgres cannot write in $logs. Create its log_directory for that user"
+      for place in $(printf %s "$sockets" | tr -d '"' | tr , '\n' | sed -n 's,^ *\(/[^ ]*\) *$,\1,p'); do
+        as_postgres test -w "$place" || fail "PostgreSQL would not start again: the user postgres cannot write in $place. Create it, or correct unix_socket_directories"
+      done
+      level=$(next wal_level) && most=$(next max_replication_slots) && slots=$(sql -c 'select slot_type from pg_replication_slots where not temporary') || exit
+      case $level,$slots in [Ll]*) ;; *logical*) fail "PostgreSQL would not start again: it has a logical slot, and wal_level would be $level. Drop the slot, or set logical again" ;; esac
+      [ "$(printf %s "$slots" | grep -c .)" -le "$most" ] || fail "PostgreSQL would not start again: it has more than $most slots. Raise max_replication_slots"
       uses=$(next ssl ::bool) || exit
       [ "$uses" != f ] || exit 0
-      key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) && data=$(next data_directory) && cd "$data" || exit
+      key=$(next ssl_key_file) && cert=$(next ssl_cert_file) && locked=$(next ssl_passphrase_command) || exit
       holds ssl_ca_file x509 || fail "PostgreSQL would not start again: $file holds no certificate in PEM format"
       holds ssl_crl_file crl || fail "PostgreSQL would not start again: $file holds no revocation list in PEM format"
       holds ssl_dh_params_file dhparam || fail "PostgreSQL would not start again: $file holds no DH parameters in PEM format"
@@ -105,9 +114,12 @@ steps:
       export PGHOST="$${host%%,*}" PGPORT=${node.port}
       said=$(with_patroni - ${node.config_file} 2>&1) || fail "$said"
     stdin: |
-      import os, ssl, subprocess, sys
+      import logging, os, ssl, subprocess, sys
       from patroni.config import Config
       config = Config(sys.argv[1], validator=None)
+      level = (config.get("log") or {}).get("level", "INFO")
+      if isinstance(level, str) and not isinstance(logging.getLevelName(level), int):
+          sys.exit("Patroni would not start again. Set log.level to a word in capitals, such as INFO")
       directory = (config.get("log") or {}).get("dir") or ""
       log = os.path.join(directory, "patroni.log")
       if os.path.isabs(log) and not os.access(log if os.path.exists(log) else directory, os.W_OK):
@@ -125,7 +137,7 @@ steps:
       names.update(PGDATABASE=config["postgresql"].get("database", "postgres"), PGCONNECT_TIMEOUT="10")
       result = subprocess.run(["psql", "-XAtwc", "select"], env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
       if result.returncode:
-          sys.exit("Patroni could not log in again. Correct authentication.superuser in its configuration: " + result.stderr)
+          sys.exit("Patroni could not log in again. Correct authentication.superuser in its configuration, and restart Patroni while the cluster is paused: " + result.stderr)
 
   rules:                                    # Patroni writes these files again at each start, unless they are in another place
     diagnose: A restart keeps the rules for the clients of ${node}, and its settings

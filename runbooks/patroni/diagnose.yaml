@@ -46,7 +46,7 @@ steps:
     empty: ok
     run: said=$(check_promotion 2>&1) || echo "$${said:-belay could not check its promotion}"
     out: { obstacle: 'if $here.member | .leads or .barred != null then "" else . end' }
-    timeout: 30s
+    timeout: 45s
 
   slots:
     diagnose: Measure how much WAL the replication slots keep

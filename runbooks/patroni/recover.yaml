@@ -213,7 +213,8 @@ steps:
     at: ${left}
     run: |
       [ ${here.name} = ${steps.first.name} ] || { echo "not needed: another node will lead"; exit; }
-      rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}'
+      said=$(rest ${here.api}/failover --data '{"candidate": "'${here.member_name}'"}' 2>&1) || fail "$said. Its log says why: journalctl -u" ${here.service}
+      echo "$said"
     timeout: 2m
     landed: $cluster.leader != null
     rollback: none

@@ -68,6 +68,16 @@ before_run: |
           sys.exit("Patroni cannot load its configuration (%s). See patroni --validate-config %s" % (type(error).__name__, sys.argv[1]))
       show([], config.copy())' ${here.config_file} </dev/null
   )
+  check_loaded() (            # for what a running Patroni does, which tells nobody its settings. Its reload also reloads PostgreSQL
+    began=$(TZ=UTC systemctl show -P ExecMainStartTimestamp ${here.service}) && began=$(date -d "$${began:-@0}" +%s) || exit
+    for _ in $(seq 12); do    # it reloads in its next cycle
+      loaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null) || exit 0
+      file=$(find -L ${here.config_file} -maxdepth 1 -type f -newerct "@$began" -newerct "@$loaded" -print -quit) || exit
+      [ -n "$file" ] || exit 0
+      sleep 1
+    done
+    fail "$file has changed since Patroni read it, so belay does not know what Patroni would do. Run patronictl reload for this member"
+  )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
   # ROLE is `leader`, `copy`, or `source` to try it only if the tag replicatefrom names that member.
   can_follow() (              # MEMBER HOST PORT RESTARTS ROLE. It logs in as Patroni would, and the password stays on this node
@@ -296,6 +306,7 @@ before_run: |
       case $1,$${2:-} in *sh,/* | *python*,/* | *perl,/* | *sudo,/*) [ -e "$2" ] || fail "its $hook script $2 is missing, and a promotion needs it" ;; esac
       has_scripts "$hook" "$command" || exit
     done
+    check_loaded || exit
   }
   library_path="replace(current_setting('dynamic_library_path'), '\$libdir', (select setting from pg_config where name = 'PKGLIBDIR'))"
   can_load() (                # NAME DIRECTORIES. LOAD would run the code of the library in a server that has clients

@@ -2010,13 +2010,13 @@ case_files_and_archive_that_a_new_role_needs() {
   on "$next" "chown postgres: $file && chmod 755 $data"
   belay 4 restart-node "$next" --yes
   says 'has the mode'
-  on "$next" "chmod 700 $data; mkdir /srv/archive; echo '  recovery_conf: { restore_command: \"cp /srv/archive/%f %p\" }' >> $config"
+  on "$next" "chmod 700 $data; mkdir /srv/archive; echo '  recovery_conf: { restore_command: \"cp /srv/archive/%f %p\" }' >> $config; systemctl reload patroni"
   belay 0 plan move-leader --to "$next"
   on "$next" "printf '1\t0/1000000\ttest\n' > /srv/archive/$(printf %08X $(($(sql "$next" 'select received_tli from pg_stat_wal_receiver') + 1))).history"
   refuses 'from another server'
   on "$next" "sed -i 's,cp /srv/archive/%f %p,sleep 8; false,' $config"
   refuses 'takes more than 5 s'
-  on "$next" "sed -i /restore_command/d $config"
+  on "$next" "sed -i /restore_command/d $config; systemctl reload patroni"
   on "$old" 'cd /usr/lib/postgresql/*/lib && mkdir plugins && cp auto_explain.so plugins'
   sql "$old" "create role app; alter role app set local_preload_libraries = auto_explain"
   refuses plugins/auto_explain
@@ -2290,7 +2290,7 @@ case_settings_that_are_not_in_use_yet() {
   on "$other" "sed -i '/^postgresql:/a\  pre_promote: /usr/local/bin/fence.sh' $config"
   belay 4 plan remove-node "$other"
   says 'No other replica could take over'
-  on "$other" "sed -i /fence.sh/d $config"
+  on "$other" "sed -i /fence.sh/d $config; systemctl reload patroni"
   belay 0,4 diagnose lab
   says "$node could not take over"
   says fence.sh
@@ -2686,4 +2686,44 @@ case_rollback_of_a_member_that_does_not_start_at_boot() {
   belay 5 remove-node "$node" --yes --rehearse-failure stop:after
   prints disabled on "$node" "systemctl is-enabled $service || true"
   eventually 60 prints 3 member_count
+}
+
+case_file_that_patroni_has_not_read() {
+  start 0
+  local old node other
+  old=$(leader) node=$(follower) other=$(followers | tail -n 1)
+  on "$node" "sed -i '/^postgresql:/a\  pre_promote: /usr/local/bin/fence.sh' $config; systemctl reload patroni; sleep 5; sed -i /fence.sh/d $config"
+  belay 4 remove-node "$other" --yes
+  says 'has changed since Patroni read it'
+  belay 4 move-leader --to "$node" --yes
+  says 'has changed since Patroni read it'
+  belay 4 reinit-node "$node" --yes --confirm "discard the data on $node"
+  says 'has changed since Patroni read it'
+  on "$node" 'systemctl reload patroni'
+  belay 0 move-leader --to "$node" --yes
+  for node in n1 n2 n3; do on $node "echo '# a restart reads this' >> $config"; done
+  belay 0 rolling-restart --yes
+  prints 3 member_count
+}
+
+case_settings_that_only_a_start_tries_and_a_copy_with_large_logs() {
+  start 0
+  local node data
+  node=$(follower) && data=$(sql "$node" 'show data_directory')
+  configure '{"postgresql": {"parameters": {"logging_collector": "on", "log_directory": "/var/log/pgsql"}}}'
+  sleep 5
+  belay 4 restart-node "$node" --yes
+  says 'Create its log_directory'
+  configure '{"postgresql": {"parameters": {"logging_collector": null, "log_directory": null, "wal_level": "logical"}}}'
+  sleep 5
+  belay 0 rolling-restart --yes
+  node=$(follower)
+  configure '{"ignore_slots": [{"name": "cdc"}], "postgresql": {"parameters": {"wal_level": "replica"}}}'
+  sleep 5
+  sql "$(leader)" "select pg_create_logical_replication_slot('cdc', 'pgoutput')"
+  belay 4 plan move-leader
+  says 'wal_level would be replica'
+  on "$(leader)" "runuser -u postgres -- sh -c 'mkdir -p $data/log && truncate -s 4T $data/log/old.log'"
+  belay 4 plan reinit-node "$node"
+  says 'free bytes, and needs'
 }
