@@ -1753,7 +1753,9 @@ case_password_that_patroni_has_not_loaded() {
   sql "$(leader)" "alter role replicator password 'n:ew'"
   sql "$(leader)" 'alter database template1 set default_transaction_isolation = serializable'
   for node in n1 n2 n3; do on $node "sed -i 's/replicator, password: lab/replicator, password: \"n:ew\"/' $config"; done
-  belay 4 move-leader --yes
+  node=$(follower)
+  on "$node" 'systemctl reload patroni'
+  belay 4 move-leader --to "$node" --yes
   says 'has not loaded the password'
   for node in n1 n2 n3; do on $node 'systemctl reload patroni'; done
   sleep 8
