@@ -537,7 +537,7 @@ class Store:
         self.complained = text
 
     def beat(self):
-        if fault_here("mute"):
+        if fault_here("mute") is not None:
             return
         body = {"id": self.id, "address": self.address, "node": me()["name"], "instance": self.instance} | self.capacity()
         try:
