@@ -86,10 +86,12 @@ steps:
     out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | [to_entries[] | select(.key | IN($free[]) | not) | "\(.key) = \(.value)"] | sort' }
 
   same_settings:                            # clients would meet other limits or logins on this node
-    diagnose: It has the same settings as a member
-    expect: $steps.settings.nodes | map(select(.node == $inputs.node.name))[0] as $own | any(.node != $own.node and .lines == $own.lines)
+    diagnose: It has the same settings as a member, or as the one that it replaces
+    expect: |                               # the node that it replaces may be the only one with a static shovel
+      $steps.settings.nodes | map(select(.node == $inputs.node.name))[0] as $own
+      | (map(select(.node == $inputs.like.name)) | select(. != [])) // . | any(.node != $own.node and .lines == $own.lines)
     otherwise: |
-      $steps.settings.nodes | sort_by(.node != $inputs.node.name) | if length < 2 then "No member is healthy" else
+      $steps.settings.nodes | sort_by(.node != $inputs.node.name, .node != $inputs.like.name) | if length < 2 then "No member is healthy" else
       ([.[:2], [.[1], .[0]] | .[0].node as $name | .[0].lines - .[1].lines | select(. != []) | "Only \($name) has \(join(", ")). "] | add)
       + "Make them equal, or name them in the variable may_differ of the inventory" end
 
@@ -131,7 +133,7 @@ steps:
       run: |
         systemctl disable --now ${node.service} && transfer_queues mv .set-aside-${run.id} || exit
         data=${node.data_dir}/mnesia aside=${node.data_dir}/mnesia.set-aside-${run.id}
-        if mountpoint -q "$data"; then transfer mv "$aside"
+        if mountpoint -q "$data" || [ -L "$data" ]; then transfer mv "$aside"
         elif [ -e "$data" ]; then mv -T -- "$data" "$aside"; fi
       timeout: 5m
 

@@ -26,6 +26,21 @@ steps:
       | "\($inputs.node.name) now listens only on \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
     within: 10s
 
+  handshakes:                               # it also listens with ciphers that do not fit its key. The certificate comes before any login
+    verify: It shows a certificate on each port for TLS
+    at: ${node}
+    run: |
+      places=$(ask '#{places => [iolist_to_binary([inet:ntoa(Address), " ", integer_to_list(Port)])
+        || {listener, _, Protocol, _, Address, Port, _} <- rabbit_networking:node_listeners(node()), re:run(atom_to_list(Protocol), "ssl|https") /= nomatch,
+          [] == [App || {App, _, _} <- application:loaded_applications(), application:get_env(App, proxy_protocol, false)]]}') || exit
+      printf '%s\n' "$places" | grep -oE '[0-9a-fA-F.:]+ [0-9]+' | while read -r host port; do
+        case $host in :: | 0.0.0.0) host=${node.address} ;; esac
+        timeout 10 openssl s_client -host "$host" -port "$port" -cipher ALL:@SECLEVEL=0 </dev/null 2>&1 | grep -q 'BEGIN CERTIFICATE' || echo "$port"
+      done
+    expect: split("\n") - ("\($inputs.node.may_close)" | [splits("[, ]")]) == []
+    otherwise: '"No client can connect over TLS to port \(split("\n") | unique | join(", ")) of \($inputs.node.name). Correct its versions and ciphers for TLS, and restart it"'
+    within: 10s
+
   plugins:                                  # RabbitMQ starts without a plugin that it does not find
     verify: It runs the same plugins
     expect: |

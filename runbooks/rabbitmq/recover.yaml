@@ -48,7 +48,7 @@ steps:
     run: |
       case $(ask '#{runs => rabbit:is_running()}' 2>/dev/null) in *true*) ;; *)
         echo 'RabbitMQ must run there. If it waits for the others, stop it and copy its data first: a mirror that starts without its master is emptied.' \
-          'With mirrored queues, type `rabbitmqctl forget_cluster_node --offline NODE` for each lost node: this deletes, for ever, each queue that has no copy here. Otherwise type `rabbitmqctl force_boot`. Then start it' >&2
+          'With mirrored queues, type `rabbitmqctl forget_cluster_node --offline NODE` for each lost node: this deletes, for ever, each queue that has no copy here, and each quorum queue stays down. Otherwise type `rabbitmqctl force_boot`. Then start it' >&2
         exit 1
       esac
       ask '
@@ -79,7 +79,9 @@ steps:
     diagnose: Nor are they a majority of the members that ${keep} knows
     expect: '[$steps.others.nodes[] | select(.has_data == true)] | length * 2 <= ($steps.survey.found.members | length)'
     otherwise: |
-      "\([$steps.others.nodes[] | select(.has_data == true).node] | join(", ")) still have their data and are a majority. Start RabbitMQ on them, and nothing is lost"
+      if ($steps.survey.found.members | length) == 1 then "\($inputs.keep.name) is a cluster of one already, so belay has no member to remove. Keep RabbitMQ off on the lost nodes"
+        + ($steps.survey.found.shared | if . == [] then "" else ". The quorum queues \(.[:5] | join(", ")) still need their other copies, and stay down" end)
+      else "\([$steps.others.nodes[] | select(.has_data == true).node] | join(", ")) still have their data and are a majority. Start RabbitMQ on them, and nothing is lost" end
 
   khepri:
     diagnose: RabbitMQ does not use Khepri
@@ -128,6 +130,9 @@ steps:
     diagnose: So is there for the queues that lie elsewhere
     at: ${keep}
     run: |
+      link=$(find -H ${keep.data_dir}/mnesia -mindepth 1 -type l -print -quit) || exit
+      [ -z "$link" ] || { bytes=$(du -sLB1 -- ${keep.data_dir}/mnesia) && [ $(df -B1 --output=avail -- ${keep.data_dir} | tail -n 1) -gt $(($${bytes%%[!0-9]*} * 2)) ]; } ||
+        fail "there is no room for a copy of what $link leads to, or a link is broken. Make room in" ${keep.data_dir}
       files=$(queue_files) || exit
       for disk in $(for file in $files; do stat -c %m -- "$file"; done | sort -u); do
         bytes=$(for file in $files; do [ "$(stat -c %m -- "$file")" != "$disk" ] || du -sB1 -- "$file"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
@@ -158,7 +163,7 @@ steps:
     act: Copy its data, and start it without the others
     at: ${keep}
     run: |
-      transfer 'cp -a' ${keep.data_dir}/mnesia.before-${run.id} && sync -f ${keep.data_dir} && transfer_queues 'cp -a' .before-${run.id} &&
+      transfer 'cp -aL' ${keep.data_dir}/mnesia.before-${run.id} && sync -f ${keep.data_dir} && transfer_queues 'cp -aL' .before-${run.id} &&
         rabbitmqctl force_boot && systemctl start ${keep.service}
     timeout: ${patience}
     rollback: { covered-by: stop }

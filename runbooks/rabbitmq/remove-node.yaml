@@ -22,6 +22,18 @@ steps:
     expect: $inputs.to.name != $inputs.node.name and ($cluster.members | any(.name == $inputs.to.name and .healthy))
     otherwise: '"\($inputs.to.name) is not a healthy member that stays"'
 
+  static:                                   # each node runs those of its own advanced.config. `add-node` compares that of a replacement
+    diagnose: Another member has each static shovel
+    when: $before.members | any(.name == $inputs.node.name and .answered and ($inputs.to == null or ($inputs.to.name | IN($before.members[].name))))
+    at: ${node}
+    run: |
+      ask 'Static = fun(N) -> case rpc:call(N, application, get_env, [rabbitmq_shovel, shovels, []], 5000) of
+          All when is_list(All) -> [rabbit_data_coercion:to_binary(Own) || {Own, _} <- All]; _ -> [] end end,
+        #{alone => Static(node()) -- lists:flatmap(Static, nodes())}'
+    parse: json
+    expect: .alone == []
+    otherwise: '"Only \($inputs.node.name) runs the shovel \(.alone[:5] | join(", ")). Add it to advanced.config of another member, and restart that one"'
+
   room:
     diagnose: The members that get its copies have room for them
     when: $before.members | length > 3

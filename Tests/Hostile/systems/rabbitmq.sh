@@ -1311,3 +1311,41 @@ case_late_rollback_of_a_dead_node() {
   belay 0 rollback last --yes
   prints 'n1 n2 n3' copies orders
 }
+
+case_ciphers_that_do_not_fit_the_key() {
+  start 0
+  local file=/etc/rabbitmq/rabbitmq.conf
+  on n2 "cd /etc/rabbitmq && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout key.pem -out cert.pem && chown rabbitmq key.pem
+    printf '%s\n' 'listeners.ssl.default = 5671' ssl_options.certfile=/etc/rabbitmq/cert.pem ssl_options.keyfile=/etc/rabbitmq/key.pem >> $file"
+  belay 0 restart-node n2 --yes
+  on n2 "printf '%s\n' 'ssl_options.versions.1 = tlsv1.2' 'ssl_options.ciphers.1 = ECDHE-ECDSA-AES256-GCM-SHA384' >> $file"
+  belay 5,6 restart-node n2 --yes
+  says 'No client can connect over TLS to port 5671'
+}
+
+case_static_shovel_and_a_linked_directory() {
+  start 1
+  on n4 'install -d -o rabbitmq /srv/queues && rm -rf /var/lib/rabbitmq/mnesia && ln -s /srv/queues /var/lib/rabbitmq/mnesia'
+  belay 5 add-node n4 --yes --rehearse-failure grow:after
+  prints '' on n4 'test -L /var/lib/rabbitmq/mnesia && ls /srv/queues'
+  local shovel='[{rabbitmq_shovel, [{shovels, [{feed, []}]}]}].' # without the plugin, only the setting counts
+  on n3 "echo '$shovel' > /etc/rabbitmq/advanced.config && systemctl restart $service"
+  eventually 60 "$program" status
+  belay 4 remove-node n3 --yes
+  says 'Only n3 runs the shovel feed'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'Only n3 has advanced.config'
+  on n4 "echo '$shovel' > /etc/rabbitmq/advanced.config"
+  belay 0 replace-node n3 --with n4 --yes
+}
+
+case_copy_of_a_linked_directory_in_a_recovery() {
+  lab 2 0
+  on n1 "systemctl stop $service && cd /var/lib/rabbitmq/mnesia && mv rabbit@n1 /srv/ && ln -s /srv/rabbit@n1 . && systemctl start $service"
+  on n2 "systemctl stop $service && rm -r /var/lib/rabbitmq/mnesia"
+  local words=(recover n1 n2 --yes --confirm 'go on with n1 alone and lose what only n2 have')
+  belay 0 "${words[@]}"
+  on n1 'cd /var/lib/rabbitmq/mnesia.before-* && test ! -L rabbit@n1 && test -f rabbit@n1/schema.DAT'
+  belay 4 "${words[@]}"
+  says 'is a cluster of one already'
+}
