@@ -4,3 +4,17 @@ may_write() (               # PROCESS USER PATH, with the mounts of that process
   [ ! -e "$path" ] || writes "$path" || exit    # only this asks the directories above it
   cd "/proc/$1/root$(dirname -- "$path")" 2>/dev/null && writes "./$(basename -- "$path")"
 )
+controls() (                # USER DIRECTORY. An owner can make a directory look closed, and one above it can be exchanged
+  named=$(realpath -ms -- "$2") && real=$(realpath -m -- "$2") && cd / || exit 0
+  for place in "$named" "$real"; do
+    shared=                 # a sticky directory above it, such as /tmp, protects its entries
+    for _ in $(seq 64); do
+      runuser -u "$1" -- sh -c '[ -O "$1" ] || { [ -w "$1" ] && { [ -z "$2" ] || [ ! -k "$1" ]; }; } || exit 7' controls "$place" "$shared"
+      [ $? = 7 ] || exit 0
+      [ "$place" != / ] || continue 2
+      place=$(dirname -- "$place") shared=yes
+    done
+    exit 0
+  done
+  exit 1
+)

@@ -58,9 +58,9 @@ before_run: |
     command=$(systemctl show -P ExecStart etcd) || return
     for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do
       [ -f "$file" ] && grep -qI . "$file" || continue
-      for part in $(sed -nE 's,^([^#]*[;&| \t])?([.]|source) +[^/]?(/[[:alnum:]_./+@-]+).*,\3,p' "$file") "$file"; do
+      for part in $(sed -nE 's,^([^#]*[;&| \t])?([.]|source) +[^/]?(/[[:alnum:]_./+@-]+).*,\3,p' -- "$file") "$file"; do
         [ -f "$part" ] || continue
-        lines=$(sed -E 's/^[ \t]*(export|declare -x) +//' "$part") && printf '%s\n' "$lines" | contents /dev/stdin || return
+        lines=$(sed -E 's/^[ \t]*(export|declare -x) +//' -- "$part") && printf '%s\n' "$lines" | contents /dev/stdin || return
       done
     done
   }

@@ -28,6 +28,11 @@ steps:
     each: { peer: healthy }
     run: at ${peer.address}:${peer.port} ping
 
+  addressed:                                # Redis does not tell a new node of such an entry, so the lists would never agree
+    diagnose: The members know the address of each other
+    expect: $before.members | all(.place | startswith(":") | not)
+    otherwise: '"The members list a node that has lost its data, with the flag noaddr. Take it out first, with belay remove-node and the name that it had"'
+
   model:
     diagnose: Choose a master to ask
     expect: $before.members | any((.healthy or .lacks_replicas) and .leads)

@@ -228,7 +228,7 @@ steps:
 
   # Both masters are blocked while a key moves, at about 50 MB a second. A failover in the middle of a slot would hide its keys.
   sizes:
-    diagnose: The first shard has MIGRATE, and no key is so large that its move could cause a failover
+    diagnose: The first shard has MIGRATE, and the second one accepts its largest key
     at: ${from}
     # belay: allow text-may-run because the value is an address from the observation
     run: |
@@ -247,27 +247,47 @@ steps:
       limits=$(at ${steps.masters.to} config get proto-max-bulk-len client-query-buffer-limit) || exit
       [ "$largest" -le "$(echo "$limits" | grep '^[0-9]' | sort -n | head -n 1)" ] ||
         fail "its shard has a key of $largest bytes. Raise proto-max-bulk-len and client-query-buffer-limit on the second shard"
-      most=$(at ${steps.masters.to} config get maxmemory-clients) && info=$(at ${steps.masters.to} info memory) && most=$(echo "$most" | sed 1d) || exit
-      case $most in *%) most=$(($(field maxmemory "$info") / 100 * $${most%?})) ;; esac
+      most=$(at ${steps.masters.to} config get maxmemory-clients) && info=$(at ${steps.masters.to} info memory) && most=$(echo "$most" | sed 1d | tr -dc 0-9%) || exit
+      case $most in *%) most=$(($(field maxmemory "$info" | tr -dc 0-9) / 100 * $${most%?})) ;; esac
       [ "$most" = 0 ] || [ $((largest * 2)) -le "$most" ] ||
         fail "its shard has a key of $largest bytes. Raise maxmemory-clients on the second shard to twice that"
-      # In bytes for each millisecond. MIGRATE blocks the master, so half of what the link takes must be enough.
-      rate=10000 probe=$((largest < 8000000 ? largest : 8000000)) began=$(date +%s%3N)
-      if [ "$probe" -gt 1000000 ]; then
-        said=$(head -c "$probe" /dev/zero | client 60 ${from.user} "$secret" ${steps.masters.to} -x select 2>&1)
-        case $said in *ERR*) ;; *) fail "belay could not measure the link to the second shard: $${said:-no answer}" ;; esac
-        measured=$((probe / ($(date +%s%3N) - began + 1) / 2))
-        [ "$measured" -ge $rate ] || rate=$((measured + 1))
-      fi
-      printf '{"largest": %s, "limit": %s, "rate": %s}\n' "$largest" $(($(echo "$limit" | tr -dc 0-9) * rate)) $rate
+      printf '{"largest": %s, "timeout": %s}\n' "$largest" "$(echo "$limit" | tr -dc 0-9)"
     parse: json
-    expect: .largest <= .limit
-    otherwise: '"Its shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / .rate | ceil) on all nodes"'
     out:
-      batch: if .largest * 10 > .limit or .largest > 1000000 then 1 else 10 end
+      largest: .largest
+      timeout: .timeout
+      probe: if .largest > 1000000 then [.largest, 8000000] else [.largest * 10, 1000000] end | min
       peak: .largest * 5                    # a master holds a key several times while it receives it
       moves: '[$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}
+
+  link:                                     # in bytes for each millisecond. MIGRATE blocks the master, so half of what the link takes must be enough
+    diagnose: Measure the link between the two masters
+    when: $steps.sizes.probe > 100000
+    at: healthy
+    # belay: allow text-may-run because the values are a number and addresses from the observation
+    run: |
+      [ ${here.address}:${here.port} = ${steps.masters.from} ] || exit 0
+      probe=${steps.sizes.probe} secret=$(password) && began=$(date +%s%3N) || exit
+      said=$(head -c "$probe" /dev/zero | client 60 ${here.user} "$secret" ${steps.masters.to} -x select 2>&1)
+      case $said in *ERR*) ;; *) fail "belay could not measure the link to the second shard: $${said:-no answer}" ;; esac
+      echo $((probe / ($(date +%s%3N) - began + 1) / 2 + 1))
+    out: { rate: 'if . == "" then null else tonumber end' }
+    timeout: 90s
+
+  pace:
+    diagnose: Choose how many keys move at once
+    out:
+      rate: '[10000, ($steps.link.nodes[]?.rate | values)] | min'
+      batch: |
+        $steps.sizes | if .largest > 1000000 or .largest * 10 > .timeout * ([10000, ($steps.link.nodes[]?.rate | values)] | min) then 1 else 10 end
+
+  in_time:
+    diagnose: No key is so large that its move could cause a failover
+    expect: $steps.sizes | .largest <= .timeout * $steps.pace.rate and (.probe <= 100000 or any($steps.link.nodes[]?; .rate != null))
+    otherwise: |
+      $steps.sizes | if .largest <= .timeout * $steps.pace.rate then "The master of the first shard is not healthy, so belay could not measure its link" else
+      "The first shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / $steps.pace.rate | ceil) on all nodes" end
 
   largest:
     diagnose: The master of the second shard has room for the largest key
@@ -303,7 +323,7 @@ steps:
       secret=$(password) && before=$(owned) && more=${slots} && began=$(life) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.sizes.batch} 2>&1) &&
+        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.pace.batch} 2>&1) &&
         [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||

@@ -640,7 +640,7 @@ guards:                       # `stop` includes `restart`
     on: transfer-leadership
     require: |
       $target.member as $old | $old.leads != true or ($cluster.members | all(.priority == 0 or (.maxmemory // 0) == 0
-        or (.maxmemory >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
+        or (.maxmemory * 0.85 >= ($old.memory // 0) or ($old.maxmemory > 0 and .maxmemory >= $old.maxmemory))
         and (.memory <= .maxmemory or .memory <= ($old.memory // 0) * 1.1 and (.evicts and ($old.evicted // "0") != "0" or $old.memory > $old.maxmemory and $old.maxmemory > 0))))
     because: a replica has too little maxmemory for the data of ${target}. As the master, it would drop keys or refuse writes. Raise its maxmemory
     evidence: '[$cluster.members[] | select(.maxmemory > 0) | "\(.name): maxmemory \(.maxmemory), in use \(.memory)"] | join("; ")'

@@ -157,8 +157,8 @@ before_run: |
     find_server && cd / && exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
   )
   beside() (                  # FILE COMMAND. It runs as root only if ZooKeeper's user cannot write to that directory
-    place=$(dirname -- "$1") && shift && can=$(as_server sh -c '[ ! -w "$1" ] || echo yes' can "$place") || exit
-    if [ -n "$can" ]; then as_server "$@"; else "$@"; fi
+    place=$(dirname -- "$1") && shift && find_server || exit
+    if controls "$user" "$place"; then as_server "$@"; else "$@"; fi
   )
   # belay: allow write-in-check because only acts call this function
   keep() { cp -PpT --remove-destination -- "$1" "$1.part" && mv -T -- "$1.part" "$2"; }   # FILE COPY

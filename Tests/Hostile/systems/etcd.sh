@@ -2286,7 +2286,8 @@ case_recover_with_a_learner_record_that_nobody_named() {
   eventually 30 etcd n1 member add n4 --learner "--peer-urls=https://$(address n4):2380"
   sleep 1
   sed -i '/^ *n4: /d' "$BELAY_INVENTORY"
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   on n1 'systemctl kill -s KILL etcd; systemctl stop etcd'
   recover_all
   belay 4 "${words[@]}" --yes

@@ -2711,7 +2711,8 @@ case_file_that_patroni_has_not_read() {
 case_settings_that_only_a_start_tries_and_a_copy_with_large_logs() {
   start 0
   local node data
-  node=$(follower) && data=$(sql "$node" 'show data_directory')
+  node=$(follower)
+  data=$(sql "$node" 'show data_directory')
   configure '{"postgresql": {"parameters": {"logging_collector": "on", "log_directory": "/var/log/pgsql"}}}'
   sleep 5
   belay 4 restart-node "$node" --yes

@@ -1496,3 +1496,41 @@ case_another_server_in_the_directory_of_logs() {
   eventually 20 prints 1 on "$node" 'redis-cli -p 7999 get kept'
   belay 0 add-node "$node" --yes
 }
+
+case_owner_that_makes_its_directory_look_closed() {
+  start 0
+  local run
+  on n4 'echo id > /var/lib/redis/zz.sh && chown redis /var/lib/redis/zz.sh && mkdir /srv/private'
+  "$program" remove-node n4 --yes --rehearse-failure aside:before >said 2>&1 || true
+  run=$(grep -oE -m 1 '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' said | sed -n 1p)
+  on n4 "echo 'dbfilename zz.sh' >> /etc/redis/redis.conf && ln -s /srv/private /var/lib/redis/set-aside-$run && chmod 550 /var/lib/redis"
+  belay 0,6,7 resume last
+  says 'Permission denied'
+  prints '' on n4 'ls /srv/private'
+}
+
+case_slow_link_of_the_master_that_its_replica_does_not_have() {
+  start 0
+  local number
+  for number in {1..12}; do on n1 "head -c 900000 /dev/urandom | REDISCLI_AUTH=lab redis-cli -e -x set {06S}$number"; done # the slot 0
+  on n1 'tc qdisc add dev eth0 root tbf rate 8mbit burst 64k latency 100ms'
+  belay 0 reshard n4 n2 --set slots=1 --yes
+  prints master role n1
+  prints 12 redis n2 cluster countkeysinslot 0
+}
+
+case_heir_that_is_nearly_full_and_an_entry_without_an_address() {
+  start 1
+  redis n4 config set maxmemory $(($(redis n1 info memory | sed -n 's/^used_memory://p') * 108 / 100))
+  belay 4 move-leader n1 --yes
+  says 'too little maxmemory'
+  redis n4 config set maxmemory 0
+  on n4 "systemctl stop $service && rm -r /var/lib/redis/* && systemctl start $service"
+  local node
+  for node in n1 n2 n3 n5 n6; do eventually 60 eval "redis $node cluster nodes | grep noaddr"; done
+  on n4 "systemctl stop $service && rm -r /var/lib/redis/*"
+  belay 4 add-node n7 --yes
+  says 'with the flag noaddr'
+  belay 0 remove-node n4 --yes
+  belay 0 add-node n7 --yes
+}
