@@ -13,8 +13,10 @@ import Testing
       "MemberID": .string("\(id)"), "Leader": .string("\(leader)"), "RaftTerm": "2", "RaftIndex": "11",
       "Errors": .string(errors),
     ]
-    return try Query.compile(system.observe.view.text)
-      .firstValue(["facts": facts, "list": [["id": .string(String(id, radix: 16))]]])
+    let url: Value = "http://10.0.0.1:2380"
+    return try Query.compile(system.observe.view.text).firstValue(
+      ["facts": facts, "list": [["id": .string(String(id, radix: 16)), "peer_url": url]]],
+      ["node": ["peer_url": url]])
   }
 
   @Test(arguments: [1, 0xffff_ffff, 0x1_0000_0000, 0x20_0000_0000_0001, 0x8000_0000_0000_0000, UInt64.max])
