@@ -68,7 +68,7 @@ before_run: |
           sys.exit("Patroni cannot load its configuration (%s). See patroni --validate-config %s" % (type(error).__name__, sys.argv[1]))
       show([], config.copy())' ${here.config_file} </dev/null
   )
-  check_loaded() (            # for what a running Patroni does, which tells nobody its settings. Its reload also reloads PostgreSQL
+  check_loaded() (            # Patroni does not report when it read its file. It reloads PostgreSQL at the same time, so belay asks PostgreSQL
     began=$(TZ=UTC systemctl show -P ExecMainStartTimestamp ${here.service}) && began=$(date -d "$${began:-@0}" +%s) || exit
     for _ in $(seq 12); do    # it reloads in its next cycle
       loaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null) || exit 0

@@ -276,11 +276,9 @@ steps:
     timeout: 90s
 
   pace:
-    diagnose: Choose how many keys move at once
+    diagnose: Choose the speed that belay counts on
     out:
       rate: '[10000, ($steps.link.nodes[]?.rate | values)] | min'
-      batch: |
-        $steps.sizes | if .largest > 1000000 or .largest * 10 > .timeout * ([10000, ($steps.link.nodes[]?.rate | values)] | min) then 1 else 10 end
 
   in_time:
     diagnose: No key is so large that its move could cause a failover
@@ -288,6 +286,8 @@ steps:
     otherwise: |
       $steps.sizes | if .largest <= .timeout * $steps.pace.rate then "The master of the first shard is not healthy, so belay could not measure its link" else
       "The first shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / $steps.pace.rate | ceil) on all nodes" end
+    out:
+      batch: $steps.sizes | if .largest > 1000000 or .largest * 10 > .timeout * $steps.pace.rate then 1 else 10 end
 
   largest:
     diagnose: The master of the second shard has room for the largest key
@@ -323,7 +323,7 @@ steps:
       secret=$(password) && before=$(owned) && more=${slots} && began=$(life) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.pace.batch} 2>&1) &&
+        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
         [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||

@@ -156,7 +156,7 @@ before_run: |
   as_server() (               # COMMAND. ZooKeeper's user can change its settings and its data, so root runs and writes nothing there
     find_server && cd / && exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
   )
-  beside() (                  # FILE COMMAND. It runs as root only if ZooKeeper's user cannot write to that directory
+  beside() (                  # FILE COMMAND. It runs as root only if ZooKeeper's user controls neither that directory nor one above it
     place=$(dirname -- "$1") && shift && find_server || exit
     if controls "$user" "$place"; then as_server "$@"; else "$@"; fi
   )
