@@ -139,7 +139,9 @@ struct ShippedCast {
     "stemedb/firewall": [Part(with: ["group": "sg-0a1", "balancer_group": "sg-0b2"])],
     "stemedb/join": [Part(outside: ["claims-3"], granted: seeds)],
     "stemedb/load-balancer": ["nginx", "envoy"].map {
-      Part(with: ["balancer": "claims-lb", "kind": $0], granted: ["stemedb/load-balancer:marks"])
+      Part(
+        with: ["balancer": "claims-lb", "kind": $0],
+        granted: ["marks", "ports"].map { "stemedb/load-balancer:\($0)" })
     },
     "stemedb/provision": [
       Part(with: ["name": "claims-5", "image": "ami-0a1", "subnet": "subnet-0a1", "group": "sg-0a1"])
