@@ -22,8 +22,12 @@ func module(
 
 /// The evaluator hands closures down its recursion, and this pass specializes each level for each of them: the
 /// release build would not end.
-let withoutClosureSpecialization = SwiftSetting.unsafeFlags(
-  ["-Xllvm", "-sil-disable-pass=closure-specialize"], .when(configuration: .release))
+let withoutClosureSpecialization = SwiftSetting.unsafeFlags([
+  "-Xllvm", "-sil-disable-pass=closure-specialize",
+])
+
+/// The tests run the debug build, and spend most of its time in values and queries.
+let optimized = SwiftSetting.unsafeFlags(["-O"], .when(configuration: .debug))
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
   .testTarget(
@@ -54,11 +58,11 @@ let package = Package(
     .systemLibrary(name: "CPQ", providers: [.apt(["libpq-dev"])]),
     .systemLibrary(name: "CHTTP", providers: [.apt(["libmicrohttpd-dev"])]),
     .systemLibrary(name: "CLinux"),
-    module("Model"),
+    module("Model", settings: strict + [optimized]),
     module("Platform", ["Model", "CLinux"]),
     module("Hashing", ["CCrypto"]),
     module("Transport", ["Model"]),
-    module("Expressions", ["Model", "COnig"], settings: strict + [withoutClosureSpecialization]),
+    module("Expressions", ["Model", "COnig"], settings: strict + [optimized, withoutClosureSpecialization]),
     module("YAML", ["Model", "CYAML"]),
     module(
       "Loading", ["Model", "Expressions", "YAML", "Acts", "Lint", "Platform"],

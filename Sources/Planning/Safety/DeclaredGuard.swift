@@ -53,23 +53,32 @@ package struct DeclaredVerdict: Codable, Hashable, Sendable {
   }
 }
 
-extension PlannedGuard {
-  /// Judges an effect on the cluster as it is now and as it will be afterwards.
+/// An effect with the cluster as it is now and as it will be afterwards. All guards of the effect read the same one.
+private struct GuardScope {
+  let node: NodeName
+  let bindings: [String: Value]
+
   /// `before`: the cluster before the run. An undo may bring back a member that only this one knows.
-  func judge(
+  init(
     _ effect: PlannedEffect, on membership: Membership, before: Membership?, _ nodes: [NodeName: Value.Object]
-  ) -> DeclaredVerdict {
+  ) {
     func value(_ membership: Membership) -> Value {
       clusterValue(Observation(reports: [], membership: membership, disagreements: []))
     }
     var target = nodes[effect.node] ?? ["name": .string(effect.node.rawValue)]
     target["member"] = membership.member(of: effect.node).map(memberValue) ?? .null
-    let bindings: [String: Value] = [
+    node = effect.node
+    bindings = [
       "cluster": value(membership), "after": value(membership.applying(effect)),
-      "target": .object(target), "effect": .string(effect.kind.rawValue),
-      // The proof judges many memberships, and few guards need this one.
-      "before": require.contains("$before") ? before.map(value) ?? .null : .null,
+      "before": before.map(value) ?? .null, "target": .object(target),
+      "effect": .string(effect.kind.rawValue),
     ]
+  }
+}
+
+extension PlannedGuard {
+  fileprivate func judge(in scope: GuardScope) -> DeclaredVerdict {
+    let bindings = scope.bindings
     func verdict(_ decision: DeclaredVerdict.Decision, _ reason: String) -> DeclaredVerdict {
       let seen = evidence.map { query in
         (try? Query.compile(query).firstValue(.null, bindings)).map { $0.asText ?? "null" } ?? "unknown"
@@ -83,7 +92,7 @@ extension PlannedGuard {
       return verdict(.refuse, "belay could not evaluate this guard: \(error.message)")
     }
     let reason = TextTemplate.parse(because).template.render { reference in
-      if reference.path == ["target"] { return effect.node.rawValue }
+      if reference.path == ["target"] { return scope.node.rawValue }
       return Value.object(Value.Object(bindings.map { ($0.key, $0.value) })).at(reference.path)?.asText ?? ""
     }
     return verdict(severity == .error ? .refuse : .warn, reason)
@@ -96,10 +105,15 @@ extension Plan {
   ) -> [DeclaredVerdict] {
     // A guard must hold whether an unknown member serves or not. For a removal, the operator has named it as lost.
     let hopeful = effect.kind.givesUpAMember ? membership : membership.ifUnknownMembersServe
-    let declared = (guards ?? []).filter { $0.effects.contains(effect.kind) }.map { declared in
-      var verdict = declared.judge(effect, on: membership, before: before?.membership, nodes)
-      if verdict.decision == .allow, hopeful != membership {
-        verdict = declared.judge(effect, on: hopeful, before: before?.membership, nodes)
+    let asked = (guards ?? []).filter { $0.effects.contains(effect.kind) }
+    // The proof judges many memberships, and few guards need the one before the run.
+    let earlier = asked.contains { $0.require.contains("$before") } ? before?.membership : nil
+    let known = GuardScope(effect, on: membership, before: earlier, nodes)
+    let ifAllServe = hopeful == membership ? nil : GuardScope(effect, on: hopeful, before: earlier, nodes)
+    let declared = asked.map { declared in
+      var verdict = declared.judge(in: known)
+      if verdict.decision == .allow, let ifAllServe {
+        verdict = declared.judge(in: ifAllServe)
         if verdict.decision != .allow { verdict.evidence = membership.uncheckedTexts }
       }
       return declared.isOverridable ? overriding(verdict) : verdict
