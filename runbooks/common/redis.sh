@@ -7,6 +7,7 @@ values() {                  # FILE KEY: also from included files
 }
 setting() {                 # FILE KEY: the last value, without quotes
   found=$(values "$1" "$2") || exit
+  case $found in *[!a-z0-9/._-]* | *[YESNO]*) ;; *) [ -z "$found" ] || printf '%s\n' "$found"; return 0 ;; esac    # one plain word needs no process
   case $2 in *pass* | *auth* | *user*) ;; *) case $found in *[YESNO]*) found=$(printf '%s\n' "$found" | sed -E 's/^\W?(yes|no)\W?$/\L&/I') ;; esac ;; esac
   [ -z "$found" ] || printf '%s\n' "$found" | LC_ALL=C awk 'function digit(at) { return index("123456789abcdef", tolower(substr(rest, RSTART + at, 1))) }
     END { rest = /^(".*"|\047.*\047)$/ ? substr($0, 2, length($0) - 2) : $0
@@ -14,7 +15,12 @@ setting() {                 # FILE KEY: the last value, without quotes
         printf "%s%c", substr(rest, 1, RSTART - 1), RLENGTH == 4 ? digit(2) * 16 + digit(3) : substr(rest, RSTART + 1, 1)
       print rest }'
 }
-password() { if [ -n ${here.password_file} ]; then cat -- ${here.password_file}; else setting ${here.config_file} requirepass; fi; }
+password() {
+  if [ -n "$${kept_password+yes}" ]; then printf '%s\n' "$kept_password"
+  elif [ -n ${here.password_file} ]; then cat -- ${here.password_file}
+  else setting ${here.config_file} requirepass; fi
+}
+keep_password() { kept_password=$(password) || exit; }    # before many questions
 client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
   limit=$1 user=$2 secret=$3 place=$4; shift 4
   if [ -n "$secret" ]; then export REDISCLI_AUTH="$secret"; else unset REDISCLI_AUTH; fi
@@ -22,8 +28,12 @@ client() (                  # SECONDS USER PASSWORD HOST:PORT WORDS…
   set -- -e -h "$${place%:*}" -p "$${place##*:}" "$@"
   if [ ${here.product} = valkey ]; then timeout --foreground "$limit" valkey-cli "$@"; else timeout --foreground "$limit" redis-cli "$@"; fi
 )
+carriage_return=$(printf '\r')
 ask() (                     # USER PASSWORD HOST:PORT WORDS…
-  answer=$(client 5 "$@" 2>&1) && { printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//'; exit 0; }
+  if answer=$(client 5 "$@" 2>&1); then
+    case $answer in *'AUTH failed'* | *"$carriage_return"*) printf '%s\n' "$answer" | sed '/^AUTH failed/d; s/\r$//' ;; *) printf '%s\n' "$answer" ;; esac
+    exit 0
+  fi
   case $answer in
     *NOAUTH* | *WRONGPASS*) fail "$3 refuses the login (NOAUTH). Check $login_files in the inventory, or set user and password_file" ;;
     *) answer=$${answer%%, with args*}; fail "$3: $${answer:-no answer}" ;;    # they may have a password

@@ -170,6 +170,7 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
+        keep_password
         redis cluster info && info=$(redis info server replication persistence memory keyspace stats errorstats) || exit
         printf '%s\n' "$info"
         file=$(field config_file "$info")

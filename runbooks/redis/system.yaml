@@ -413,6 +413,7 @@ observe:
     info:
       run: |
         [ "$(setting ${here.config_file} tls-replication)" != yes ] || fail "belay does not support Redis with TLS (tls-replication yes)"
+        keep_password
         info=$(redis info) || exit
         printf '%s\n' "$info"
         file=$(field config_file "$info")
@@ -423,6 +424,7 @@ observe:
       parse: keys
     settings:
       run: |
+        keep_password
         for name in save repl-ping-replica-period replica-ignore-maxmemory replica-read-only replica-priority min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error notify-keyspace-events import-mode; do
           lines=$(redis config get "$name") || exit
           echo "$name:$(echo "$lines" | sed 1d)"
