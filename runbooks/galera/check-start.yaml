@@ -24,6 +24,15 @@ steps:
     run: copy_certificate
     out: { wrong: 'if . == "" then null else "on \($here.name), \(.)" end' }
 
+  heard:                                    # only a member that has failed may leave that question open
+    diagnose: belay has checked the certificate of each member that still serves
+    when: |
+      [$before.members[] | select(.healthy and .arbitrator != true and .name != $inputs.node.name).name] - [$steps.senders.nodes[]? | select(has("wrong")).node] != []
+    expect: |
+      [$cluster.members[] | select(.healthy and .arbitrator != true and .name != $inputs.node.name).name | select(IN($before.members[] | select(.healthy).name))]
+      - [$steps.senders.nodes[]? | select(has("wrong")).node] == []
+    otherwise: '"belay could not read the settings of a member that serves and may send the missed writes. Run my_print_defaults --mysqld sst on each member"'
+
   sent:
     diagnose: Each member could send them
     expect: '[$steps.senders.nodes[]?.wrong | values] == []'

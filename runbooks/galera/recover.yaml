@@ -230,12 +230,18 @@ steps:
     diagnose: Read with which members each node has served last
     at: ${nodes}
     run: last_members "concat(node_uuid, ' ', node_incoming_address)"
-    parse: { lines: '^(?<process>\S+) (?<address>.*)$' }
+    parse: { lines: '^(?<process>\S+) ?(?<address>.*)$' }
     out:                                    # an arbitrator has no address and no data, and may have been on both sides of a fork
       addresses: '[.[].address | select(. != "")]'
       processes: '[.[] | select(.address != "").process]'
       arbitrators: '[.[] | select(.address == "").process]'
+      is_known: all(.process != "unknown")
     timeout: 10m
+
+  listed:
+    diagnose: belay could read those of the newest node
+    expect: $steps.last_members.nodes | any(.node == $steps.first.name and .is_known)
+    otherwise: '"belay could not read mysql.wsrep_cluster_members on \($steps.first.name), so a member that you have not named may have newer data. Compare the nodes, and start the cluster by hand"'
 
   unnamed:
     diagnose: Find the members that have served as long as the newest node

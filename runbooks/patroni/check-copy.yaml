@@ -136,8 +136,9 @@ steps:
     diagnose: Measure the other files that the copy includes
     at: [leader, "healthy - ${node}"]
     run: |
-      cd ${here.data_dir} && find . -ignore_readdir_race \( -path ./base -o -path ./global -o -path ./pg_wal -o -path ./pg_tblspc -o -path ./pg_replslot \) -prune -o -type f -printf '%s\n' |
-        awk '{ sum += $1 } END { printf "%.0f", sum }'
+      cd ${here.data_dir} || exit
+      sizes=$(find . -ignore_readdir_race \( -path ./base -o -path ./global -o -path ./pg_wal -o -path ./pg_tblspc -o -path ./pg_replslot \) -prune -o -type f -printf '%s\n') || exit
+      printf '%s\n' "$sizes" | awk '{ sum += $1 } END { printf "%.0f", sum }'
     out: { bytes: 'if $here.member | .leads or .tags.clonefrom == true then tonumber else 0 end' }
     timeout: 5m
 

@@ -40,6 +40,18 @@ steps:
     run: last_copy
     out: { leader: $here.name, time: . }
 
+  edited:
+    diagnose: Find the replicas whose file has changed since Patroni started
+    at: healthy - ${node}
+    empty: ok
+    run: edited_file 0
+    out: { is_edited: . != "" }
+
+  unread:                                   # somebody may have reloaded only PostgreSQL
+    diagnose: Decide whether the next leader reloads its file
+    out:
+      url: 'if [$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and (.is_edited | not)) then "" else $steps.heir.next.api_url // "" | sub("/patroni$"; "/reload") end'
+
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
     act: Move leadership away from ${node}
     at: leader
@@ -47,6 +59,8 @@ steps:
     # belay: allow text-may-run because the values are a name and an address from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
+      [ -z ${steps.unread.url} ] || said=$(rest -X POST --url ${steps.unread.url} 2>&1) ||
+        fail "the file of the next leader has changed, and belay could not reload it ($said). Restart that member first"
       # The stop closes a log file, and a replica no longer archives it. So belay tries archive_command now.
       sql -c "select pg_switch_wal() where current_setting('archive_mode') <> 'off'" >/dev/null && file=$(unarchived) || exit
       [ -z "$file" ] || fail "it has not archived $file within 30 s, so the switchover could leave a gap in the archive. Repair archive_command, or let it catch up"

@@ -138,7 +138,15 @@ steps:
     at: ${node}
     effect: { wipe: "${node}" }
     danger: discard the data on ${node}
-    run: 'rest ${node.api}/reinitialize --data ''{"force": true}'''
+    run: |
+      file=$(edited_file 0) || exit
+      if [ -n "$file" ]; then               # somebody may have reloaded only PostgreSQL
+        old=$(last_reload) && rest -X POST ${node.api}/reload >/dev/null || fail "belay could not reload $file. Restart Patroni there"
+        for _ in $(seq 60); do new=$(last_reload) && [ "$new" != "$old" ] && break; new= && sleep 1; done
+        [ -n "$new" ] || fail "Patroni has not reloaded $file within a minute. Restart it"
+      fi
+      rest ${node.api}/reinitialize --data '{"force": true}'
+    timeout: 3m
     rollback: none
     because: Patroni deletes the old data first
 

@@ -68,21 +68,28 @@ before_run: |
           sys.exit("Patroni cannot load its configuration (%s). See patroni --validate-config %s" % (type(error).__name__, sys.argv[1]))
       show([], config.copy())' ${here.config_file} </dev/null
   )
-  check_loaded() (            # Patroni does not report when it read its file. It reloads PostgreSQL at the same time, so belay asks PostgreSQL
+  edited_file() (             # SECONDS: prints a file of Patroni that has changed since then, and since Patroni started
     began=$(TZ=UTC systemctl show -P ExecMainStartTimestamp ${here.service}) && began=$(date -d "$${began:-@0}" +%s) || exit
+    find -L ${here.config_file} -maxdepth 1 -type f -newerct "@$began" -newerct "@$1" -print -quit
+  )
+  last_reload() { sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null; }
+  # Patroni does not report when it read its file, but it reloads PostgreSQL at the same time.
+  # Somebody may have reloaded only PostgreSQL. So an act that relies on an edited file also reloads Patroni.
+  check_loaded() (
     for _ in $(seq 12); do    # it reloads in its next cycle
-      loaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null) || exit 0
-      file=$(find -L ${here.config_file} -maxdepth 1 -type f -newerct "@$began" -newerct "@$loaded" -print -quit) || exit
+      remedy="Run patronictl reload for this member"
+      loaded=$(last_reload) || loaded=0 remedy="PostgreSQL does not answer there, so restart Patroni"
+      file=$(edited_file "$loaded") || exit
       [ -n "$file" ] || exit 0
       sleep 1
     done
-    fail "$file has changed since Patroni read it, so belay does not know what Patroni would do. Run patronictl reload for this member"
+    fail "$file has changed since Patroni read it, so belay does not know what Patroni would do. $remedy"
   )
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
   # ROLE is `leader`, `copy`, or `source` to try it only if the tag replicatefrom names that member.
   can_follow() (              # MEMBER HOST PORT RESTARTS ROLE. It logs in as Patroni would, and the password stays on this node
     [ -n "$2" ] || fail "Patroni lists no address of $1"
-    reloaded=$(sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null)
+    reloaded=$(last_reload)
     listed=$(rest --max-time 4 ${here.api}/cluster 2>/dev/null)
     like_the_unit
     export PGHOST="$2" PGPORT="$3"

@@ -22,9 +22,9 @@ steps:
     expect: $inputs.to.name != $inputs.node.name and ($cluster.members | any(.name == $inputs.to.name and .healthy))
     otherwise: '"\($inputs.to.name) is not a healthy member that stays"'
 
-  static:                                   # each node runs those of its own advanced.config. `add-node` compares that of a replacement
+  static:                                   # each node runs those of its own advanced.config. `add-node` compares a replacement only with a healthy member
     diagnose: Another member has each static shovel
-    when: $before.members | any(.name == $inputs.node.name and .answered and ($inputs.to == null or ($inputs.to.name | IN($before.members[].name))))
+    when: $before.members | any(.name == $inputs.node.name and .answered and ((.healthy | not) or $inputs.to == null or ($inputs.to.name | IN($before.members[].name))))
     at: ${node}
     run: |
       ask 'Static = fun(N) -> case rpc:call(N, application, get_env, [rabbitmq_shovel, shovels, []], 5000) of

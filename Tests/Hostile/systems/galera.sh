@@ -1878,6 +1878,16 @@ case_recover_of_a_node_that_is_behind_the_cache() {
   data_is_whole
 }
 
+case_donor_whose_settings_cannot_be_read() {
+  start 0
+  printf '#!/bin/sh\n[ "%s" != sst ] || exit 2\nexec /usr/bin/my_print_defaults "%s"\n' "\$1" "\$@" |
+    on n2 'cat > /usr/local/bin/my_print_defaults && chmod 755 /usr/local/bin/my_print_defaults'
+  belay 4 restart-node n3 --yes
+  says 'could not read the settings of a member that serves'
+  on n2 'rm /usr/local/bin/my_print_defaults'
+  belay 0 plan restart-node n3
+}
+
 case_certificate_that_the_copy_rejects_and_a_new_ca() {
   start 0
   local name

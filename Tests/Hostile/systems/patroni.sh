@@ -2708,6 +2708,21 @@ case_file_that_patroni_has_not_read() {
   prints 3 member_count
 }
 
+case_file_that_only_postgresql_has_reloaded() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  for name in n1 n2 n3; do
+    on "$name" "printf '#!/bin/sh\necho \$1 >> /var/lib/postgresql/called\n' > /usr/local/bin/called && chmod 755 /usr/local/bin/called && sleep 2
+      sed -i '/^postgresql:/a\  callbacks: {on_role_change: /usr/local/bin/called, on_start: /usr/local/bin/called}' $config && sleep 1
+      cd / && runuser -u postgres -- psql -c 'select pg_reload_conf()'"
+  done
+  belay 0 move-leader --to "$node" --yes
+  eventually 20 on "$node" 'grep -x on_role_change /var/lib/postgresql/called'
+  belay 0 reinit-node "$other" --yes --confirm "discard the data on $other"
+  eventually 20 on "$other" 'grep -x on_start /var/lib/postgresql/called'
+}
+
 case_settings_that_only_a_start_tries_and_a_copy_with_large_logs() {
   start 0
   local node data

@@ -1339,6 +1339,15 @@ case_static_shovel_and_a_linked_directory() {
   belay 0 replace-node n3 --with n4 --yes
 }
 
+case_static_shovel_on_a_member_that_is_not_healthy() {
+  start 1
+  on n3 "echo '[{rabbitmq_shovel, [{shovels, [{feed, []}]}]}].' > /etc/rabbitmq/advanced.config && systemctl restart $service"
+  eventually 60 "$program" status
+  on n3 "rabbitmqctl -q eval 'rabbit_networking:stop_tcp_listener(5672).'"
+  belay 4,5 replace-node n3 --with n4 --yes
+  says 'Only n3 runs the shovel feed'
+}
+
 case_copy_of_a_linked_directory_in_a_recovery() {
   lab 2 0
   on n1 "systemctl stop $service && cd /var/lib/rabbitmq/mnesia && mv rabbit@n1 /srv/ && ln -s /srv/rabbit@n1 . && systemctl start $service"
