@@ -196,7 +196,7 @@ extension LintScript {
     let servers: Set = [
       "postgres", "mysqld", "mariadbd", "beam.smp", "java", "redis-server", "valkey-server",
     ]
-    let own = command.operands.filter { isOwnUnit($0) || system != nil && servers.contains($0.text) }
+    lazy var own = command.operands.filter { isOwnUnit($0) || system != nil && servers.contains($0.text) }
     switch command.program {
     case "pkill", "killall":
       let isHarmless = command.arguments.contains { $0.text.contains(/^-(0|(SIG)?(HUP|USR[12]|CONT))$/) }

@@ -139,10 +139,16 @@ package struct RunbookLibrary: Sendable {
     if text.hasSuffix(".yaml") || text.hasSuffix(".yml") || text.hasPrefix("/") || text.hasPrefix(".") {
       return Place(path: text, name: nameFromPath(text) ?? declaredName(text))
     }
-    let known = entries()
-    if let entry = known.first(where: { $0.name.rawValue == text }) {
-      return Place(path: entry.path, name: entry.name)
+    // Each call of a runbook comes here, so belay lists all runbooks only for the error.
+    let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    if parts.count == 2, parts[1] != "system",
+      let directory = directories.first(where: {
+        directoryEntries(join($0, parts[0])).contains("\(parts[1]).yaml")
+      })
+    {
+      return Place(path: join(directory, "\(text).yaml"), name: RunbookName(text))
     }
+    let known = entries()
     let names = known.map(\.name.rawValue)
     let searched = directories.joined(separator: ", ")
     let sameName = names.first { $0.hasSuffix("/\(text)") }
