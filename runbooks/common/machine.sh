@@ -53,3 +53,9 @@ journal() {                 # UNIT OPTIONS… An empty journal says nothing abou
   esac
   journalctl -u "$@"
 }
+# If sh is bash, arithmetic runs a command in a value such as a[$(id)]. A server's user can choose what its programs print.
+check_numbers() {           # WHAT WORD…: decimal or hexadecimal
+  for word in $(shift; printf '%s\n' "$@" | tr -c '0-9A-Fa-fx\n' _); do
+    case $word in *_*) fail "belay expected a number as $1, and got another text" ;; esac
+  done
+}

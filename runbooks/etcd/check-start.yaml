@@ -36,12 +36,12 @@ steps:
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )
-      [ -z "$user" ] || for file in "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}"; do
+      [ -z "$user" ] || for file in "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}" "$${log:-$data/member/wal}"/*.wal; do
         # With DynamicUser, only the unit has a way there.
         [ "$(stat -Lc %U -- "$file")" != root ] || as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
       done
       for file in $(path_of '[a-z].file' "$(one_per_line "$all" | grep -iE '(key|cert|ca|crl).file')"
-          path_of priv-key "$all"; path_of pub-key "$all"); do
+          path_of priv-key "$all"; path_of pub-key "$all"; path_of config.file "$(one_per_line "$all")"); do
         if [ -z "$user" ]; then test -r "$file"; else as_server test -r "$file"; fi || fail "it would not start: the user $${user:-root} cannot read $file"
       done
       size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && cluster=$(cluster_of_log "$${log:-$data/member/wal}") || exit

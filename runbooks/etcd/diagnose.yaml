@@ -33,7 +33,13 @@ steps:
     diagnose: There is room for the data
     needs: []
     at: members
-    run: all=$(settings) && set -- ${here.data_dir} $(path_of wal.dir "$all") && df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
+    run: |                                  # the log and the snapshots may have disks of their own
+      find_log && set -- ${here.data_dir} || exit
+      for place in "$log" "$data/member/snap"; do
+        [ -e "$place" ] || ! systemctl is-active -q etcd || fail "etcd runs, but $place is gone. Replace the node, or correct data_dir in the inventory"
+        [ ! -e "$place" ] || set -- "$@" "$place/"
+      done
+      df -P -- "$@" && df -Pi -- "$@" | sed 's/$/ (inodes)/'
     parse: { lines: '\s(?<used>\d+)%\s+(?<mount>/.*)$' }
     out:
       used: max_by(.used | tonumber).used | tonumber

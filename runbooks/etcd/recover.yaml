@@ -132,7 +132,10 @@ steps:
     when: $before.nodes | any(.state == "unreachable" and (.name | IN($inputs.lost[].name)))
     at: ${lost}
     unreachable: later
-    run: check_data_of ${steps.identity.cluster}
+    run: |
+      check_data_of ${steps.identity.cluster}
+      check_unit_of ${steps.identity.cluster}
+      no_pod
     idempotent: true
     rollback: { run: "true" }
 

@@ -32,7 +32,9 @@ steps:
       umask 077
       revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
       mkdir -p ${directory}/${run.id}.trial
-      cd ${directory}/${run.id}.trial
+      cd -P ${directory}/${run.id}.trial
+      # The owner of the directory may have put something else there.
+      [ -O . ] && [ "$${PWD##*/}" = ${run.id}.trial ] || fail "somebody else has made $PWD. Choose a directory that only you can write"
       trap 'rm -rf -- "$PWD"' EXIT          # at once: the member may need this disk
       size=$(etcdctl --endpoints=${here.client_url} endpoint status -w fields | sed -n 's/^"DBSize" : //p')
       free=$(df -B1M --output=avail . | tail -n 1 | tr -d ' ')

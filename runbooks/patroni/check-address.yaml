@@ -12,6 +12,8 @@ steps:
       addresses() { for host in $(printf %s "$${1%:*}" | tr ',[]' '   '); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
       case $listen in *:*) ;; *) listen=$listen:5432 ;; esac
       [ "$${listen##*:}" = ${node.port} ] || fail "it would listen on $listen, but port in the inventory is" ${node.port}
+      first=$${listen%:*} first=$${first%%,*}    # Patroni connects there. PostgreSQL only warns of the others
+      [ "$first" = '*' ] || can_listen postgresql.listen "$first"
       [ -n "$told" ] || exit 0
       case $told in *:*) ;; *) told=$told:5432 ;; esac
       refuse() { fail "it would listen on $listen, but tell clients to connect to $told. Correct postgresql.listen or postgresql.connect_address"; }
@@ -33,7 +35,7 @@ steps:
     run: |
       all=$(configuration) && listen=$(configured restapi.listen "$all") && told=$(configured restapi.connect_address "$all") || exit
       addresses() { for host in $(printf %s "$${1%:*}" | tr -d '[]'); do getent ahosts "$host" | cut -d ' ' -f 1; done; }
-      case $listen in '*'* | 0.0.0.0* | '[::]'* | :*) own="$(hostname -I) localhost "${node.address}: ;; *) own=$listen ;; esac
+      case $listen in '*'* | 0.0.0.0* | '[::]'* | :*) own="$(hostname -I) localhost "${node.address}: ;; *) own=$listen; can_listen restapi.listen "$${listen%:*}" ;; esac
       [ -z "$told" ] || { [ "$${told##*:}" = "$${listen##*:}" ] && addresses "$own" | grep -qxF "$(addresses "$told")"; } || echo "$told"
     expect: |                               # a proxy or NAT may lead here from the address that it announces already
       . as $told | . == "" or ($before.members | any(.name == $inputs.node.name and (.api_url // "" | contains("//\($told)/"))))

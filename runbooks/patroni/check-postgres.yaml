@@ -22,7 +22,14 @@ steps:
         [ -z "$file" ] || { as_postgres grep -q -e -----BEGIN "$file" && openssl "$2" -noout -in "$file" 2>/dev/null; }
       }
       libraries=$(next shared_preload_libraries) && sql -v ON_ERROR_STOP=1 && directories=$(sql -c "select $library_path") || exit
-      for name in $(printf %s "$libraries" | grep -oE '"[^"]*"|[^", ]+' | tr -d '" '); do can_load "$name" "$directories" || echo "there is no library $name that it can load"; done
+      printf '%s\n' "$libraries" | grep -oE '"[^"]*"|[^",]+' | tr -d '"' | while read -r name; do
+        [ -z "$name" ] || can_load "$name" "$directories" || echo "there is no library $name that it can load"
+      done
+      folder=$(configured postgresql.config_dir "$all") && rules=$(next hba_file) && group=$(next unix_socket_group) || exit
+      [ -z "$folder" ] || as_postgres test -w "$folder" || fail "it would not start again: the user postgres cannot write in its config_dir $folder"
+      for file in "$rules" "$(configured postgresql.custom_conf "$all")"; do case $file in /*) readable "$file" ;; esac; done
+      [ -z "$group" ] || { id -Gn postgres; id -G postgres; } | tr ' ' '\n' | grep -qxF -- "$group" ||
+        fail "PostgreSQL would not start again: the user postgres is not in its unix_socket_group $group"
       check_restore
       check_own_files || exit
       log=$(sql -c "select case when file ~ '^/' then '' else current_setting('data_directory') || '/' end || file from pg_current_logfile() file") || exit

@@ -70,6 +70,7 @@ steps:
       [ -n "$timeline" ] || fail "pg_controldata shows no timeline, so belay could not check its log"
       history=$(ask_patroni history -f tsv) || exit
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
+      check_numbers "a position in the history of Patroni" "$timeline" "$fork"
       remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
       ended=$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p') newest=${steps.finds.timeline}
       [ "$${ended:-0}" -lt "$newest" ] || newest=$((ended + 1))
@@ -87,6 +88,7 @@ steps:
       [ -n "$fork" ] || fail "Patroni does not know where timeline $timeline ended (see max_timelines_history), so it may have writes of its own. $remedy"
       last=$(value 'Latest checkpoint location') && own=$(next_transaction "$timeline" "$fork") || exit
       [ "$own" != none ] || exit 0
+      check_numbers "the last checkpoint" "$${last%/*}" "$${last#*/}"
       [ "$own" = "no file" ] && [ $((0x$${last%/*} * 4294967296 + 0x$${last#*/})) -lt "$fork" ] ||
         fail "it has log that the leader lacks. $remedy"
 
@@ -118,6 +120,7 @@ steps:
     run: |
       restore=$(restore_command) && own=$(newest_log) && size=$(as_postgres stat -c %s -- ${node.data_dir}/pg_wal/"$${own#* }") || exit
       end=${steps.newest.gap_ends} began=$(date +%s) file=$${own#* }
+      check_numbers "the name and the size of a log file" "$file" "$size" "$${own% *}"
       [ -n "$restore" ] ||
         fail "it needs the log from $file on, which its source no longer has. It would serve old data, and never catch up. Give it a new copy: belay remove-node if it is a member, and then belay add-node"
       timelines=$(seq $((0x$${file%????????????????})) ${steps.finds.timeline})

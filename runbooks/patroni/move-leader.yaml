@@ -47,10 +47,19 @@ steps:
     run: edited_file 0
     out: { is_edited: . != "" }
 
-  unread:                                   # somebody may have reloaded only PostgreSQL
-    diagnose: Decide whether the next leader reloads its file
-    out:
-      url: 'if [$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and (.is_edited | not)) then "" else $steps.heir.next.api_url // "" | sub("/patroni$"; "/reload") end'
+  reload:                                   # somebody may have reloaded only PostgreSQL
+    act: Let Patroni on the next leader read its file again
+    when: '$steps.heir.next.name != $inputs.node.name and ([$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and .is_edited))'
+    at: healthy - ${node}
+    empty: ok
+    # belay: allow text-may-run because the value is a name from the observation
+    run: |
+      [ ${here.name} = ${steps.heir.next.name} ] || { echo "not needed: it is not the next leader"; exit; }
+      reload_patroni
+    idempotent: true
+    rollback: none
+    because: Patroni keeps what it has read
+    timeout: 3m
 
   transfer:                                 # `patronictl switchover` exits with 0 when Patroni refused
     act: Move leadership away from ${node}
@@ -59,8 +68,7 @@ steps:
     # belay: allow text-may-run because the values are a name and an address from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed: it is not the leader"; exit; }
-      [ -z ${steps.unread.url} ] || said=$(rest -X POST --url ${steps.unread.url} 2>&1) ||
-        fail "the file of the next leader has changed, and belay could not reload it ($said). Restart that member first"
+      await_sessions || exit
       # The stop closes a log file, and a replica no longer archives it. So belay tries archive_command now.
       sql -c "select pg_switch_wal() where current_setting('archive_mode') <> 'off'" >/dev/null && file=$(unarchived) || exit
       [ -z "$file" ] || fail "it has not archived $file within 30 s, so the switchover could leave a gap in the archive. Repair archive_command, or let it catch up"

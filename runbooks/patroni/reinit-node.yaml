@@ -133,20 +133,28 @@ steps:
       + "If they were deleted, add --set emptied=true"
     timeout: 5m
 
+  edited:
+    diagnose: Check whether its file has changed since Patroni started
+    at: ${node}
+    run: edited_file 0
+    out: { file: . }
+
+  reload:                                   # somebody may have reloaded only PostgreSQL
+    act: Let Patroni read its file again
+    when: $steps.edited.file != ""
+    at: ${node}
+    run: reload_patroni
+    idempotent: true
+    rollback: none
+    because: Patroni keeps what it has read
+    timeout: 3m
+
   copy:                                     # it may have writes that no other member has, even with the leader's number of the timeline
     act: Discard its data, and copy that of another member
     at: ${node}
     effect: { wipe: "${node}" }
     danger: discard the data on ${node}
-    run: |
-      file=$(edited_file 0) || exit
-      if [ -n "$file" ]; then               # somebody may have reloaded only PostgreSQL
-        old=$(last_reload) && rest -X POST ${node.api}/reload >/dev/null || fail "belay could not reload $file. Restart Patroni there"
-        for _ in $(seq 60); do new=$(last_reload) && [ "$new" != "$old" ] && break; new= && sleep 1; done
-        [ -n "$new" ] || fail "Patroni has not reloaded $file within a minute. Restart it"
-      fi
-      rest ${node.api}/reinitialize --data '{"force": true}'
-    timeout: 3m
+    run: 'rest ${node.api}/reinitialize --data ''{"force": true}'''
     rollback: none
     because: Patroni deletes the old data first
 

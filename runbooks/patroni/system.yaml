@@ -74,7 +74,7 @@ before_run: |
   )
   last_reload() { sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null; }
   # Patroni does not report when it read its file, but it reloads PostgreSQL at the same time.
-  # Somebody may have reloaded only PostgreSQL. So an act that relies on an edited file also reloads Patroni.
+  # Somebody may have reloaded only PostgreSQL. So an act that relies on an edited file comes after reload_patroni.
   check_loaded() (
     for _ in $(seq 12); do    # it reloads in its next cycle
       remedy="Run patronictl reload for this member"
@@ -85,6 +85,26 @@ before_run: |
     done
     fail "$file has changed since Patroni read it, so belay does not know what Patroni would do. $remedy"
   )
+  reload_patroni() (          # the plan has judged the settings that PostgreSQL has now
+    files=$(sql -c "select setting from pg_settings where name in ('config_file', 'hba_file', 'ident_file')") && cd / || exit
+    digests() { printf '%s\n' "$files" | while read -r file; do as_postgres cksum -- "$file" 2>/dev/null; done; }
+    old=$(digests) && loaded=$(last_reload) && rest -X POST ${here.api}/reload >/dev/null || exit
+    for _ in $(seq 90); do
+      now=$(last_reload) && [ "$now" != "$loaded" ] || { sleep 1; continue; }
+      changed=$(digests | grep -vxF -- "$old" | cut -d ' ' -f 3-)
+      [ -z "$changed" ] || fail "Patroni had not read its own file, and the reload has changed" $changed". Check those settings, and plan again"
+      echo "not needed: a reload has changed no setting of PostgreSQL"; exit
+    done
+    fail "Patroni has not reloaded PostgreSQL within 90 s. Restart that member first"
+  )
+  can_listen() {              # SETTING HOST
+    with_patroni -c 'if True:
+      import socket, sys
+      for family, kind, _, _, place in socket.getaddrinfo(sys.argv[1], 0, type=socket.SOCK_STREAM):
+          try: socket.socket(family, kind).bind(place); sys.exit()
+          except OSError: pass
+      sys.exit(1)' "$(printf %s "$2" | tr -d '[]')" 2>/dev/null || fail "it could not listen on $2, which is no address of its machine. Correct $1"
+  }
   configured() { printf '%s\n' "$2" | sed -nE "s/^$1=//p"; }   # KEY CONFIGURATION
   # ROLE is `leader`, `copy`, or `source` to try it only if the tag replicatefrom names that member.
   can_follow() (              # MEMBER HOST PORT RESTARTS ROLE. It logs in as Patroni would, and the password stays on this node
@@ -201,6 +221,20 @@ before_run: |
     done
     fail "the switchover would wait for $late, which does not confirm its changes. Stop that client first"
   }
+  await_sessions() (          # on the leader. A session that sleeps without a wait event is in foreign code, which may ignore the stop
+    asleep() {                # prints PID TICKS
+      pids=$(sql -c "select pid from pg_stat_activity where backend_type = 'client backend' and state = 'active' and wait_event is null
+        and query_start < now() - interval '2 s'") && check_numbers "a process of PostgreSQL" "$pids" || exit
+      for pid in $pids; do sed 's/.*) //' /proc/$pid/stat 2>/dev/null | awk -v pid="$pid" '$1 ~ /[SDT]/ { print pid, $12 + $13 }'; done
+    }
+    first=$(asleep) || exit
+    for _ in 1 2 3 4 5; do
+      [ -n "$first" ] && sleep 1 || exit 0
+      now=$(asleep) || exit
+      first=$(printf '%s\n' "$now" | grep -xF -- "$first")
+    done
+    [ -z "$first" ] || fail "the session with the process ID $${first%% *} waits outside of PostgreSQL, such as for a foreign server. It could hold up the switchover, and all writes. End it first"
+  )
   release_consumers() {       # in the background. A logical client may never confirm the end of the log. It gets the rest from the next leader
     waited=0 senders=
     for _ in $(seq 900); do
@@ -510,7 +544,7 @@ observe:
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
       elif $postgres == null then null
       elif $leads then
-        (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only"
+        (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only. Set default_transaction_read_only to off there"
          elif $postgres.waits == "true" then "writes wait for a synchronous replica. Start one with systemctl start patroni" else "" end)
       elif $postgres.recovery != "true" then null
       elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"

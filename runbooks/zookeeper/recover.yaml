@@ -173,6 +173,7 @@ steps:
     at: ${keep}
     run: |
       directories && file=$snapshots/acceptedEpoch && old=$(as_server grep -xE '[0-9]+' -- "$file") || fail "belay cannot read the epoch in $file"
+      check_numbers "the epoch in $file" "$old"
       keep "$file" "$file.before-"${run.id} && printf %s $((old + 100000)) | save "$file"
     rollback:
       run: |

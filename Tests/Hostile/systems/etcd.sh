@@ -518,6 +518,38 @@ case_recover_would_start_from_another_directory() {
   says 'keep n2, n3 switched off'
 }
 
+case_files_that_etcd_cannot_use_and_an_old_spare() {
+  start 1
+  local wal=/var/lib/etcd/default/member/wal
+  on n3 'echo data-dir: /var/lib/etcd/default > /etc/etcd.yml && chmod 600 /etc/etcd.yml && echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'
+  belay 4 plan restart-node n3
+  says 'cannot read /etc/etcd.yml'
+  on n3 "sed -i /ETCD_CONFIG_FILE/d /etc/default/etcd && chown root $wal/*.wal"
+  belay 4 plan restart-node n3
+  says "cannot write $wal/"
+  on n3 "chown etcd $wal/*.wal && systemctl stop etcd && mv $wal /srv/wal && mkdir $wal && mount -t tmpfs -o size=135m log $wal &&
+    cp -a /srv/wal/. $wal/ && chown etcd $wal && systemctl start etcd && { dd if=/dev/zero of=$wal/junk bs=1M count=200 || true; }"
+  belay 0,4 diagnose lab
+  says "$wal"
+  on n3 'systemctl stop etcd'
+  on n4 "printf '#!/bin/sh\necho etcd Version: 3.3.25\n' > /usr/bin/etcd"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'It has etcd 3.3.25'
+}
+
+case_late_resume_of_a_recovery_beside_a_stopped_stranger() {
+  start 0
+  fault n2 stop-host
+  fault n3 stop-host
+  belay 7 recover n1 n2,n3 --yes --confirm 'start anew from n1 and lose its last writes and what only n2,n3 have'
+  fault n2 start-host
+  on n2 "systemctl kill -s KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/default/member && echo ETCD_DATA_DIR=/var/lib/etcd/other > /etc/default/etcd &&
+    systemctl start etcd && systemctl stop etcd"
+  belay 7 resume last
+  says 'belongs to another cluster'
+  prints enabled on n2 'systemctl is-enabled etcd'
+}
+
 case_configuration_file() {
   start 1
   on n3 'echo force-new-cluster: yes > /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >> /etc/default/etcd'

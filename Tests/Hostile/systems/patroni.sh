@@ -2723,6 +2723,55 @@ case_file_that_only_postgresql_has_reloaded() {
   eventually 20 on "$other" 'grep -x on_start /var/lib/postgresql/called'
 }
 
+case_unread_parameter_and_a_session_that_ignores_the_stop() {
+  start 0
+  local old node other
+  old=$(leader) node=$(follower) other=$(followers | tail -n 1)
+  on "$node" "sed -i '/^postgresql:/a\  parameters: {default_transaction_read_only: \"on\"}' $config && sleep 1
+    cd / && runuser -u postgres -- psql -c 'select pg_reload_conf()'"
+  belay 6 move-leader --to "$node" --yes
+  says 'Patroni had not read its own file'
+  prints "$old" leader
+  on "$old" "cd / && (timeout 600 runuser -u postgres -- psql -c \"copy (select) to program 'sleep 600'\" >/dev/null 2>&1 &) && sleep 3"
+  belay 5 move-leader --to "$other" --yes
+  says 'waits outside of PostgreSQL'
+  prints "$old" leader
+}
+
+case_position_in_the_history_that_bash_would_run() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "systemctl stop $service && ln -sfn bash /usr/bin/sh"
+  belay 0 move-leader --yes
+  # The user postgres runs patronictl, and may choose its output as well as the history in etcd.
+  printf '%s\n' 'import sys' 'if "history" in open("/proc/self/cmdline").read():' \
+    '    print("1\tPATH[\x24(id>/root/proof)]\tx", flush=True); __import__("os")._exit(0)' |
+    on "$node" 'cat > /usr/lib/python3/dist-packages/usercustomize.py'
+  belay 4 plan restart-node "$node"
+  on "$node" 'test ! -e /root/proof'
+  says 'belay expected a number'
+}
+
+case_edits_of_the_file_that_would_keep_it_down() {
+  start 0
+  local node
+  node=$(follower)
+  refused() { # SED SENTENCE
+    on "$node" "cp -p $config /root/config && sed -i '$1' $config"
+    belay 4 plan restart-node "$node"
+    says "$2"
+    on "$node" "cp -p /root/config $config"
+  }
+  refused "/listen\|connect_address/s/$(address "$node")/192.0.2.1/" 'no address of its machine'
+  refused '/^postgresql:/a\  parameters: {shared_preload_libraries: pg_stat_statements auto_explain}' 'no library pg_stat_statements auto_explain'
+  refused '/^postgresql:/a\  parameters: {hba_file: /etc/none.conf}' 'cannot read /etc/none.conf'
+  refused '/^postgresql:/a\  custom_conf: /etc/tuning.conf' 'cannot read /etc/tuning.conf'
+  refused '/^postgresql:/a\  parameters: {unix_socket_group: dba}' 'unix_socket_group dba'
+  on "$node" "sed -i '/^postgresql:/a\  parameters: {shared_preload_libraries: \"pg_stat_statements, auto_explain\"}' $config"
+  belay 0 restart-node "$node" --yes
+}
+
 case_settings_that_only_a_start_tries_and_a_copy_with_large_logs() {
   start 0
   local node data
