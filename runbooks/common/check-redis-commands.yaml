@@ -26,4 +26,17 @@ steps:
       [$steps.renamed.nodes[] | select(.node | if $inputs.like[0] then IN($inputs.like[].name) else IN($inputs.nodes[].name) | not end).digest] as $known
       | ($steps.renamed.nodes | map(select(.node | IN($inputs.nodes[].name))) | all(.digest | IN($known[])))
       or any($inputs.nodes[], $inputs.like[]?; .may_differ | contains("rename-command"))
-    otherwise: '"It has other rename-command lines. Make them equal before its next start, or name rename-command in the variable may_differ of the inventory"'
+    otherwise: '"It has other rename-command lines. Make them equal and restart it, or name rename-command in the variable may_differ of the inventory"'
+
+  pending:
+    diagnose: No master still accepts a command that its file renames
+    when: $inputs.like[0] == null and ($inputs.nodes | all(.may_differ | contains("rename-command") | not))
+    at: "healthy - ${nodes}"
+    empty: ok
+    unreachable: skip
+    run: |
+      names=$(pending_renames) || exit
+      [ -z "$names" ] || { info=$(redis info replication) || exit; [ "$(field role "$info")" != master ] || echo "$names"; }
+    expect: . == ""
+    otherwise: |
+      "It still accepts \(split("\n") | join(", ")), and a replica that starts now would skip those writes. If no client uses them, name rename-command in the variable may_differ of the inventory"

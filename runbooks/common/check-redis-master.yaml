@@ -72,6 +72,19 @@ steps:
 
   commands: { use: common/check-redis-commands, needs: [], with: { nodes: "${to}", like: "${node}" } }
 
+  running:                                  # its file may have changed since its start. The guard `versions` judges other versions
+    diagnose: The next master runs with all commands of the old one
+    needs: [commands]
+    when: '[$inputs.node, $inputs.to[]] | all(.may_differ | contains("rename-command") | not)'
+    at: ${node}
+    each: { next: "${to}" }
+    run: |
+      own=$(redis info server) && its=$(at ${next.address}:${next.port} info server) || exit
+      [ "$(field '[a-z]*_build_id' "$own")" = "$(field '[a-z]*_build_id' "$its")" ] || exit 0
+      own=$(redis command count 2>&1) && its=$(at ${next.address}:${next.port} command count 2>&1) ||
+        fail "belay could not count the commands (COMMAND COUNT). Compare them, and name rename-command in the variable may_differ of the inventory"
+      [ "$its" -ge "$own" ] || fail ${next.name} "runs with fewer commands than the master, because of rename-command or a module. Correct its file, and restart it"
+
   login:                                    # an open link outlives a changed password, and a master has never used its own
     diagnose: The old master and its replicas could follow it
     needs: []

@@ -226,3 +226,10 @@ same_users() {              # MODEL [SERVER]: the server has the users of the mo
   other=$({ overruled "$users" | except "$(overruled "$theirs")"; overruled "$theirs" | except "$(overruled "$users")"; } | shared "$enabled")
   [ -z "$other" ] || fail "$server has ACL rules in another order than $1, so it allows other commands to:" $(names "$other")
 }
+pending_renames() (         # the commands that its file renames, and that the running server still has
+  lines=$(values ${here.config_file} rename-command) && set -f || exit
+  for name in $(printf '%s\n' "$lines" | tr -d "\"'" | awk '{ print tolower($1) }'); do
+    said=$(redis command info "$name" 2>&1) || case $said in *'Connection refused'*) exit 0 ;; esac
+    [ -z "$said" ] || echo "$name"
+  done
+)

@@ -34,8 +34,11 @@ before_run: |
   own_state() {               # with the node's clock, for the age of dcs_last_seen
     state=$(rest --max-time 4 ${here.api}/patroni) && printf '{"now": %s, %s\n' "$(date +%s)" "$${state#?}"
   }
+  plain_psql() {              # Debian's wrapper takes longer than most queries
+    if [ "$(command -v psql)" -ef /usr/share/postgresql-common/pg_wrapper ] && [ -x ${here.bin_dir}/psql ]; then echo ${here.bin_dir}/psql; else echo psql; fi
+  }
   # With the usual search_path, a function of any role that may create one could run as the superuser.
-  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 -c default_transaction_isolation=read\ committed' && shift && cd / && as_postgres psql -XAtqw -p ${here.port} "$@" )
+  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 -c default_transaction_isolation=read\ committed' && shift && cd / && as_postgres "$(plain_psql)" -XAtqw -p ${here.port} "$@" )
   sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings

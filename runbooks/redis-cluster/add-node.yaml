@@ -14,6 +14,7 @@ steps:
     run: |
       [ "$(setting ${node.config_file} cluster-enabled)" = yes ] || fail "write cluster-enabled yes into" ${node.config_file}
       case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
+      ! connects ${node.address} ${node.port} 1 || fail "a server runs on its port, outside the unit" ${node.service}
       check_data_dir
       cd ${node.data_dir} && files=$(data_files) || exit
       [ -z "$files" ] || fail "set these files in" ${node.data_dir} "aside first:" $files

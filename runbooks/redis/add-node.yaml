@@ -22,6 +22,7 @@ steps:
       type ${node.product}-server ${node.product}-sentinel >/dev/null || fail "the server or the sentinel is not installed"
       for file in ${node.config_file} ${node.sentinel_file}; do [ -r "$file" ] || fail "$file is missing: write it as on the members"; done
       case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
+      ! connects ${node.address} ${node.port} 1 || fail "a server runs on its port, outside the unit" ${node.service}
       directory=$(setting ${node.config_file} dir)
       [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${node.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
       systemctl show -P ActiveState ${node.sentinel_service}

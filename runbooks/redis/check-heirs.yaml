@@ -11,6 +11,8 @@ steps:
     each: { next: healthy }
     run: |
       [ ${here.member.sentinel} = absent ] || (can_promote ${next.address}:${next.port}) 2>&1 || true
+      info=$(redis info replication) || exit
+      [ "$(field role "$info")" != master ] || (same_users ${here.address}:${here.port} ${next.address}:${next.port}) 2>&1 | grep -F 'lacks ACL users' || true
     out: { replica: $each.name, problem: . }
 
   heir:
@@ -19,7 +21,7 @@ steps:
       ([$before.members[] | select(.healthy and .barred == null and (.leads | not)).name] - [$inputs.node.name]) as $others
       | [$steps.promote.nodes[]? | select(.problem != "").replica] as $refusing
       | $others == [] or $others - $refusing != []
-        or ($steps.promote.nodes | any(.replica == $inputs.node.name and (.problem | test("NOPERM|unknown command|needs the password"))))
+        or ($steps.promote.nodes | any(.replica == $inputs.node.name and (.problem | test("NOPERM|unknown command|needs the password|lacks ACL users"))))
     otherwise: |
       [$steps.promote.nodes[] | select(.problem != "" and .replica != $before.leader)][0]
       | "No other replica could replace the master. \(.replica): \(.problem)"

@@ -15,7 +15,14 @@ steps:
       elif [ ${here.name} != ${node.name} ]; then stale_logins ${node.address}:${node.port}; fi
     expect: . == ""
     otherwise: |
-      "Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass on each sentinel with SENTINEL SET"
+      "Its sentinel could not log in to \(split("\n") | join(", ")) again. Correct auth-user and auth-pass on each sentinel with SENTINEL SET. That user also needs INFO"
+
+  saves:
+    diagnose: Each sentinel that stays can save its file
+    when: $inputs.effect == "remove"
+    at: answering - ${node}
+    empty: ok
+    run: can_save_sentinel
 
   undo:
     diagnose: A rollback could start the sentinel of ${node} again

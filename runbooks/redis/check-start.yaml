@@ -57,6 +57,16 @@ steps:
     when: $inputs.effect != "start" and ($before.members | any(.healthy and .name != $inputs.node.name))
     with: { nodes: "${node}" }
 
+  promotion:
+    diagnose: Sentinel could still promote it
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: |
+      names=$(pending_renames) || exit
+      for name in $(printf '%s\n' "$names" | grep -xE 'slaveof|config|client|multi|exec|info|ping|publish|subscribe'); do
+        grep -qsiE "^sentinel rename-command \S+ \"?$name\"? " ${node.sentinel_file} || fail "its file renames $name, and Sentinel needs that command for a failover. Delete that line"
+      done
+
   file: { use: common/check-redis-file, needs: [address], with: { node: "${node}" } }
 
   snapshot:                                 # after a start, it may need a full copy

@@ -58,7 +58,7 @@ findings:
   stale_login:
     severity: critical
     when: '[$steps.logins.nodes[] | select(.ok and .servers != [])]'
-    means: the sentinel on ${it.node} could not log in again, so a failover would fail. Correct its auth-user and auth-pass with SENTINEL SET
+    means: the sentinel on ${it.node} could not log in again, so a failover would fail. Correct its auth-user and auth-pass with SENTINEL SET. That user also needs INFO
     evidence: $it.servers
   master_starts_as_replica:
     severity: critical

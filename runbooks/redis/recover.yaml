@@ -164,7 +164,7 @@ steps:
     at: ${left}
     # belay: allow text-may-run because the functions get no value
     run: |
-      can_rewrite || exit
+      can_rewrite && can_save_sentinel || exit
       [ ${here.name} != ${steps.newest.name} ] || can_save
 
   # Sentinel could elect an older replica, so belay promotes this one itself.
@@ -259,7 +259,7 @@ steps:
     within: 30s
     every: 1s
     out:
-      todo: '"Start a lost node only while the sentinel on \($steps.newest.name) runs, and keep clients away from it until belay resume has stopped it."'
+      todo: '"Start a lost node only while the sentinel on \($steps.newest.name) runs, and keep clients away from it until belay resume has run. If it has joined the new master by then, it stays a replica. Then run SENTINEL RESET on its sentinel."'
 
   forget:                                   # the dead sentinels count in every vote
     act: Make the remaining sentinels forget the lost ones

@@ -365,6 +365,12 @@ before_run: |
     esac
     [ "$state" = active ]
   }
+  can_save_sentinel() (       # from Redis 6.2 on, it writes a new file beside the old one
+    has_sentinel || exit 0
+    process=$(systemctl show -P MainPID ${here.sentinel_service}) && owner=$(stat -c %U "/proc/$process") && file=$(realpath -- ${here.sentinel_file}) || exit
+    may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}" ||
+      fail "its sentinel cannot save $file, and would forget this change at its next start. Give the file and its directory to $owner"
+  )
   can_restart_sentinel() (
     has_sentinel || exit 0
     sentinel_login
@@ -395,7 +401,8 @@ before_run: |
         [ "$server" != "$1" ] || continue
         said=$(client 3 "$user" "$secret" "$server" ping 2>&1 </dev/null)
         case $said in
-          *PONG | *'Connection refused'*) ;;
+          *PONG) case $(client 3 "$user" "$secret" "$server" info cpu 2>&1 </dev/null) in *NOPERM*) echo "$server" ;; esac ;;    # without INFO, it promotes no replica
+          *'Connection refused'*) ;;
           *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;;
           *LOADING* | *MASTERDOWN* | *MISCONF* | *BUSY*) ;;    # it checks the login first
           *) fail "belay could not try the login of this sentinel to $server: $${said:-no answer}" ;;

@@ -2070,3 +2070,34 @@ case_failover_that_needs_every_sentinel_and_a_port_without_a_certificate() {
   belay 4 restart-node n3 --yes
   says 'it needs a tls-cert-file'
 }
+
+case_files_and_running_servers_that_differ() {
+  start 1
+  local node file=/etc/redis/redis.conf
+  on n4 "runuser -u redis -- redis-server $file --daemonize yes --appendonly no --supervised no && sleep 1"
+  belay 4 plan add-node n4
+  says 'outside the unit'
+  for node in n1 n2 n3; do on $node "echo 'rename-command FLUSHDB \"\"' >> $file"; done
+  belay 4 plan restart-node n2
+  says 'It still accepts flushdb'
+  for node in n1 n2 n3; do on $node "sed -i s/FLUSHDB/SLAVEOF/ $file"; done
+  belay 4 plan restart-node n2
+  says slaveof
+  for node in n1 n2 n3; do on $node "sed -i /^rename-command/d $file"; done
+  on n3 "echo 'rename-command EVALSHA \"\"' >> $file && systemctl restart $service && sed -i /^rename-command/d $file"
+  eventually 60 "$program" status
+  belay 4 plan move-leader --to n3
+  says 'runs with fewer commands'
+  belay 0 plan move-leader --to n2
+  on n2 'chown root:root /etc/redis && chmod 755 /etc/redis'
+  belay 4 plan remove-node n3
+  says 'its sentinel cannot save'
+  on n2 'chown redis:redis /etc/redis'
+  for node in n1 n3; do redis $node acl setuser app on '>app' '~*' +@all && redis $node config rewrite; done
+  belay 4 plan remove-node n3
+  says 'lacks ACL users'
+  for node in n1 n2 n3; do redis $node acl setuser watcher on '>secret' allchannels +@all -info; done
+  sentinel n1 set orders auth-user watcher auth-pass secret
+  belay 4 diagnose lab
+  says 'also needs INFO'
+}
