@@ -120,7 +120,7 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.reach", "trial.empty", "trial.settings.quota", "trial.settings.read",
+        "trial.reach", "trial.empty", "trial.version", "trial.settings.quota", "trial.settings.read",
         "trial.settings.same", "trial.dependents.alone", "trial.start", "dead.paths.data_dir",
         "dead.heir",
         "dead.remove",

@@ -2093,7 +2093,7 @@ case_files_and_running_servers_that_differ() {
   belay 4 plan remove-node n3
   says 'its sentinel cannot save'
   on n2 'chown redis:redis /etc/redis'
-  for node in n1 n3; do redis $node acl setuser app on '>app' '~*' +@all && redis $node config rewrite; done
+  for node in n1 n3; do redis $node acl setuser app on '>app' '~*' +@all; redis $node config rewrite; done
   belay 4 plan remove-node n3
   says 'lacks ACL users'
   for node in n1 n2 n3; do redis $node acl setuser watcher on '>secret' allchannels +@all -info; done
