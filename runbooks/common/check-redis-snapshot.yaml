@@ -17,7 +17,9 @@ steps:
       case $diskless in *no) ;; *) exit 0 ;; esac
       has_room
     out: { answered: . != "silent" }
-    expect: . != "no" or ($before.members | any(.name == $inputs.beside.name and .shard != $here.member.id))
+    expect: |                               # with `$here.member`, each node's task would observe the whole cluster
+      [$before.members[] | select(.name == $here.name).id][0] as $own
+      | . != "no" or ($before.members | any(.name == $inputs.beside.name and .shard != $own))
     otherwise: '"Its disk may be too small for a snapshot, and then it refuses writes. Make room, or run CONFIG SET repl-diskless-sync yes there"'
 
   known:

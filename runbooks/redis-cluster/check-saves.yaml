@@ -7,7 +7,12 @@ inputs:
 steps:
   writable:
     diagnose: It can write its cluster-config-file
-    at: answering
-    # belay: allow text-may-run because the values are the name of an effect and a boolean
-    run: |                                  # a master that refuses writes already may still hand over
-      [ ${here.name} = ${node} ] && [ ${effect},${here.member.healthy} != transfer-leadership,true ] || can_save_list
+    at: answering - ${node}
+    empty: ok
+    run: can_save_list
+
+  own:                                      # a master that refuses writes already may still hand over
+    diagnose: ${node} can write it too
+    when: $inputs.effect == "transfer-leadership" and ($before.members | any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: can_save_list
