@@ -56,6 +56,6 @@ journal() {                 # UNIT OPTIONS… An empty journal says nothing abou
 # If sh is bash, arithmetic runs a command in a value such as a[$(id)]. A server's user can choose what its programs print.
 check_numbers() {           # WHAT WORD…: decimal or hexadecimal
   for word in $(shift; printf '%s\n' "$@" | tr -c '0-9A-Fa-fx\n' _); do
-    case $word in *_*) fail "belay expected a number as $1, and got another text" ;; esac
+    case $word in *_*) echo "belay expected a number as $1, and got another text" >&2; exit 1 ;; esac
   done
 }

@@ -90,7 +90,7 @@ before_run: |
   )
   reload_patroni() (          # the plan has judged the settings that PostgreSQL has now
     files=$(sql -c "select setting from pg_settings where name in ('config_file', 'hba_file', 'ident_file')") && cd / || exit
-    digests() { printf '%s\n' "$files" | while read -r file; do as_postgres cksum -- "$file" 2>/dev/null; done; }
+    digests() { printf '%s\n' "$files" | while read -r file; do as_postgres cksum -- "$file" 2>/dev/null || echo "- - $file"; done; }
     old=$(digests) && loaded=$(last_reload) && rest -X POST ${here.api}/reload >/dev/null || exit
     for _ in $(seq 90); do
       now=$(last_reload) && [ "$now" != "$loaded" ] || { sleep 1; continue; }
