@@ -47,7 +47,7 @@ steps:
     run: edited_file 0
     out: { is_edited: . != "" }
 
-  reload:                                   # somebody may have reloaded only PostgreSQL
+  reload:                                   # an operator may have reloaded only PostgreSQL
     act: Let Patroni on the next leader read its file again
     when: '$steps.heir.next.name != $inputs.node.name and ([$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and .is_edited))'
     at: healthy - ${node}

@@ -139,7 +139,7 @@ steps:
     run: edited_file 0
     out: { file: . }
 
-  reload:                                   # somebody may have reloaded only PostgreSQL
+  reload:                                   # an operator may have reloaded only PostgreSQL
     act: Let Patroni read its file again
     when: $steps.edited.file != ""
     at: ${node}

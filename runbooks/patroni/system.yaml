@@ -77,7 +77,7 @@ before_run: |
   )
   last_reload() { sql -c 'select extract(epoch from pg_conf_load_time())' 2>/dev/null; }
   # Patroni does not report when it read its file, but it reloads PostgreSQL at the same time.
-  # Somebody may have reloaded only PostgreSQL. So an act that relies on an edited file comes after reload_patroni.
+  # An operator may have reloaded only PostgreSQL. So an act that relies on an edited file comes after reload_patroni.
   check_loaded() (
     for _ in $(seq 12); do    # it reloads in its next cycle
       remedy="Run patronictl reload for this member"
