@@ -70,6 +70,7 @@ package struct Diagnosis: Sendable {
   }
 
   private func run(_ step: PlannedStep, in scope: Scope) async -> StepReport {
+    let checker = checker.forOneStep
     let answers = await inParallel(step.tasks) { task in
       let attempt = await checker.check(step, task, in: scope) { Task.isCancelled }
       var scope = scope

@@ -16,16 +16,18 @@ package func inParallel<Item: Sendable, Result: Sendable>(
 /// The first caller finds the answer, and the others wait for it. A `Task` would leave the executor of that caller.
 actor SharedAnswer<Answer: Sendable> {
   private var answer: Answer?
-  /// Nil until the first call.
+  /// Nil while nobody looks for the answer.
   private var waiting: [CheckedContinuation<Answer, Never>]?
 
-  func value(_ find: @Sendable () async -> Answer) async -> Answer {
+  /// If the answer is not kept, a caller that comes after it finds a new one.
+  func value(isKept: Bool = true, _ find: @Sendable () async -> Answer) async -> Answer {
     if let answer { return answer }
     if waiting != nil { return await withCheckedContinuation { waiting?.append($0) } }
     waiting = []
     let found = await find()
-    answer = found
+    if isKept { answer = found }
     while let waiter = waiting?.popLast() { waiter.resume(returning: found) }
+    waiting = nil
     return found
   }
 }

@@ -105,6 +105,8 @@ extension Runner {
     await syncJournal()
     let eventsBefore = eventCount
     var checker = checker
+    checker.shared = sharedObservations[step.id] ?? checker.shared
+    sharedObservations[step.id] = checker.shared
     if machine.hasActed { checker.outageLimit = (world.comparing, machine.expectation) }
     checker.tried = { [world] in world.measured(key, $0.found ?? $0.reason, $0.left) }
     var attempt = await checker.check(step, task, in: scope) { self.isStopping }

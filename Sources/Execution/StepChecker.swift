@@ -18,6 +18,22 @@ package struct StepChecker: Sendable {
   /// The guards of a start must work without a quorum: the start may bring it back.
   var needsMembers = true
 
+  /// Only for the tasks of one step. An observation of another step may have begun before the steps that this one needs.
+  var shared = SharedObservations()
+
+  /// A task joins an observation that is under way. Otherwise a step on n nodes would ask each member n times at once.
+  struct SharedObservations: Sendable {
+    fileprivate let first = SharedAnswer<(Observation, ContinuousClock.Instant)>()
+    fileprivate let settled = SharedAnswer<Observation>()
+  }
+
+  /// For the tasks of a new step.
+  var forOneStep: StepChecker {
+    var checker = self
+    checker.shared = SharedObservations()
+    return checker
+  }
+
   package struct Attempt: Sendable {
     package var outcome: TaskOutcome
     package var output = TaskOutput()
@@ -107,11 +123,14 @@ package struct StepChecker: Sendable {
   package func attempt(_ step: PlannedStep, _ task: PlannedTask, in given: Scope) async -> Attempt {
     var scope = given.inside(step.locals)
     guard mustObserve(step, task, in: scope), let observer else { return await ask(step, task, in: scope) }
-    let start = clock.now
-    scope.now = await observer.observe()
+    let (seen, start) = await shared.first.value(isKept: false) { [clock] in
+      let start = clock.now
+      return (await observer.observe(), start)
+    }
+    scope.now = seen
     // Members disagree for a moment after each change, and this step has no second attempt.
     if step.poll == nil, scope.before?.membership != nil, reasonForNoAnswer(step, task, in: scope) != nil {
-      scope.now = await observer.observeSettled()
+      scope.now = await shared.settled.value(isKept: false) { await observer.observeSettled() }
     }
     var attempt = await ask(step, task, in: scope)
     (attempt.observation, attempt.observedAt) = (scope.now, start)

@@ -178,7 +178,7 @@ package struct Survey: Sendable {
   private func result(of step: PlannedStep, in scope: Scope, expecting changes: MembershipChanges) async
     -> SurveyResult
   {
-    var checker = checker
+    var checker = checker.forOneStep
     checker.observer = checker.observer?.expecting(changes)
     let attempts = await inParallel(step.tasks, atMost: atOnce) { [checker] task in
       await checker.check(step, task, in: scope) { Task.isCancelled }
