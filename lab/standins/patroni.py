@@ -8,6 +8,7 @@ import json
 import os
 import shutil
 import sys
+import time
 import urllib.request
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
@@ -87,6 +88,8 @@ def install():
     if node["role"] == "member":
         real.write("/etc/default/etcd", ETCD.format(**values))
         real.enable("etcd", "patroni")
+        # systemd reports a start to the second, so belay would take a file of that second for an edited one.
+        time.sleep(1)
 
 
 def ready():

@@ -49,7 +49,7 @@ steps:
 
   reload:                                   # an operator may have reloaded only PostgreSQL
     act: Let Patroni on the next leader read its file again
-    when: '$steps.heir.next.name != $inputs.node.name and ([$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and .is_edited))'
+    when: '$steps.copied.leader == $inputs.node.name and ([$steps.edited.nodes[]?] | any(.node == $steps.heir.next.name and .is_edited))'
     at: healthy - ${node}
     empty: ok
     # belay: allow text-may-run because the value is a name from the observation
