@@ -23,11 +23,20 @@ extension Runner {
   func start(_ key: TaskKey) async {
     guard let step = plan.step(key.step) else { return }
     let task = step.tasks[key.index]
+    if let reason = failedPremise, isStillToStart(key) { return refuse(key, reason) }
     if step.role == .act {
       await act(step, task, key)
     } else {
       await check(step, task, key)
     }
+  }
+
+  /// After an act, a check that `resume` repeats may find what the run itself has changed.
+  private var failedPremise: String? {
+    guard !machine.hasActed else { return nil }
+    return plan.premises?.lazy.compactMap { [scope, machine] premise in
+      premise.failure(in: scope) { machine.step($0).map(machine.isPassed) ?? false }
+    }.first
   }
 
   /// For an act that needs no observation of its own.

@@ -16,7 +16,7 @@ package struct Scope: LateValues {
   package var run: RunID?
   /// Extra variables for the findings of `belay diagnose`: `$it`, `$nodes` and `$steps`.
   package var additions: [String: Value] = [:]
-  private var stepNames: [String: StepID] = [:]
+  private(set) var stepNames: [String: StepID] = [:]
   /// The members by node. Cached because every task looks its own node up.
   private var members: [NodeName: Member]
 

@@ -5,6 +5,8 @@ import Model
 final class PlanProblems {
   private(set) var errors: [Diagnostic] = []
   private(set) var refusals: [Plan.Refusal] = []
+  /// What would be a problem if the run found it otherwise.
+  var premises: [Premise] = []
 
   var hasErrors: Bool { !errors.isEmpty }
 

@@ -90,6 +90,11 @@ struct StepPlanner {
       {
         problems.refuse(step.id, "when: \(error.message)")
       }
+      // A check that runs without need does no harm.
+      if !runs || step.role == .act, query.namesOfSteps.contains(where: { bindings["steps"]?[$0] != nil }) {
+        let locals = StepLocals(inputs: scope.inputs, steps: scope.stepNames)
+        problems.premises.append(Premise(step: step.id, when: when.text, isTrue: runs, locals: locals))
+      }
       return runs ? .always : .skipped(because: "when: \(when.text)")
     } catch {
       problems.report("query", error.message, at: when.location(atByte: error.offset), help: error.help)
