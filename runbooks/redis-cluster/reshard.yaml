@@ -37,18 +37,22 @@ steps:
     diagnose: The nodes belong to different shards
     expect: $inputs.from.member.shard != $inputs.to.member.shard
     otherwise: '"\($inputs.from.name) and \($inputs.to.name) belong to the same shard"'
-    out: { owned: '[$inputs.from.member.shard_slots | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0' }
+    out:                                    # a shard has the id of its master, so `.member.shard` changes in a failover
+      from: $inputs.from.member.shard
+      to: $inputs.to.member.shard
+      slots: $inputs.from.member.shard_slots
+      owned: '[$inputs.from.member.shard_slots | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0'
 
   versions:                                 # the keys travel in the format of the first master
     diagnose: No node of the second shard is older than the first master
     expect: |
-      [$before.members[] | select(.id == $inputs.from.member.shard)][0].series as $source
-      | $before.members | all(.shard != $inputs.to.member.shard or .series >= $source)
+      [$before.members[] | select(.id == $steps.shards.from)][0].series as $source
+      | $before.members | all(.shard != $steps.shards.to or .series >= $source)
     otherwise: '"The shard of \($inputs.to.name) has an older version than that of \($inputs.from.name), and could not read its keys. Upgrade it first"'
 
   databases:                                # the checks below see only database 0
     diagnose: Both shards use one database
-    expect: $before.members | all(.other_databases != true or (.shard | IN($inputs.from.member.shard, $inputs.to.member.shard) | not))
+    expect: $before.members | all(.other_databases != true or (.shard | IN($steps.shards.from, $steps.shards.to) | not))
     otherwise: '"belay does not support cluster-databases here: it could not measure the keys outside of database 0. Use valkey-cli --cluster reshard"'
 
   enough:                                   # redis-cli would move fewer, and report success
@@ -57,17 +61,14 @@ steps:
     otherwise: '"The shard of \($inputs.from.name) has only \($steps.shards.owned) slots"'
     out:
       todo: |
-        if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $inputs.to.member.shard)] | length) > 3 then ""
+        if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $steps.shards.to)] | length) > 3 then ""
         else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
 
   masters:
     diagnose: Find the masters of both shards
     out:
-      from: $before.members[] | select(.id == $inputs.from.member.shard).place
-      to: $before.members[] | select(.id == $inputs.to.member.shard).place
-      from_id: $inputs.from.member.shard
-      to_id: $inputs.to.member.shard
-      slots: $inputs.from.member.shard_slots
+      from: $before.members[] | select(.id == $steps.shards.from).place
+      to: $before.members[] | select(.id == $steps.shards.to).place
 
   moving:                                   # redis-cli moves the lowest slots
     diagnose: Measure the keys in the slots that move
@@ -76,7 +77,7 @@ steps:
     run: |
       secret=$(password) || exit
       send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
-      moving() { for_slots ${steps.masters.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
+      moving() { for_slots ${steps.shards.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
       keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
       # A longer list would block the server. In a larger slot, these keys stand for the rest.
       bytes=$(moving %g | awk '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, 100000 }' | send --no-raw |
@@ -88,7 +89,7 @@ steps:
     otherwise: '"belay could not count the keys in each slot"'
     out:
       share: |
-        [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] as $all
+        [$before.members[] | select(.id == $steps.shards.from).memory][0] as $all
         | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sum * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
         | [., $inputs.slots / $steps.shards.owned] | max
 
@@ -98,12 +99,12 @@ steps:
     diagnose: Compare the data with the maxmemory of the second shard
     out:
       short: |
-        [$before.members[] | select(.id == $inputs.from.member.shard) | .memory][0] as $data
-        | [$before.members[] | select(.id == $inputs.to.member.shard) | .memory][0] as $there
-        | ([$before.members[] | select(.id | IN($inputs.from, $inputs.to | .member.shard))] | all(.all_expire)) as $all_expire
+        [$before.members[] | select(.id == $steps.shards.from) | .memory][0] as $data
+        | [$before.members[] | select(.id == $steps.shards.to) | .memory][0] as $there
+        | ([$before.members[] | select(.id | IN($steps.shards | .from, .to))] | all(.all_expire)) as $all_expire
         # The nodes of a shard that gives all its slots away become replicas of the second one.
-        | [$before.members[] | (select(.shard == $inputs.to.member.shard),
-             (select(.shard == $inputs.from.member.shard and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
+        | [$before.members[] | (select(.shard == $steps.shards.to),
+             (select(.shard == $steps.shards.from and $inputs.slots == $steps.shards.owned) | . + {memory: $there})) | select(.maxmemory > 0)
            | .free_backlog as $backlog | (if $inputs.slots == $steps.shards.owned then .new_backlog else 0 end) as $begins
            | (.memory + (if .policy == "noeviction" or $inputs.evict then $data * $steps.moving.share | floor | . + ([([., $backlog] | min), $begins] | max) else $data + $backlog end)) as $needed
            | select($needed > .maxmemory and ($inputs.evict and (.policy | startswith("allkeys") or startswith("volatile") and $all_expire) | not))
@@ -132,7 +133,7 @@ steps:
     at: members
     # belay: allow text-may-run because the value is an address from the observation
     run: (would_follow ${steps.masters.to}) 2>&1 && echo ok || true
-    expect: . == "ok" or $here.member.shard != $inputs.from.member.shard
+    expect: . == "ok" or $here.member.shard != $steps.shards.from
     otherwise: .
 
   snapshot:
@@ -144,23 +145,23 @@ steps:
     diagnose: It would not evict keys that the first shard keeps
     expect: |
       def evicts: if .maxmemory == 0 then 0 else {allkeys: 2, volatile: 1}[.policy | split("-")[0]] // 0 end;
-      $inputs.evict or ([$inputs.from, $inputs.to | .member.shard as $id | $before.members[] | select(.id == $id) | evicts] | .[0] >= .[1])
+      $inputs.evict or ([($steps.shards | .from, .to) as $id | $before.members[] | select(.id == $id) | evicts] | .[0] >= .[1])
     otherwise: |
       "The master of \($inputs.to.name) evicts keys that the one of \($inputs.from.name) keeps. Give it the same maxmemory-policy, or add --set evict=true"
     out:
       todo: |
-        if $inputs.slots == $steps.shards.owned or ([$before.members[] | select(.shard == $inputs.to.member.shard)] | length) > 1 then ""
+        if $inputs.slots == $steps.shards.owned or ([$before.members[] | select(.shard == $steps.shards.to)] | length) > 1 then ""
         else "\($inputs.to.name) has no replica. Add one: belay add-node SPARE --set beside=\($inputs.to.name)" end
 
   writable:                                 # a master without slots is healthy without them
     diagnose: The second shard has the replicas that min-replicas-to-write needs
-    expect: '[$before.members[] | select(.shard == $inputs.to.member.shard)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
+    expect: '[$before.members[] | select(.shard == $steps.shards.to)] | length > (map(select(.role == "master"))[0].needs_replicas // 0)'
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
   stays:                                    # Redis moves a replica to a master that gets its first slots and has none
     diagnose: No other shard would lose a replica that min-replicas-to-write needs
     expect: |
-      $before.members | group_by(.shard) | all(length > 1 or .[0].shard != $inputs.to.member.shard)
+      $before.members | group_by(.shard) | all(length > 1 or .[0].shard != $steps.shards.to)
       or all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1))
     otherwise: '"Redis would move a replica to \($inputs.to.name), and its old shard would refuse writes. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
@@ -189,7 +190,7 @@ steps:
     # belay: allow text-may-run because the values are numbers and an address from the observation
     run: |
       secret=$(password) || exit
-      for_slots ${steps.masters.slots} 'cluster countkeysinslot %g' | client 50 ${to.user} "$secret" ${steps.masters.to} | add_up
+      for_slots ${steps.shards.slots} 'cluster countkeysinslot %g' | client 50 ${to.user} "$secret" ${steps.masters.to} | add_up
     parse: json
     expect: .answers == $steps.shards.owned and .sum == 0
     otherwise: |
@@ -206,7 +207,7 @@ steps:
     diagnose: The second shard saves its data at least as well as the first
     expect: |
       def saving($shard): [$before.members[] | select(.id == $shard).name][0] as $name | [$steps.saving.nodes[] | select(.node == $name)][0];
-      saving($inputs.to.member.shard) as $next | saving($inputs.from.member.shard)
+      saving($steps.shards.to) as $next | saving($steps.shards.from)
       | $next.aof or (.aof | not) and (.points | all(. as [$seconds, $changes] | $next.points | any(.[0] <= $seconds and .[1] <= $changes)))
     otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
 
@@ -215,9 +216,9 @@ steps:
     at: members
     run: lines=$(redis config get dir) && free_bytes "$(echo "$lines" | sed 1d)"
     expect: |
-      ($before.members | all(.name != $here.name or .shard != $inputs.to.member.shard))
+      ($before.members | all(.name != $here.name or .shard != $steps.shards.to))
       or ($steps.saving.nodes | any(.node == $here.name and (.aof | not) and .points == []))
-      or tonumber > [$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * 2 * $steps.moving.share
+      or tonumber > [$before.members[] | select(.id == $steps.shards.from).memory][0] * 2 * $steps.moving.share
     otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
@@ -256,15 +257,14 @@ steps:
     out:
       largest: .largest
       timeout: .timeout
-      probe: if .largest > 1000000 then [.largest, 8000000] else [.largest * 10, 1000000] end | min
+      probe: if .largest > 1000000 then [.largest, 8000000] else [.largest * 10 + 100000, 1000000] end | min
       peak: .largest * 5                    # a master holds a key several times while it receives it
-      moves: '[$before.members[] | select(.id == $inputs.from.member.shard).memory][0] * $steps.moving.share | floor'
+      moves: '[$before.members[] | select(.id == $steps.shards.from).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}
 
   link:                                     # in bytes for each millisecond. MIGRATE blocks the master, so half of what the link takes must be enough
     diagnose: Measure the link between the two masters
-    when: $steps.sizes.probe > 100000
-    at: healthy
+    at: answering
     # belay: allow text-may-run because the values are a number and addresses from the observation
     run: |
       [ ${here.address}:${here.port} = ${steps.masters.from} ] || exit 0
@@ -282,9 +282,9 @@ steps:
 
   in_time:
     diagnose: No key is so large that its move could cause a failover
-    expect: $steps.sizes | .largest <= .timeout * $steps.pace.rate and (.probe <= 100000 or any($steps.link.nodes[]?; .rate != null))
+    expect: $steps.sizes | .largest <= .timeout * $steps.pace.rate and any($steps.link.nodes[]?; .rate != null)
     otherwise: |
-      $steps.sizes | if .largest <= .timeout * $steps.pace.rate then "The master of the first shard is not healthy, so belay could not measure its link" else
+      $steps.sizes | if .largest <= .timeout * $steps.pace.rate then "The master of the first shard does not answer, so belay could not measure its link" else
       "The first shard has a key of \(.largest) bytes: see redis-cli --memkeys-samples 1000000. Split that key, or raise cluster-node-timeout to \(.largest / $steps.pace.rate | ceil) on all nodes" end
     out:
       batch: $steps.sizes | if .largest > 1000000 or .largest * 10 > .timeout * $steps.pace.rate then 1 else 10 end
@@ -292,7 +292,7 @@ steps:
   largest:
     diagnose: The master of the second shard has room for the largest key
     expect: |
-      $before.members | all(.id != $inputs.to.member.shard or .maxmemory == 0 or $inputs.evict and .policy != "noeviction"
+      $before.members | all(.id != $steps.shards.to or .maxmemory == 0 or $inputs.evict and .policy != "noeviction"
         or .memory + $steps.sizes.moves + $steps.sizes.peak <= .maxmemory)
     otherwise: '"While it receives the largest key, the master of \($inputs.to.name) needs \($steps.sizes.peak) bytes more. Raise its maxmemory for the move"'
 
@@ -309,9 +309,14 @@ steps:
           if (space ~ /^[0-9]/) least(space - has["VmSize:"] * 1024)
           printf "%.0f\n", free }'
     expect: |
-      tonumber as $free | $before.members | all(.name != $here.name or .shard != $inputs.to.member.shard
+      tonumber as $free | $before.members | all(.name != $here.name or .shard != $steps.shards.to
         or $free > $steps.sizes.peak + if .maxmemory > 0 then [$steps.sizes.moves, .maxmemory - .memory] | min else $steps.sizes.moves end)
     otherwise: '"Redis can get only \(.) bytes more there, and may need \($steps.sizes.moves + $steps.sizes.peak). A crash would lose keys. Move fewer slots, or give it more memory"'
+
+  unchanged:
+    diagnose: Both shards still have these masters, and the first one has these slots
+    expect: '[$inputs.from.member | .shard, .shard_slots] + [$inputs.to.member.shard] == [$steps.shards | .from, .slots, .to]'
+    otherwise: '"A master or its slots have changed during the checks. Plan again"'
 
   move:
     act: Move ${slots} slots
@@ -323,7 +328,7 @@ steps:
       secret=$(password) && before=$(owned) && more=${slots} && began=$(life) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${steps.masters.from_id} --cluster-to ${steps.masters.to_id} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
+        --cluster-from ${steps.shards.from} --cluster-to ${steps.shards.to} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
         [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
@@ -344,32 +349,32 @@ steps:
   kept:
     verify: The second shard has dropped no keys
     when: $inputs.evict | not
-    expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard).evicted]] | .[0] == .[1] and .[0][0] != null'
+    expect: '[$before, $cluster | [.members[] | select(.id == $steps.shards.to).evicted]] | .[0] == .[1] and .[0][0] != null'
     otherwise: '"The slots have moved, but the master of \($inputs.to.name) may have dropped keys meanwhile. See evicted_keys in its INFO"'
     within: 10s
 
   position:
     diagnose: Read how much the master of the second shard has sent
-    out: { offset: '[$cluster.members[] | select(.id == $inputs.to.member.shard).offset][0]' }
-    expect: '[$cluster.members[] | select(.id == $inputs.to.member.shard).offset][0] != null'
+    out: { offset: '[$cluster.members[] | select(.id == $steps.shards.to).offset][0]' }
+    expect: '[$cluster.members[] | select(.id == $steps.shards.to).offset][0] != null'
     otherwise: '"The slots have moved, but the master of \($inputs.to.name) does not answer. See belay status"'
     within: 10s
 
   received:
     verify: The replicas of the second shard have received the moved keys
     expect: |                               # without their master they never will: see the next step
-      $cluster.members | any(.id == $inputs.to.member.shard and .health == "unhealthy")
-      or all(.shard != $inputs.to.member.shard or .healthy and .offset >= $steps.position.offset)
+      $cluster.members | any(.id == $steps.shards.to and .health == "unhealthy")
+      or all(.shard != $steps.shards.to or .healthy and .offset >= $steps.position.offset)
     otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) is behind or does not answer. See belay status"'
     within: ${patience}
-    progress: '[$cluster.members[] | select(.shard == $inputs.to.member.shard) | $steps.position.offset - (.offset // 0)] | max'
+    progress: '[$cluster.members[] | select(.shard == $steps.shards.to) | $steps.position.offset - (.offset // 0)] | max'
     stalled: 5m
 
   same_master:
     verify: The master of the second shard has run all the time
-    expect: '[$before, $cluster | [.members[] | select(.id == $inputs.to.member.shard)][0]] | .[1].healthy and .[1].leads and .[0].run_id == .[1].run_id'
+    expect: '[$before, $cluster | [.members[] | select(.id == $steps.shards.to)][0]] | .[1].healthy and .[1].leads and .[0].run_id == .[1].run_id'
     otherwise: |
-      [$before.members[] | select(.id == $inputs.to.member.shard).name][0] as $name
+      [$before.members[] | select(.id == $steps.shards.to).name][0] as $name
       | [$before, $cluster | [.members[] | select(.name == $name)][0]] | "The slots have moved, but the master \($name) "
       + if .[1].leads and .[0].run_id == .[1].run_id then "is not healthy: \(.[1].why)"
         else "has failed since, and its replicas may lack moved keys. Copy its files before it starts: as a replica it drops them" end
@@ -377,6 +382,6 @@ steps:
 
   copied:
     verify: None of them has skipped a moved key
-    expect: $cluster.members | all(.shard != $inputs.to.member.shard or .has_skipped == false)
+    expect: $cluster.members | all(.shard != $steps.shards.to or .has_skipped == false)
     otherwise: '"The slots have moved, but a replica in the shard of \($inputs.to.name) has skipped writes, and a failover would lose them. See belay status"'
     within: 5s

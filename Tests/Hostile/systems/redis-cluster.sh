@@ -1534,3 +1534,13 @@ case_heir_that_is_nearly_full_and_an_entry_without_an_address() {
   belay 0 remove-node n4 --yes
   belay 0 add-node n7 --yes
 }
+
+case_failover_right_after_a_move() {
+  start 0
+  redis n1 set '{06S}' moved
+  # The replica misses the move, and takes over before belay looks at it.
+  sed -i 's/^  move:/  cut: { verify: x, at: n5, run: "redis config set masterauth outdated \&\& redis client kill type master" }\n&/
+    s/^  kept:/  coup: { verify: x, at: n5, run: "sleep 3; redis cluster failover takeover \&\& sleep 10" }\n&/' runbooks/redis-cluster/reshard.yaml
+  belay 6 reshard n1 n2 --set slots=1 --yes
+  says 'may lack moved keys'
+}
