@@ -102,7 +102,7 @@ import Testing
     #expect(plan.isApplicable)
     #expect(
       plan.runningSteps == [
-        "join.reach", "join.vacant", "join.settings.quota", "join.settings.read",
+        "join.reach", "join.vacant", "join.settings.version", "join.settings.quota", "join.settings.read",
         "join.settings.same", "join.paths.data_dir", "join.seeds", "join.configure",
         "join.join",
         "join.start",
@@ -120,12 +120,13 @@ import Testing
     #expect(stopped.isApplicable)
     #expect(
       stopped.runningSteps == [
-        "trial.reach", "trial.empty", "trial.version", "trial.settings.quota", "trial.settings.read",
+        "trial.reach", "trial.empty", "trial.settings.version", "trial.settings.quota", "trial.settings.read",
         "trial.settings.same", "trial.dependents.alone", "trial.start", "dead.paths.data_dir",
         "dead.heir",
         "dead.remove",
         "dead.quiet",
-        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.settings.quota",
+        "dead.aside", "dead.gone", "join.reach", "join.vacant", "join.settings.version",
+        "join.settings.quota",
         "join.settings.read", "join.settings.same", "join.paths.data_dir",
         "join.seeds",
         "join.configure", "join.join", "join.start", "join.caught_up", "join.promote", "join.same_data",

@@ -29,7 +29,8 @@ import Testing
     #expect(
       even.unknown
         == [
-          "reach", "vacant", "settings.quota", "settings.read", "settings.same", "paths.data_dir",
+          "reach", "vacant", "settings.version", "settings.quota", "settings.read", "settings.same",
+          "paths.data_dir",
           "seeds", "configure", "caught_up", "promote", "same_data",
           "healthy",
         ].map { StepID($0) })

@@ -4,6 +4,17 @@ inputs:
   node: { type: node, help: the spare node that joins }
 
 steps:
+  version:                                  # the cluster has the version of its oldest member, and takes one that is a step newer
+    diagnose: Its version can join the cluster
+    at: ${node}
+    run: |
+      program=$(etcd_program) || exit
+      said=$("$program" --version) && printf '%s\n' "$said" | sed -n 's/^etcd Version: //p' | grep . || fail "$program does not tell its version"
+    expect: |
+      def series: [scan("[0-9]+") | tonumber][:2];
+      series as $own | [$before.members[].version | values | series] | min | . == null or $own == . or $own == [.[0], .[1] + 1]
+    otherwise: '"It has etcd \(.), which cannot join members with \([$before.members[].version | values] | unique | join(" and ")). Install their version there"'
+
   quota:                                    # one member that exceeds its quota blocks the writes on all of them
     diagnose: Its quota and its TLS match the other nodes
     at: ${node}

@@ -173,13 +173,13 @@ steps:
     act: Start it once without a network, so that new members will get a copy of its database
     at: ${keep}
     run: |
-      data=${keep.data_dir} program=$(systemctl show -P ExecStart etcd | sed -n 's|^{ path=\([^ ]*/etcd\) .*|\1|p')
+      data=${keep.data_dir} program=$(etcd_program) || exit
       check_stopped
       owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
       mark=$data/forced-${run.id}             # for the undo: a reboot from now on starts a cluster of one
       note() { setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups dd of="$mark" oflag=append conv=notrunc,fsync status=none; }   # the owner could put a link there
       [ -e "$mark" ] || note < /proc/sys/kernel/random/boot_id || exit
-      env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$${program:-etcd}" --data-dir "$data" \
+      env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups "$program" --data-dir "$data" \
         --force-new-cluster --snapshot-count 1 --quota-backend-bytes=-1 \
         --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > "$log" 2>&1 &
       server=$!

@@ -54,6 +54,10 @@ before_run: |
     done) || return
     printf '%s\n' "$lines" | contents /dev/stdin
   }
+  etcd_program() (            # that of the unit, unless it runs a script
+    unit=$(systemctl show -P ExecStart etcd) || exit
+    printf '%s\n' "$unit" | sed -nE 's,^[{] path=(/[^ ]*/etcd) .*,\1,p' | grep . || echo etcd
+  )
   start_script() {            # prints each text file that the command of the unit names, after those that it reads with `.`
     command=$(systemctl show -P ExecStart etcd) || return
     for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do

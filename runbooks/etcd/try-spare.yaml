@@ -17,18 +17,6 @@ steps:
       check_spare
       [ ! -L ${node.env_file} ] || fail ${node.env_file} "is a link, and belay would replace it. Let the unit read the real file, and set env_file in the inventory"
 
-  version:                                  # the cluster has the version of its oldest member, and takes one that is a step newer
-    diagnose: Its version can join the cluster
-    at: ${node}
-    run: |
-      unit=$(systemctl show -P ExecStart etcd) && program=$(printf '%s\n' "$unit" | sed -nE 's,^[{] path=(/[^ ]*/etcd) .*,\1,p') || exit
-      [ -n "$program" ] || program=etcd
-      said=$("$program" --version) && printf '%s\n' "$said" | sed -n 's/^etcd Version: //p' | grep . || fail "$program does not tell its version"
-    expect: |
-      def series: [scan("[0-9]+") | tonumber][:2];
-      series as $own | [$before.members[].version | values | series] | min | . == null or $own == . or $own == [.[0], .[1] + 1]
-    otherwise: '"It has etcd \(.), which cannot join members with \([$before.members[].version | values] | unique | join(" and ")). Install their version there"'
-
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 
   dependents: { use: common/check-dependents, with: { node: "${node}", unit: etcd } }

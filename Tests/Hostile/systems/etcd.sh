@@ -2325,3 +2325,12 @@ case_recover_with_a_learner_record_that_nobody_named() {
   belay 4 "${words[@]}" --yes
   says "also has https://$(address n4):2380, which"
 }
+
+case_spare_with_an_older_version() {
+  start 1
+  on n4 "mkdir /opt/old && printf '#!/bin/sh\necho etcd Version: 3.3.27\n' > /opt/old/etcd && chmod +x /opt/old/etcd"
+  drop_in n4 own ExecStart= ExecStart=/opt/old/etcd
+  belay 4 add-node n4 --yes
+  says 'It has etcd 3.3.27, which cannot join'
+  prints 3 voters
+}
