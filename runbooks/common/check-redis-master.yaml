@@ -72,7 +72,7 @@ steps:
 
   commands: { use: common/check-redis-commands, needs: [], with: { nodes: "${to}", like: "${node}" } }
 
-  running:                                  # its file may have changed since its start. The guard `versions` judges other versions
+  running:                                  # its file may have changed since its start. An older version has fewer commands anyway
     diagnose: The next master runs with all commands of the old one
     needs: [commands]
     when: '[$inputs.node, $inputs.to[]] | all(.may_differ | contains("rename-command") | not)'
@@ -80,10 +80,15 @@ steps:
     each: { next: "${to}" }
     run: |
       own=$(redis info server) && its=$(at ${next.address}:${next.port} info server) || exit
-      [ "$(field '[a-z]*_build_id' "$own")" = "$(field '[a-z]*_build_id' "$its")" ] || exit 0
-      own=$(redis command count 2>&1) && its=$(at ${next.address}:${next.port} command count 2>&1) ||
-        fail "belay could not count the commands (COMMAND COUNT). Compare them, and name rename-command in the variable may_differ of the inventory"
-      [ "$its" -ge "$own" ] || fail ${next.name} "runs with fewer commands than the master, because of rename-command or a module. Correct its file, and restart it"
+      series() { { field valkey_version "$1" | grep . || field redis_version "$1"; } | cut -d . -f 1,2; }
+      printf '%s\n' "$(series "$own")" "$(series "$its")" | sort -VC || exit 0
+      if own=$(redis command list 2>&1) && its=$(at ${next.address}:${next.port} command list 2>&1); then
+        ! printf '%s\n' "$own" | grep -vF '|' | grep -qvxF -- "$its"
+      else                                  # Redis 6 can only count them
+        own=$(redis command count 2>&1) && its=$(at ${next.address}:${next.port} command count 2>&1) ||
+          fail "belay could not count the commands (COMMAND COUNT). Compare them, and name rename-command in the variable may_differ of the inventory"
+        [ "$its" -ge "$own" ]
+      fi || fail ${next.name} "runs with fewer commands than the master, because of rename-command or a module. Correct its file, and restart it"
 
   login:                                    # an open link outlives a changed password, and a master has never used its own
     diagnose: The old master and its replicas could follow it

@@ -229,7 +229,8 @@ same_users() {              # MODEL [SERVER]: the server has the users of the mo
 pending_renames() (         # the commands that its file renames, and that the running server still has
   lines=$(values ${here.config_file} rename-command) && set -f || exit
   for name in $(printf '%s\n' "$lines" | tr -d "\"'" | awk '{ print tolower($1) }'); do
-    said=$(redis command info "$name" 2>&1) || case $said in *'Connection refused'*) exit 0 ;; esac
+    said=$(redis command info "$name" 2>&1) || case $said in *'Connection refused'*) exit 0 ;;
+      *) fail "belay could not check whether it still accepts $name (COMMAND INFO): $said. Compare the commands, and name rename-command in the variable may_differ of the inventory" ;; esac
     [ -z "$said" ] || echo "$name"
   done
 )

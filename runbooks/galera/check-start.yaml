@@ -46,7 +46,7 @@ steps:
     run: if connects ${peer.address} ${peer.group_port}; then echo open; else echo closed; fi
     out: { closed: 'if . == "closed" and $each.name != $here.name then $each.name else null end' }
 
-  # belay: allow lost-answer because a member that has failed since must not keep this one from starting
+  # belay: allow lost-answer because the next step takes a member without an answer for one that serves
   serving:
     diagnose: Read which members still serve
     when: '[$steps.reach.nodes[]?.closed | values] != []'
@@ -58,7 +58,10 @@ steps:
 
   linked:
     diagnose: It reaches each one that does
-    expect: '[$steps.serving.nodes[]? | select(.serves).node | IN($steps.reach.nodes[].closed)] | any | not'
+    when: '[$steps.reach.nodes[]?.closed | values] != []'
+    expect: |                               # a member that has failed since must not keep this one from starting
+      [$steps.reach.nodes[].closed | values] - [$steps.serving.nodes[]? | select(.serves == false).node]
+      - [$cluster.members[]? | select(.health == "unhealthy").name] == []
     otherwise: '"\($inputs.node.name) cannot connect to \([$steps.reach.nodes[].closed | values] | join(", ")), so its start could stop all writes. Repair the network first"'
 
   certificates:                             # a member shows the one that it has loaded, and only a new connection checks it

@@ -9,10 +9,11 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     at: healthy
     each: { next: healthy }
-    run: |
+    run: |                                  # a replica that allows more than the master can still take over
       [ ${here.member.sentinel} = absent ] || (can_promote ${next.address}:${next.port}) 2>&1 || true
       info=$(redis info replication) || exit
-      [ "$(field role "$info")" != master ] || (same_users ${here.address}:${here.port} ${next.address}:${next.port}) 2>&1 | grep -F 'lacks ACL users' || true
+      [ "$(field role "$info")" != master ] || (same_users ${here.address}:${here.port} ${next.address}:${next.port}) 2>&1 |
+        grep -vE 'accepts logins or commands|rules in another order' || true
     out: { replica: $each.name, problem: . }
 
   heir:

@@ -442,7 +442,7 @@ observe:
     sentinel:
       run: |
         sentinel_login
-        if ! masters=$(table 'name place quorum flags failover-timeout down-after-milliseconds' masters 2>&1); then
+        if ! masters=$(table 'name place quorum flags failover-timeout down-after-milliseconds info-refresh runid' masters 2>&1); then
           [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
           case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
           if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
@@ -474,9 +474,10 @@ observe:
     .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
     | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
     rows("state"; "-")[0] as [$sentinel, $named, $unit]
-    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience] | {
+    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience, $informed, $run] | {
         name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, down_after: $patience, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
+        uninformed: ($flags == "master" and $informed != null and (($informed | tonumber) > 30000 or ($run // "" | length) < 40)),
         forgets: ($name == $node.master or ([$flags, rows("replica"; $name)[][1]] | all(runs))),    # see the function `forget`
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
@@ -534,6 +535,8 @@ observe:
           trouble: (if $info.paused != null then "writes wait, perhaps because of CLIENT PAUSE"
             elif $down == null and ($watches | any(.name == $node.master and (.sees_master | not)))
             then "its sentinel takes the running master for dead. Check its auth-pass and its log"
+            elif $down == null and ($watches | any(.name == $node.master and .uninformed))
+            then "its sentinel gets no INFO from the master, and needs that for a failover. Check the rights of its auth-user"
             elif $down == null and rows("blind"; "-") != []
             then "the sentinel at \(rows("blind"; "-")[0][0]) takes this running master for dead. Check its auth-pass and its log"
             elif ($info.master_last_io_seconds_ago // 0 | tonumber) > ($settings["repl-ping-replica-period"] // 10 | tonumber) * 2 + 10

@@ -2093,11 +2093,27 @@ case_files_and_running_servers_that_differ() {
   belay 4 plan remove-node n3
   says 'its sentinel cannot save'
   on n2 'chown redis:redis /etc/redis'
-  for node in n1 n3; do redis $node acl setuser app on '>app' '~*' +@all; redis $node config rewrite; done
+  for node in n1 n3; do redis $node "acl setuser app on '>app' '~*' +@all"; redis $node config rewrite; done
   belay 4 plan remove-node n3
   says 'lacks ACL users'
-  for node in n1 n2 n3; do redis $node acl setuser watcher on '>secret' allchannels +@all -info; done
+  for node in n1 n2 n3; do redis $node "acl setuser watcher on '>secret' allchannels +@all -info"; done
   sentinel n1 set orders auth-user watcher auth-pass secret
   belay 4 diagnose lab
   says 'also needs INFO'
+  eventually 60 eval "! $program status"
+  belay 4 status
+  says 'its sentinel gets no INFO'
+}
+
+case_lists_that_belay_may_not_read() {
+  start 0
+  local node
+  redis n2 acl setuser default "'-acl|list'"
+  belay 4 plan remove-node n3
+  says NOPERM
+  redis n2 acl setuser default +@all
+  for node in n1 n2 n3; do on $node "echo 'rename-command FLUSHDB \"\"' >> /etc/redis/redis.conf"; done
+  redis n1 acl setuser default -command
+  belay 4 plan restart-node n2
+  says 'could not check whether it still accepts flushdb'
 }
