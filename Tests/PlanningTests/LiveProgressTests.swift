@@ -47,7 +47,7 @@ import Testing
     #expect(area[0] == "  doing   join: Announce it to the cluster as a learner  @n1  2 s")
     #expect(area[1].hasPrefix("  then    start: Start and enable etcd on it") && area[1].hasSuffix("  @n4"))
     #expect(area[2].hasPrefix("  then    caught_up: ") && area.count == 5, "\(area)")
-    #expect(area[4] == "  8 of 14 steps · 3 voters, quorum 2, tolerates 1 more failure · 4 s", "\(area)")
+    #expect(area[4] == "  9 of 15 steps · 3 voters, quorum 2, tolerates 1 more failure · 4 s", "\(area)")
   }
 
   /// The promise must be readable at 80 columns.
@@ -106,7 +106,7 @@ import Testing
     _ = live.take(intended(key("join"), on: "n1"), at: 2)
     let area = live.area(at: 4, width: 79)
     #expect(area[0].hasSuffix("  @n1  2 s (usually 30 s)") && area[0].count <= 79, "\(area)")
-    #expect(live.area(at: 4, width: 120).last?.hasSuffix("4 s (usually 5 min 30 s)") == true, "\(area)")
+    #expect(live.area(at: 4, width: 120).last?.hasSuffix("4 s (usually 6 min)") == true, "\(area)")
   }
 
   @Test func noLineIsWiderThanTheTerminal() throws {

@@ -33,7 +33,9 @@ import Testing
     }
     run("reach", on: "n4", from: 0.1, to: 0.2)
     run("vacant", on: "n4", from: 0.1, to: 0.2)
-    for check in ["quota", "read", "same"] { run("settings.\(check)", on: "n4", from: 0.2, to: 0.2) }
+    for check in ["version", "quota", "read", "same"] {
+      run("settings.\(check)", on: "n4", from: 0.2, to: 0.2)
+    }
     run("seeds", on: nil, from: 0.1, to: 0.1)
     run("configure", on: "n4", from: 0.2, to: 0.5)
     run("join", on: "n1", from: 1.1, to: 1.4)

@@ -51,20 +51,12 @@ extension EndToEndTests.Databases {
       ).perform(unit: "patroni")
     }
 
-    @Test("every operation on a healthy cluster, under load", .timeLimit(.minutes(20)))
-    func operations() async throws {
+    @Test("a member joins and leaves, under load", .timeLimit(.minutes(20)))
+    func joinAndLeave() async throws {
       let lab = try StandInLab.lab
       let belay = try lab.belay()
       let writes = try await lab.whileWriting {
-        try await belay.run("plan replace-node n1 --with n4", exits: 0)
         try await belay.run("add-node n4 --yes", exits: 0)
-        let restarted = try await belay.run("rolling-restart --yes", exits: 0)
-        #expect(
-          restarted.says("done           9 acts"),
-          "four logs kept, four restarts, one new leader: \(restarted)")
-        try await belay.run("reinit-node n4 --yes", exits: 4)
-        let copied = try await belay.run("reinit-node", "n4", "--yes", "--confirm", "discard the data on n4")
-        #expect(copied.exit == 0, "\(copied)")
         try await belay.run("remove-node n4 --yes", exits: 0)
       }
       #expect(writes.pause < 15, "\(writes)")
@@ -72,6 +64,25 @@ extension EndToEndTests.Databases {
       #expect(left.hasPrefix("inactive\norders.set-aside-"), "\(left)")
       _ = try await lab.output("n4", "rm -r /var/lib/postgresql/*/*")
       try await belay.run("diagnose lab", exits: 0)
+    }
+
+    @Test("all members restart, and one is copied anew, under load", .timeLimit(.minutes(20)))
+    func restartAndCopy() async throws {
+      let lab = try StandInLab.lab
+      let belay = try lab.belay()
+      let writes = try await lab.whileWriting {
+        let old = try await lab.leader(belay)
+        try await belay.run("plan replace-node \(old) --with n4", exits: 0)
+        let restarted = try await belay.run("rolling-restart --yes", exits: 0)
+        #expect(
+          restarted.says("done           7 acts"),
+          "three logs kept, three restarts, one new leader: \(restarted)")
+        try await belay.run("reinit-node \(old) --yes", exits: 4)
+        let copied = try await belay.run(
+          "reinit-node", old, "--yes", "--confirm", "discard the data on \(old)")
+        #expect(copied.exit == 0, "\(copied)")
+      }
+      #expect(writes.pause < 15, "\(writes)")
     }
 
     @Test("a new replica that cannot copy the data leaves nothing behind", .timeLimit(.minutes(10)))
