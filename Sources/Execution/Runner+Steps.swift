@@ -34,9 +34,7 @@ extension Runner {
   /// After an act, a check that `resume` repeats may find what the run itself has changed.
   private var failedPremise: String? {
     guard !machine.hasActed else { return nil }
-    return plan.premises?.lazy.compactMap { [scope, machine] premise in
-      premise.failure(in: scope) { machine.step($0).map(machine.isPassed) ?? false }
-    }.first
+    return plan.premises?.failure(in: scope) { machine.step($0).map(machine.isPassed) ?? false }
   }
 
   /// For an act that needs no observation of its own.

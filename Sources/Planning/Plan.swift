@@ -21,8 +21,8 @@ package struct Plan: Codable, Hashable, Sendable {
   package var before: Observation?
   /// In an order that respects `needs`.
   package var steps: [PlannedStep]
-  /// Nil if no result of a check has decided which steps run.
-  package var premises: [Premise]?
+  /// Nil if no result of a check has gone into the plan.
+  package var premises: Premises?
   package var timeline: [TimelineEntry]
   /// Why the plan must not be applied; empty if it may.
   package var refusals: [Refusal]

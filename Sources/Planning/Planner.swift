@@ -66,7 +66,7 @@ package struct Planner: Sendable {
       danger: draft.danger)
     if let depends = cluster?.depends, !depends.isEmpty { plan.depends = depends.map(\.value) }
     if let guards = system?.allGuards, !guards.isEmpty { plan.guards = guards.map(PlannedGuard.init) }
-    if !draft.problems.premises.isEmpty { plan.premises = draft.problems.premises }
+    if draft.problems.premises != Premises() { plan.premises = draft.problems.premises }
     if !overrides.isEmpty { plan.overrides = overrides }
     plan.judgeTimeline(nodeValues)
     plan.drawLines(chosen: draft.finalActs)

@@ -8,6 +8,12 @@ import Testing
 @Suite struct PremiseTests {
   private static let act = "act: Write, at: n1, run: 'echo x >> ${here.home}/acts', rollback: { run: 'true' }"
   private static let when = #"when: $steps.look.found == "yes""#
+  private static let command =
+    "{ act: Use, at: n1, run: 'echo ${steps.look.found} >> ${here.home}/acts', rollback: { run: 'true' } }"
+  private static let file =
+    "{ act: Use, at: n1, file: { path: '${here.home}/made', content: '${steps.look.found}' } }"
+  private static let setting =
+    "{ act: Use, at: n1, file: { path: '${here.home}/made', format: env, create: true, set: { A: '${steps.look.found}' } } }"
   private static let check = "{ diagnose: Check, \(when), at: n1, run: 'true' }"
 
   @Test(
@@ -16,6 +22,9 @@ import Testing
       (check, "no", "yes", ExitCode.refused), (check, "yes", "no", .done), (check, "no", "other", .done),
       ("{ \(when), \(act) }", "yes", "no", .refused), ("{ \(when), \(act) }", "no", "yes", .refused),
       ("{ \(when), \(act) }", "yes", "yes", .done),
+      (command, "n2", "n3", .refused), (command, "n2", "n2", .done),
+      (file, "n2", "n3", .refused), (file, "n2", "n2", .done),
+      (setting, "n2", "n3", .refused), (setting, "n2", "n2", .done),
     ], [false, true])
   func changed(_ row: (step: String, planned: String, found: String, end: ExitCode), isCalled: Bool)
     async throws

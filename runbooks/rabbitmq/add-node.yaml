@@ -139,6 +139,10 @@ steps:
 
   # With peer discovery, the start itself joins. `join_cluster` deletes the data of the node, so the checks come first.
   # Until it joins, it would confirm messages and drop them. So it starts with a virtual host that no client asks for.
+  mirrored:                                 # after an act, so that the plan does not contain a size that keeps changing
+    diagnose: Note the size of the mirrored queues
+    out: { bytes: $steps.disk.mirrored }
+
   join:
     act: Start it, and let it join the cluster
     at: ${node}
@@ -167,7 +171,7 @@ steps:
               orelse application:get_env(rabbit, auth_backends) /= {ok, [rabbit_auth_backend_internal]}],
             Open == [] orelse throw("a plugin or a setting has made another virtual host, where clients could send messages that the join deletes. Switch that off for the join"), ok;
           _ -> throw("it has queues, or is a member of another cluster")
-        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.disk.mirrored}) || exit
+        end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.mirrored.bytes}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit
       ask 'os:unsetenv("RABBITMQ_DEFAULT_VHOST"), {ok, Host} = rpc:call(hd(nodes()), application, get_env, [rabbit, default_vhost]),
         #{done => application:set_env(rabbit, default_vhost, Host, [{persistent, true}])}' >/dev/null

@@ -197,6 +197,10 @@ steps:
     rollback: none
     because: clients write to it from then on
 
+  lowest:                                   # after an act, so that the plan does not contain the time
+    diagnose: Note the lowest epoch of this recovery
+    out: { epoch: $steps.began.time }
+
   # While no remaining sentinel runs, the lost ones would make the new master a replica of the old one.
   # belay: allow stop-without-effect because it stops no member of the new cluster
   stop_lost:
@@ -209,7 +213,7 @@ steps:
         own=$(redis info replication) && has_answer= || exit
         for watcher in "$watcher" ${steps.data.sentinel}; do
           epoch=$(table config-epoch master ${here.master} 2>/dev/null) && master=$(current_master) && has_answer=1 || continue
-          [ "$epoch" -gt ${steps.began.time} ] || continue
+          [ "$epoch" -gt ${steps.lowest.epoch} ] || continue
           case $master in ${here.address}:${here.port} | "$(field master_host "$own"):$(field master_port "$own")")
             echo "not needed: it has joined the new master"; exit ;;
           esac

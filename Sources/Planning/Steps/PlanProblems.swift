@@ -6,7 +6,7 @@ final class PlanProblems {
   private(set) var errors: [Diagnostic] = []
   private(set) var refusals: [Plan.Refusal] = []
   /// What would be a problem if the run found it otherwise.
-  var premises: [Premise] = []
+  var premises = Premises()
 
   var hasErrors: Bool { !errors.isEmpty }
 

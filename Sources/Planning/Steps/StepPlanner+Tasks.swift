@@ -74,7 +74,11 @@ extension StepPlanner {
     }
 
     func parts(of text: ScalarText) -> [PlannedTextPart] { planner.parts(of: text, in: scope) }
-    func value(of text: ScalarText) -> Value? { text.wholeReference.flatMap(scope.value) }
+    func value(of text: ScalarText) -> Value? {
+      guard let path = text.wholeReference else { return nil }
+      planner.rely(on: path, in: scope)
+      return scope.value(at: path)
+    }
     func refuse(_ reason: String, on node: NodeName?) {
       planner.problems.refuse(planner.step.id, (node.map { "\($0): " } ?? "") + reason)
     }
@@ -117,6 +121,7 @@ extension StepPlanner {
         command.late[reference.text] = .some(value)
       } else if let value {
         command.fixed[reference.text] = value
+        rely(on: path, in: local)
       } else if path.count > 2, path[1] == "member", let name = local.text(at: [path[0], "name"]),
         let before = local.before, before.membership?.member(of: NodeName(name)) == nil
       {
@@ -139,6 +144,15 @@ extension StepPlanner {
     return command
   }
 
+  /// The checks of the run must not pass for one value, while an act uses another.
+  private func rely(on path: [String], in local: Scope) {
+    guard step.role == .act, path.count > 2, path[0] == "steps", let found = local.value(at: path) else {
+      return
+    }
+    let value = Premises.FixedValue(check: local.stepID(path[1]), path: Array(path[2...]), value: found)
+    if !problems.premises.values.contains(value) { problems.premises.values.append(value) }
+  }
+
   /// Plans show files as a diff, so every value in a file must be known while planning.
   private func parts(of text: ScalarText, in local: Scope) -> [PlannedTextPart] {
     var parts: [PlannedTextPart] = []
@@ -150,6 +164,7 @@ extension StepPlanner {
           parts.append(.secret(name))
         } else if let value = local.text(at: reference.path) {
           parts.append(.text(value))
+          rely(on: reference.path, in: local)
         } else if reference.path.first == "steps" {
           // The diagnosis failed or has not run yet, so the draft shows the reference itself.
           parts.append(.text("${\(reference.text)}"))

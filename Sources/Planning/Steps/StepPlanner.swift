@@ -93,7 +93,8 @@ struct StepPlanner {
       // A check that runs without need does no harm.
       if !runs || step.role == .act, query.namesOfSteps.contains(where: { bindings["steps"]?[$0] != nil }) {
         let locals = StepLocals(inputs: scope.inputs, steps: scope.stepNames)
-        problems.premises.append(Premise(step: step.id, when: when.text, isTrue: runs, locals: locals))
+        problems.premises.conditions.append(
+          .init(step: step.id, when: when.text, isTrue: runs, locals: locals))
       }
       return runs ? .always : .skipped(because: "when: \(when.text)")
     } catch {
