@@ -4,7 +4,7 @@ import Platform
 import TestSupport
 import Testing
 
-/// Minutes may pass between a plan and its run, while somebody reads it.
+/// Clients go on working between the checks of a plan and those of its run.
 @Suite struct PremiseTests {
   private static let act = "act: Write, at: n1, run: 'echo x >> ${here.home}/acts', rollback: { run: 'true' }"
   private static let when = #"when: $steps.look.found == "yes""#

@@ -41,3 +41,10 @@ steps:
     otherwise: '"\($inputs.node.name) is still a master, or does not follow \($steps.heir.name). Check masterauth and the log of Redis there"'
     within: 1m
     steady: 2
+
+  chosen:                                   # another replica may take over while belay waits for the election
+    verify: The replica that you named is the master
+    when: $inputs.to != null
+    expect: $cluster.members | any(.name == $inputs.to.name and .leads)
+    otherwise: '"\($inputs.to.name) is not the master: another replica has taken over. See belay status"'
+    within: 5s

@@ -37,7 +37,9 @@ steps:
     diagnose: You named each member, as left or as lost
     expect: '[$steps.listed.nodes[].unnamed[]] == []'
     otherwise: '"The cluster also has \([$steps.listed.nodes[].unnamed[]] | unique | join(", ")). Name each member as left or as lost"'
-    out: { todo: '"If you find the disk of a lost node, copy its data before Redis starts there. Redis would replace it with the data of the new master"' }
+    out:
+      lost: '[$inputs.lost[] | "\(.address):\(.port)"] | join(",")'
+      todo: '"If you find the disk of a lost node, copy its data before Redis starts there. Redis would replace it with the data of the new master"'
 
   split:
     diagnose: The remaining nodes reach each other, and none of the lost ones
@@ -238,7 +240,9 @@ steps:
     act: Tell the remaining nodes to forget the lost ones
     at: ${left}
     each: { gone: "${lost}" }
+    # belay: allow text-may-run because the value is a number
     run: |
+      [ ${steps.newest.slots_without_copy} = 0 ] || check_away ${gone.address}:${gone.port}
       nodes=$(redis cluster nodes) || exit
       for id in $(echo "$nodes" | grep -F -e " "${gone.address}:${gone.port}@ -e ' :0@' | cut -d ' ' -f 1); do
         said=$(redis cluster forget "$id" 2>&1) || case $said in *'Unknown node'*) ;; *) fail "$said" ;; esac
@@ -252,9 +256,10 @@ steps:
     act: Give the slots without a copy to the first master
     when: $steps.newest.slots_without_copy > 0
     at: ${left}
-    # belay: allow text-may-run because the values are names of nodes and a number
+    # belay: allow text-may-run because the values are names and addresses of nodes, and a number
     run: |
       [ ${here.name} = "$(echo ${steps.newest.masters} | cut -d , -f 1)" ] || { echo "not needed: another master takes them"; exit; }
+      for place in $(echo ${steps.named.lost} | tr , ' '); do check_away "$place"; done
       nodes=$(redis cluster nodes) || exit
       set -- $(echo "$nodes" | awk '
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); for (s = ends[1] + 0; s <= ends[n] + 0; s++) taken[s] = 1 } }
@@ -262,6 +267,7 @@ steps:
       [ $# -le ${steps.newest.slots_without_copy} ] || { echo "this node does not know all new masters yet" >&2; exit 1; }
       [ $# = 0 ] || redis cluster addslots "$@" || exit
       redis cluster bumpepoch               # a lost master that returns must not win these slots back
+    timeout: 10m
     idempotent: true
     retries: 10
     rollback: none

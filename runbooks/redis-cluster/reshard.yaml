@@ -236,7 +236,8 @@ steps:
       master=${steps.masters.from}
       # Redis checks the rights only for a complete command. The key does not exist, and the payload is not valid.
       for said in "$(at "$master" migrate 127.0.0.1 1 belay-probe-of-rights 0 1 2>&1)" "$(at ${steps.masters.to} restore-asking belay-probe-of-rights 0 none 2>&1)"; do
-        case $said in NOKEY | *' MOVED '* | *'DUMP payload'*) ;; *) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
+        case $said in NOKEY | *' MOVED '* | *'DUMP payload'*) ;; *'Could not connect'* | *'no answer') fail "$said. See belay status" ;;
+          *) fail "belay needs the commands MIGRATE and RESTORE-ASKING: $said" ;; esac
       done
       said=$(at ${steps.masters.to} select 0 2>&1) || fail "MIGRATE needs the command SELECT on the second shard: $said"
       limit=$(at "$master" config get cluster-node-timeout) && secret=$(password) || exit
@@ -257,7 +258,7 @@ steps:
     out:
       largest: .largest
       timeout: .timeout
-      probe: if .largest > 1000000 then [.largest, 8000000] else [.largest * 10 + 100000, 1000000] end | min
+      probe: if .largest > 1000000 then 8000000 elif .largest > 100000 then 1000000 else 200000 end    # few sizes, so that a plan stays valid
       peak: .largest * 5                    # a master holds a key several times while it receives it
       moves: '[$before.members[] | select(.id == $steps.shards.from).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}
@@ -314,9 +315,11 @@ steps:
     otherwise: '"Redis can get only \(.) bytes more there, and may need \($steps.sizes.moves + $steps.sizes.peak). A crash would lose keys. Move fewer slots, or give it more memory"'
 
   unchanged:
-    diagnose: Both shards still have these masters, and the first one has these slots
-    expect: '[$inputs.from.member | .shard, .shard_slots] + [$inputs.to.member.shard] == [$steps.shards | .from, .slots, .to]'
-    otherwise: '"A master or its slots have changed during the checks. Plan again"'
+    diagnose: The nodes of both shards are as the checks have found them
+    expect: |
+      [$before, $cluster | [.members[] | select(.shard | IN($steps.shards | .from, .to))
+        | {name, shard, shard_slots, run_id, maxmemory, policy, works: (.healthy or .full)}]] | .[0] == .[1]
+    otherwise: '"A node of these shards has failed, restarted or changed during the checks. See belay status, and plan again"'
 
   move:
     act: Move ${slots} slots
@@ -324,8 +327,7 @@ steps:
     # belay: allow text-may-run because the values are a number and an address from the observation
     run: |
       owned() { at ${steps.masters.to} cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
-      life() { info=$(at ${steps.masters.to} info server 2>/dev/null) && field run_id "$info"; }
-      secret=$(password) && before=$(owned) && more=${slots} && began=$(life) || exit
+      secret=$(password) && before=$(owned) && more=${slots} && began=$(life_of ${steps.masters.to}) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
         --cluster-from ${steps.shards.from} --cluster-to ${steps.shards.to} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
@@ -333,7 +335,7 @@ steps:
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
         fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
-      [ "$(life)" = "$began" ] ||
+      [ "$(life_of ${steps.masters.to} 2>/dev/null)" = "$began" ] ||
         fail "$said The second master has restarted or does not answer, so moved keys and its own last writes may be lost. Check your data, and then run redis-cli --cluster fix" ${to.address}:${to.port}
       fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}
     timeout: ${patience}

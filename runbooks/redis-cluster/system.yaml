@@ -87,6 +87,7 @@ before_run: |
     # belay: allow fixed-sleep because Redis does not tell when the next election is possible
     [ "$left" -le 0 ] || { echo "waiting $left s until $1 can be elected again"; sleep "$left"; }
   }
+  life_of() ( info=$(at "$1" info server) && field run_id "$info" | grep . )   # PLACE
   is_replica() { info=$(redis info replication) || exit; [ "$(field role "$info")" = slave ]; }
   compare_keys() (            # HEIR
     caught_up 10 "$1" && redis client pause 3000 write >/dev/null || exit
@@ -95,7 +96,7 @@ before_run: |
   )
   hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     if is_replica; then echo "not needed: it is a replica"; return; fi
-    state=$(at "$1" cluster info) || exit
+    state=$(at "$1" cluster info) && checked=$(life_of "$1") || exit
     case $state in *auth-req_sent*)
       link=$(at "$1" client list type master) || exit
       age=$(echo "$link" | sed -n 's/.* age=\([0-9]*\) .*/\1/p')
@@ -106,6 +107,8 @@ before_run: |
       is_replica && return
       nodes=$(redis cluster nodes) || exit   # a reshard may have begun during the wait
       case $nodes in *'['*) fail "a slot is half moved" ;; esac
+      life=$(life_of "$1") || exit
+      [ "$life" = "$checked" ] || fail "$1 has restarted since belay checked its users and settings. Try again"
       host=$(at "$1" config get replica-announce-ip) && host=$(echo "$host" | sed 1d) || exit
       case $info in *"ip=$${host:-$${1%:*}},port=$${1##*:},state=online"*) ;; *) fail "$1 does not follow this master" ;; esac
       [ "$attempt" = 2 ] || compare_keys "$1" || exit
@@ -113,6 +116,10 @@ before_run: |
       for _ in $(seq 100); do is_replica && return; sleep 0.1; done
     done
     fail "$1 did not become the master. Its log says why"
+  }
+  check_away() {              # LOST_PLACE. Redis may be back before SSH is, and deletes its keys when another master takes their slots
+    keys=$(at "$1" dbsize 2>&1) || case $keys in *'Could not connect'* | *'no answer') keys=0 ;; esac
+    [ "$keys" = 0 ] || fail "$1 answers again, and may have the keys that this run gives up. To keep them, do not resume. To give them up, stop Redis there first"
   }
   for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
     for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done

@@ -1544,3 +1544,51 @@ case_failover_right_after_a_move() {
   belay 6 reshard n1 n2 --set slots=1 --yes
   says 'may lack moved keys'
 }
+
+case_second_shard_changes_during_the_checks_of_a_reshard() {
+  start 0
+  local change
+  cp runbooks/redis-cluster/reshard.yaml "$scratch/reshard.yaml"
+  # A verify step does not run while belay plans.
+  for change in 'n2, run: "redis config set maxmemory 900mb"' 'n5, run: "redis shutdown nosave; sleep 5"'; do
+    sed "s/^  unchanged:/  change: { verify: x, at: $change }\n&/" "$scratch/reshard.yaml" > runbooks/redis-cluster/reshard.yaml
+    belay 4,5,6 reshard n1 n2 --set slots=1 --yes
+    says 'changed during the checks'
+    redis n1 cluster nodes | grep -q 'myself,master .* 0-5460$'
+  done
+}
+
+case_events_while_an_election_must_wait() {
+  start 1
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  belay 0 move-leader n1 --to n4 --yes
+  belay 0 move-leader n4 --to n1 --yes
+  local wait='timeout 100 sh -c "until pgrep -f \"^sleep [0-9]{2}$\"; do sleep 0.2; done"'
+  { on n1 "$wait" && on n4 'systemctl restart redis-server'; } &
+  belay 5,6 move-leader n1 --to n4 --yes
+  says 'has restarted since belay checked'
+  prints master role n1
+  eventually 60 "$program" status
+  belay 0 move-leader n1 --to n7 --yes
+  belay 0 move-leader n7 --to n1 --yes
+  { on n1 "$wait" && redis n4 cluster failover; } &
+  belay 5,6 move-leader n1 --to n7 --yes
+  says 'n7 is not the master'
+}
+
+case_lost_shard_returns_without_ssh() {
+  start 0
+  write_data
+  fault n1 stop-host
+  fault n4 stop-host
+  fault n2 stop-host
+  belay 7 recover n3,n5,n6 n1,n2,n4 --set empty_slots=5461 --yes --rehearse-failure forget:before \
+    --confirm 'go on without n1,n2,n4 and lose what only they have'
+  fault n1 start-host
+  on n1 'systemctl stop ssh'
+  eventually 30 redis n1 ping
+  belay 4,7 resume last
+  says "$(address n1):6379 answers again"
+  prints 1 redis n1 dbsize
+}
