@@ -27,7 +27,9 @@ extension Workspace {
       throw Stop(
         .changed,
         "this plan is stale; nothing was changed",
-        details: differences.isEmpty ? ["the commands are different now"] : differences,
+        // A check that fails leaves the later commands without their values, so it explains the differences.
+        details: fresh.refusals.prefix(1).map { "a new plan is refused: \($0.reason)" }
+          + (differences.isEmpty ? ["the commands are different now"] : differences),
         help: "make and review a new plan")
     }
     return fresh

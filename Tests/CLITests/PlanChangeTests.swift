@@ -49,6 +49,30 @@ import Testing
     #expect(try await bench.belay("apply", "p").exit == 0)
   }
 
+  @Test("a plan that a failed check has made stale names that check's reason")
+  func failedCheck() async throws {
+    let bench = try ApprovalBench()
+    _ = try bench.scratch.write(
+      """
+      runbook: room
+      summary: Room.
+      steps:
+        look:
+          diagnose: Look
+          at: controller
+          run: cat free
+          expect: . != "0"
+          otherwise: '"there is no room"'
+          out: { free: . }
+        show: { diagnose: Show, at: controller, run: "echo ${steps.look.free}" }
+      """, to: "room.yaml")
+    _ = try bench.scratch.write("5", to: "free")
+    #expect(try await bench.belay("plan", "./room.yaml", "--out", "p").exit == 0)
+    _ = try bench.scratch.write("0", to: "free")
+    let result = try await bench.belay("apply", "p")
+    #expect(result.exit == 9 && result.err.contains(/a new plan is refused: .*there is no room/), "\(result)")
+  }
+
   @Test("the inputs of a saved plan are checked again, even if its digest is right")
   func editedInput() async throws {
     let bench = try ApprovalBench()

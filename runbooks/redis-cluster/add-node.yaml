@@ -135,7 +135,11 @@ steps:
     when: $inputs.role == "replica"
     at: ${node}
     # belay: allow text-may-run because the view accepts only hexadecimal identifiers
-    run: redis cluster replicate ${steps.shard.id}
+    run: |                                  # after a failover, Redis would follow the old master, which is a replica now
+      nodes=$(redis cluster nodes) || exit
+      master=$(echo "$nodes" | awk -v id=${steps.shard.id} '$1 == id { print ($4 == "-" ? $1 : $4) }')
+      [ -n "$master" ] || master=${steps.shard.id}
+      redis cluster replicate "$master"
     idempotent: true
     rollback: { covered-by: start }
 
@@ -143,7 +147,7 @@ steps:
     verify: It has the data of its master
     when: $inputs.role == "replica"
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy and .shard != .id)
-    otherwise: '"\($inputs.node.name) does not follow its master. Check masterauth and the log of Redis there"'
+    otherwise: '"\($inputs.node.name) does not follow its master: \([$cluster.members[] | select(.name == $inputs.node.name).why][0] // "it is a master"). Check masterauth and the log of Redis there"'
     within: ${patience}
     steady: 2
     out:

@@ -218,6 +218,7 @@ observe:
          + if $masters != [] and $info.cluster_slots_assigned != "16384" then ", and knows no master of some slots. After a reshard, run redis-cli --cluster fix" else "" end
        elif $info.cluster_stats_messages_received == "0" and ($nodes | length) > 1 then "it has heard no other node since its start. Check the port of the cluster bus"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
+       elif $nodes | any(.id == $self.master and .master != "-") then "it follows a replica, so it cannot take over. Run CLUSTER REPLICATE there with the id of the master"
        elif $info.aof_last_write_status == "err"
          or ($info.rdb_last_bgsave_status == "err" and $info["stop-writes-on-bgsave-error"] == "yes" and ($info.save // "") != "")
        then (if $info.role == "master" then "it refuses writes: " else "" end) + "it cannot save its data"

@@ -1592,3 +1592,27 @@ case_lost_shard_returns_without_ssh() {
   says "$(address n1):6379 answers again"
   prints 1 redis n1 dbsize
 }
+
+case_failover_while_a_replica_joins() {
+  start 1
+  sed -i 's/^  copy:/  coup: { verify: x, at: n5, run: "redis cluster failover \&\& sleep 8" }\n&/' runbooks/redis-cluster/add-node.yaml
+  belay 0 add-node n7 --set beside=n2 --yes
+  inventory_says n7 member
+  redis n7 info replication | grep -qx "master_host:$(address n5)"
+}
+
+case_replica_of_a_replica() {
+  start 1
+  belay 0 add-node n7 master --yes
+  inventory_says n7 member
+  # n7 does not hear of the failover before it follows the old master.
+  hold_back_gossip='-p tcp -m multiport --ports 16379 -j DROP'
+  on n7 "iptables -A INPUT $hold_back_gossip"
+  redis n5 cluster failover
+  eventually 30 prints slave role n2
+  redis n7 cluster replicate "$(redis n2 cluster myid)"
+  on n7 "iptables -D INPUT $hold_back_gossip"
+  eventually 60 knows_a_replica n7 n2
+  eventually 60 eval "{ $program status || true; } | grep 'it follows a replica'"
+  belay 4 status
+}
