@@ -202,6 +202,20 @@ package struct Survey: Sendable {
 }
 
 extension PlannedStep {
+  /// For a check that runs before its turn, when the steps that it reads may not have run.
+  fileprivate var withResultsOfThePlan: PlannedStep {
+    var step = self
+    for index in tasks.indices {
+      guard case .command(var command) = tasks[index].kind else { continue }
+      for case (let path, let text?) in command.late where path.hasPrefix("steps.") {
+        command.fixed[path] = text
+        command.late.removeValue(forKey: path)
+      }
+      step.tasks[index].kind = .command(command)
+    }
+    return step
+  }
+
   /// A condition stays open if an act stands before its step, even if the plan skips this act.
   fileprivate func isRuledOut(in scope: Scope) -> Bool {
     guard case .when(let text) = condition else { return false }
@@ -216,7 +230,7 @@ extension Plan {
     guard let line, let membership = before?.membership else { return [] }
     var changed = Set(membership.members.compactMap(\.node) + [.controller])
     var isAfterTheLine = false
-    return steps.filter { step in
+    return steps.map(\.withResultsOfThePlan).filter { step in
       let places = step.tasks.map(\.place.name)
       if step.role == .act, !step.isSkipped {
         changed.formUnion(places.compactMap(\.self) + [step.effect?.node].compactMap(\.self))

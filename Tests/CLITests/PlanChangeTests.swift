@@ -49,7 +49,7 @@ import Testing
     #expect(try await bench.belay("apply", "p").exit == 0)
   }
 
-  @Test("a plan that a failed check has made stale names that check's reason")
+  @Test("a result that only checks use may change, and a check that fails gives its reason")
   func failedCheck() async throws {
     let bench = try ApprovalBench()
     _ = try bench.scratch.write(
@@ -64,10 +64,19 @@ import Testing
           expect: . != "0"
           otherwise: '"there is no room"'
           out: { free: . }
-        show: { diagnose: Show, at: controller, run: "echo ${steps.look.free}" }
+        same: { diagnose: Same, at: controller, run: "grep -qx ${steps.look.free} free" }
+        note:
+          act: Note
+          when: $steps.look.free | . != null and . != "0"
+          at: controller
+          run: touch note
+          rollback: { run: rm note }
       """, to: "room.yaml")
     _ = try bench.scratch.write("5", to: "free")
     #expect(try await bench.belay("plan", "./room.yaml", "--out", "p").exit == 0)
+    _ = try bench.scratch.write("6", to: "free")
+    let applied = try await bench.belay("apply", "p")
+    #expect(applied.exit == 0, "\(applied)")
     _ = try bench.scratch.write("0", to: "free")
     let result = try await bench.belay("apply", "p")
     #expect(result.exit == 9 && result.err.contains(/a new plan is refused: .*there is no room/), "\(result)")

@@ -33,6 +33,23 @@ import Testing
     }
   }
 
+  /// Without it, the rollback of an upgrade cannot stop the member that leads by then.
+  @Test(arguments: ["etcd", "patroni", "redis", "redis-cluster"])
+  func anUpgradeMovesLeadershipInItsRollback(_ system: String) throws {
+    func handsOver(_ step: Step) -> Bool {
+      switch step.kind {
+      case .loop(let loop): loop.steps.contains(where: handsOver)
+      case .call(let call): call.runbook.steps.contains(where: handsOver)
+      default: step.undoCommand?.effect?.kind == .transferLeadership
+      }
+    }
+    let library = RunbookLibrary(directories: [
+      "\((#filePath as String).components(upTo: "/Tests/"))/runbooks"
+    ])
+    let upgrade = try #require(library.loadRunbook("\(system)/rolling-upgrade").value)
+    #expect(upgrade.runbook.steps.contains(where: handsOver))
+  }
+
   /// The queries that belay would print at an operator if they were false.
   private func wordless(_ steps: [Step]) -> [String] {
     steps.flatMap { step -> [String] in

@@ -71,7 +71,8 @@ import Testing
     let plan = try planner.plan(facts)
     #expect(plan.steps[1].title == #"Tell {"name":"a","address":"b"}"#)
     guard case .command(let command) = plan.steps[1].tasks[0].kind else { throw Missing() }
-    #expect(command.display == #"echo '{"name":"a","address":"b"}' a n1"#, "\(command.display)")
+    #expect(command.display == "echo ${steps.ask.it} ${steps.ask.it.name} n1")
+    #expect(command.late == ["steps.ask.it": #"{"name":"a","address":"b"}"#, "steps.ask.it.name": "a"])
   }
 
   /// After an act both spellings are looked up again, because the act may have changed the member.

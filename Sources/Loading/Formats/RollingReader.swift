@@ -163,13 +163,13 @@ struct RollingReader {
   }
 
   /// A finished member may be the leader when a rollback must stop it. This turns a call of `move-leader` into an act that
-  /// does nothing, and whose undo moves leadership. Nil if the first act of that runbook is something else.
+  /// does nothing, and whose undo moves leadership. Nil if no plain command of that runbook has this effect.
   private func asUndo(_ step: Step) -> Step? {
     guard case .call(var call) = step.kind,
-      let index = call.runbook.steps.firstIndex(where: containsAnAct)
+      let index = call.runbook.steps.firstIndex(where: { $0.effect?.kind == .transferLeadership })
     else { return nil }
     let transfer = call.runbook.steps[index]
-    guard transfer.effect?.kind == .transferLeadership, transfer.stdin == nil, transfer.each == nil,
+    guard transfer.stdin == nil, transfer.each == nil,
       case .run(let command) = transfer.kind
     else { return nil }
     var undo = UndoCommand(run: command, effect: transfer.effect, at: nil)
@@ -189,7 +189,7 @@ struct RollingReader {
     act.at = transfer.at
     act.timeout = transfer.timeout
     act.become = transfer.become
-    call.runbook.steps = call.runbook.steps[..<index] + [act]
+    call.runbook.steps = call.runbook.steps[..<index].filter { !containsAnAct($0) } + [act]
     var step = step
     step.kind = .call(call)
     return step

@@ -117,7 +117,10 @@ extension StepPlanner {
     for reference in template.references {
       let path = reference.path
       let value = local.text(at: path)
-      if local.isLate(path, isAfterAct: isAfterAct) {
+      // A check reads the results of its own run. In the plan, a size or a revision would make it stale at once.
+      if local.isLate(path, isAfterAct: isAfterAct)
+        || step.role != .act && path.first == "steps" && value != nil
+      {
         command.late[reference.text] = .some(value)
       } else if let value {
         command.fixed[reference.text] = value
