@@ -198,8 +198,8 @@ steps:
     because: clients write to it from then on
 
   lowest:                                   # after an act, so that the plan does not contain the time
-    diagnose: Note the lowest epoch of this recovery
-    out: { epoch: $steps.began.time }
+    diagnose: Note the lowest epoch of this recovery, and the lost addresses
+    out: { epoch: $steps.began.time, lost: '[$inputs.lost[].address] | join(",")' }
 
   # While no remaining sentinel runs, the lost ones would make the new master a replica of the old one.
   # belay: allow stop-without-effect because it stops no member of the new cluster
@@ -308,3 +308,20 @@ steps:
     expect: $cluster.members | any(.name == $steps.newest.name and .starts_as_master)
     otherwise: '"\($steps.newest.name) serves, but after a restart it would copy a lost node. Delete replicaof from its configuration, also from included files"'
     within: 5s
+
+  forget_again:                             # its sentinel starts with the machine, and counts in every vote from then on
+    act: When a lost node is back and stopped, tell the sentinels to forget it again
+    at: ${lost}
+    serial: 1
+    unreachable: later
+    # belay: allow text-may-run because the values are addresses
+    run: |
+      ! is_running || { echo "not needed: it has joined the new master"; exit; }
+      [ -e ${here.sentinel_file} ] || { echo "not needed: it has no sentinel"; exit; }
+      watcher=${leader.address}:${leader.sentinel_port}
+      sentinel myid >/dev/null || watcher=${steps.data.sentinel}
+      forget ${here.address} but,${steps.lowest.lost}
+    timeout: 10m
+    idempotent: true
+    rollback: none
+    because: the node has to join again with `belay add-node`

@@ -35,7 +35,8 @@ steps:
     otherwise: '"No other member runs a sentinel"'
     out:
       staying: '[$before.members[] | select(.name != $inputs.node.name) | .id | sub(":[0-9]+$"; "")] | join(",")'
-      sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
+      sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).watcher // ""'
+      watchers: '[$before.members[] | select(.name != $inputs.node.name and .sentinel == "running").watcher] | join(",")'
       todo: |
         def about(text): unique | select(. != []) | join(", ") | text;
         [([$cluster.members[].watches[]? | select(.name != $inputs.node.master and (.servers | any(startswith("\($inputs.node.address):")))) | .name]
@@ -114,7 +115,11 @@ steps:
       for link in $(printf '%s\n' "$links" | awk -v host=${node.address} 'index($2, "addr=" host ":") == 1 { print substr($1, 4) }'); do
         redis client kill id "$link" >/dev/null || exit
       done
-      watcher=${steps.others.sentinel}:${here.sentinel_port}; forget ${node.address} ${steps.others.staying}
+      for watcher in $(echo ${steps.others.watchers} | tr , ' '); do
+        said=$(sentinel myid 2>&1) || case $said in *'Could not connect'* | *'no answer')
+          fail "the sentinel at $watcher has stopped since the plan. It would keep this node, and make it a replica again. Start it first" ;; esac
+      done
+      watcher=${steps.others.sentinel}; forget ${node.address} ${steps.others.staying}
     parse: { lines: '^to do: (?<text>.*)$' }
     out: { todo: '[.[].text] | join(" ")' }
     timeout: 10m
@@ -130,8 +135,8 @@ steps:
     # belay: allow text-may-run because the values are addresses from the observation
     run: |
       watcher=${leader.address}:${leader.sentinel_port}
-      sentinel myid >/dev/null || watcher=${steps.others.sentinel}:${node.sentinel_port}
-      forget ${node.address} ${steps.others.staying}
+      sentinel myid >/dev/null || watcher=${steps.others.sentinel}
+      forget ${node.address} but            # other runs may have added members since
     timeout: 10m
     idempotent: true
     rollback: none

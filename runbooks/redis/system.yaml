@@ -300,7 +300,7 @@ before_run: |
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
   dead() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 ~ /s_down|disconnected/ { print $1 }'; }
   # RESET forgets all others; the sentinel then finds those that run. An old master that it has forgotten returns as a second one.
-  forget() (                  # ADDRESS, or "" for all that are down; the addresses that must not be forgotten, with commas, or "all"
+  forget() (                  # ADDRESS, or "" for all that are down. Then those that must not be forgotten: "ADDRESS,…", "but,ADDRESS,…" or "all"
     sentinel_login
     others=$(table 'ip place flags' sentinels ${here.master}) || exit
     # The sentinels may watch different masters.
@@ -327,7 +327,10 @@ before_run: |
         count=$(table num-slaves master "$name") || exit    # it counts a replica with replica-announced no, and does not list it
         [ -z "$1" ] || [ "$count" -gt "$(echo "$replicas" | grep -c .)" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
         for other in $(dead "$replicas" "$1"); do
-          case "$name ,$2," in *" ,all," | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;; esac
+          case "$name ,$2," in
+            ${here.master}" ,but"*",$other,"*) ;;
+            *" ,all," | ${here.master}" ,but,"* | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;;
+          esac
         done
         sentinel reset "$name" >/dev/null || exit
         result="forgotten" tries=0
@@ -549,7 +552,7 @@ observe:
           barred: (if $settings["replica-priority"] == "0" then "has replica-priority 0" elif $has_skipped then "has skipped writes"
             elif $info.paused != null then "is paused" elif $lacks_log then "cannot write its append-only file"
             elif $info.role != "master" and $settings["replica-ignore-maxmemory"] == "no" and ($info.evicted_keys // "0") != "0" then "has evicted keys" else null end),
-          sentinel: $sentinel, sentinel_unit: $unit, remembers: ([rows("remembers"; "-")[][0]] | unique), watches: $watches, verdict: $verdict,
+          sentinel: $sentinel, sentinel_unit: $unit, watcher: "\($node.address):\($node.sentinel_port)", remembers: ([rows("remembers"; "-")[][0]] | unique), watches: $watches, verdict: $verdict,
           electable: [rows("replica"; $node.master)[] | select((.[1] | runs) and .[2] != "0") | .[0]]
         },
         members: (if $info.role == "master" and $master == $self then [{id: $self, name: $self}] + $replicas else null end)

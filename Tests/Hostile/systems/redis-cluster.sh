@@ -1608,13 +1608,13 @@ case_replica_of_a_replica() {
   start 1
   belay 0 add-node n7 master --yes
   inventory_says n7 member
-  # n7 does not hear of the failover before it follows the old master.
-  hold_back_gossip='-p tcp -m multiport --ports 16379 -j DROP'
-  on n7 "iptables -A INPUT $hold_back_gossip"
+  # n7 hears of the new master, but not yet that the old one is a replica.
+  fault n7 drop-from n2
   redis n5 cluster failover
   eventually 30 prints slave role n2
+  sleep 3
   redis n7 cluster replicate "$(redis n2 cluster myid)"
-  on n7 "iptables -D INPUT $hold_back_gossip"
+  fault n7 accept-all
   eventually 60 knows_a_replica n7 n2
   eventually 60 eval "{ $program status || true; } | grep 'it follows a replica'"
   belay 4 status

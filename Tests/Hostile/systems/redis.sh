@@ -2117,3 +2117,51 @@ case_lists_that_belay_may_not_read() {
   belay 4 plan restart-node n2
   says 'could not check whether it still accepts flushdb'
 }
+
+case_late_reset_beside_a_newer_member_that_is_down() {
+  start 1
+  fault n3 stop-host
+  eventually 90 "$program" plan remove-node n3
+  belay 7 remove-node n3 --yes
+  # A member that the paused run has never seen.
+  on n4 "printf 'replicaof %s 6379\\n' $(address n1) >> /etc/redis/redis.conf && systemctl start $service"
+  eventually 60 eval "sentinel n1 replicas orders | grep -qx $(address n4)"
+  on n4 "systemctl stop $service"
+  fault n3 start-host
+  eventually 60 eval "sentinel n1 sentinels orders | grep -qx $(address n3)"
+  belay 6,7 resume last
+  says 'the sentinels would forget it too'
+  sentinel n1 replicas orders | grep -qx "$(address n4)"
+}
+
+case_lost_sentinels_return_without_their_servers() {
+  start 0
+  local node
+  write_data
+  for node in n1 n2; do drop_in $node broken ExecStartPre=/bin/false; done
+  for node in n2 n1; do fault $node stop-host; done
+  recover_all
+  eventually 60 eval '! sentinel n3 ckquorum orders'
+  belay 7 "${words[@]}" --yes
+  for node in n1 n2; do fault $node start-host; done
+  eventually 60 prints 2 watched n3 orders num-other-sentinels
+  belay 0 resume last
+  prints 0 watched n3 orders num-other-sentinels
+  sentinel n3 ckquorum orders
+}
+
+case_sentinel_stops_during_a_pause_of_a_removal() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n3 "sed -i 's/^port 26379/port 26380/' /etc/redis/sentinel.conf && systemctl restart redis-sentinel"
+  sed -i "/^ *n3: /s|vars: {|&sentinel_port: 26380, |" "$BELAY_INVENTORY"
+  eventually 60 "$program" plan remove-node n4
+  belay 7 remove-node n4 --yes --rehearse-failure forget:at
+  on n2 'systemctl stop redis-sentinel'
+  belay 7 resume last
+  says 'has stopped since the plan'
+  on n2 'systemctl start redis-sentinel'
+  eventually 60 "$program" resume last
+  if on n2 "grep -F $(address n4) /etc/redis/sentinel.conf"; then fail 'n2 still knows n4'; fi
+}
