@@ -11,7 +11,7 @@ steps:
     expect: $before.leader != null and ($before.members | any(.sentinel == "running"))
     otherwise: 'if $before.leader == null then "There is no master" else "No member runs a sentinel" end'
     out:
-      sentinel: '$before.members | max_by(.watches | length).id // "" | sub(":[0-9]+$"; "")'
+      sentinel: '$before.members | max_by(.watches | length).watcher // ""'
       masters: '[$before.members | max_by(.watches | length).watches[]?.name]'
 
   vacant:
@@ -55,7 +55,7 @@ steps:
     at: ${node}
     # belay: allow text-may-run because the values are addresses from the observation
     run: |
-      watcher=${steps.whole.sentinel}:${node.sentinel_port}
+      watcher=${steps.whole.sentinel}
       masters=$(table 'name place' masters) || exit
       echo "$masters" | while read -r name place; do
         login_for "$name" "$place"
@@ -122,7 +122,7 @@ steps:
       edit '/^\s*(replicaof|slaveof)\s/d'
       printf '\nreplicaof %s %s\n' ${leader.address} ${leader.port} | append
       [ ${steps.vacant.has_sentinel} = false ] || exit 0
-      file=${node.sentinel_file} watcher=${steps.whole.sentinel}:${node.sentinel_port}
+      file=${node.sentinel_file} watcher=${steps.whole.sentinel}
       masters=$(table 'name ip port quorum down-after-milliseconds failover-timeout parallel-syncs' masters)
       [ -e "$file.before-"${run.id} ] || beside "$file" cp -pT -- "$file" "$file.before-"${run.id}
       for name in $(values "$file" 'sentinel\s+monitor' | cut -d ' ' -f 1); do
@@ -154,7 +154,7 @@ steps:
       run: |
         ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
         case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
-        sentinel myid >/dev/null || watcher=${steps.whole.sentinel}:${here.sentinel_port}
+        sentinel myid >/dev/null || watcher=${steps.whole.sentinel}
         forget ${node.address} all
       timeout: 10m
 
@@ -212,7 +212,7 @@ steps:
     run: |
       sentinel_login
       at() { ask "$sentinel_user" "$sentinel_secret" "$@"; }
-      same_users ${steps.whole.sentinel}:${node.sentinel_port} "$watcher"
+      same_users ${steps.whole.sentinel} "$watcher"
     within: 20s
 
   healthy:

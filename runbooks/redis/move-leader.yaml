@@ -25,7 +25,7 @@ steps:
     out:
       heir: '$cluster.members[] | select(.name == $steps.heir.name) | .id'
       # No network fault can hide from the master what its own sentinel has done.
-      sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))] | sort_by(.leader | not)[0].id // "" | sub(":[0-9]+$"; "")'
+      sentinel: '[$cluster.members[] | select(.verdict // "" | startswith("OK"))] | sort_by(.leader | not)[0].watcher // ""'
 
   history:
     diagnose: Read the name of the master's history
@@ -42,7 +42,7 @@ steps:
     # belay: allow text-may-run because the values are addresses from the observation
     run: |
       [ ${leader.name} = ${node.name} ] || { echo "not needed:" ${node.name} "is not the master"; exit; }
-      watcher=${steps.places.sentinel}:${here.sentinel_port}
+      watcher=${steps.places.sentinel}
       hand_over ${steps.places.heir}
     timeout: 5m
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name

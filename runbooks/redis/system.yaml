@@ -228,7 +228,7 @@ before_run: |
     done
     # Sentinel would try until its failover-timeout, and the writes would wait that long. `next_leader` has tried the sentinels of the other members.
     if [ -e ${here.sentinel_file} ] || has_sentinel; then can_promote "$1"; fi
-    known=$(table 'place flags' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
+    known=$(table 'place flags slave-priority' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")
     info=$(redis info replication) || exit    # the guard `hidden_replica` sees only the nodes of the inventory
     for replica in $(printf '%s\n' "$info" | sed -nE 's/^slave[0-9]+:ip=([^,]+),port=([1-9][0-9]*),.*/\1:\2/p'); do
@@ -246,8 +246,12 @@ before_run: |
       [ "$rank" = 0 ] || ranks="$ranks $replica,$${rank:-1}"
     done
     [ "$first" -gt 0 ] || fail "Sentinel cannot elect $1: its replica-priority is 0"
+    # A replica that is down may wake up with old data, just before Sentinel chooses.
+    sleeper=$(echo "$known" | awk -v heir="$1" '$1 != heir && $2 ~ /s_down|disconnected/ && $3 > 0 { print $3, $1 }' | sort -n | head -n 1)
+    [ "$${sleeper%% *}" != 1 ] || fail "$${sleeper#* } is down and has replica-priority 1, so Sentinel could elect it with old data if it returns. Start it, or remove it first"
     electable=$(echo "$ranks" | sed 's/,[0-9]*//g')
     caught_up 10 $electable || exit
+    [ -z "$sleeper" ] || [ "$${sleeper%% *}" -gt "$first" ] || set_priority "$1" "$first" 1 || exit
     for one in $ranks; do
       [ "$${one%,*}" != "$1" ] && [ "$${one#*,}" -le "$first" ] || continue
       [ "$${one#*,}" != 1 ] || set_priority "$${one%,*}" 1 2 || exit

@@ -2152,11 +2152,12 @@ case_lost_sentinels_return_without_their_servers() {
 
 case_sentinel_stops_during_a_pause_of_a_removal() {
   start 1
-  belay 0 add-node n4 --yes
-  inventory_says n4 member
+  # belay asks the last one of equal sentinels.
   on n3 "sed -i 's/^port 26379/port 26380/' /etc/redis/sentinel.conf && systemctl restart redis-sentinel"
   sed -i "/^ *n3: /s|vars: {|&sentinel_port: 26380, |" "$BELAY_INVENTORY"
-  eventually 60 "$program" plan remove-node n4
+  eventually 60 "$program" plan add-node n4
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
   belay 7 remove-node n4 --yes --rehearse-failure forget:at
   on n2 'systemctl stop redis-sentinel'
   belay 7 resume last
@@ -2164,4 +2165,21 @@ case_sentinel_stops_during_a_pause_of_a_removal() {
   on n2 'systemctl start redis-sentinel'
   eventually 60 "$program" resume last
   if on n2 "grep -F $(address n4) /etc/redis/sentinel.conf"; then fail 'n2 still knows n4'; fi
+}
+
+case_preferred_replica_wakes_up_during_the_failover() {
+  start 0
+  local pid="\$(systemctl show -P MainPID redis-server)"
+  redis n3 config set replica-priority 10
+  eventually 20 sees_priority n1 10
+  on n3 "kill -STOP $pid"
+  eventually 60 eval 'sentinel n1 replicas orders | grep -q s_down'
+  redis n1 client kill type replica
+  write_data
+  { on n1 "timeout 280 sh -c 'until REDISCLI_AUTH=lab redis-cli -h $(address n2) config get replica-priority | grep -qx 1; do sleep 0.2; done'" &&
+    on n3 "kill -CONT $pid"; } &
+  belay 0 move-leader --to n2 --yes
+  wait $!
+  prints n2 leader
+  data_is_whole
 }
