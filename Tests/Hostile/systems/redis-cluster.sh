@@ -1563,19 +1563,19 @@ case_events_while_an_election_must_wait() {
   belay 0 add-node n7 --set beside=n1 --yes
   inventory_says n7 member
   local node
-  for node in n1 n2 n3 n4 n5 n6 n7; do redis $node config set cluster-node-timeout 20000 && redis $node config rewrite; done
+  for node in n1 n2 n3 n4 n5 n6 n7; do redis $node config set cluster-node-timeout 20000; redis $node config rewrite; done
   redis n4 cluster failover
   eventually 30 prints slave role n1
   eventually 60 "$program" status
   belay 0 move-leader n4 --to n1 --yes
   local wait='timeout 100 sh -c "until pgrep -f \"^sleep [0-9]{2}$\"; do sleep 0.2; done"'
-  { on n1 "$wait" && on n4 'systemctl restart redis-server'; } &
+  { on n1 "$wait"; on n4 'systemctl restart redis-server'; } &
   belay 5,6 move-leader n1 --to n4 --yes
   says 'has restarted since belay checked'
   prints master role n1
   eventually 60 "$program" status
   belay 0 move-leader n1 --to n7 --yes
-  { on n7 "$wait" && redis n4 cluster failover; } &
+  { on n7 "$wait"; redis n4 cluster failover; } &
   belay 5,6 move-leader n7 --to n1 --yes
   says 'n1 is not the master'
 }

@@ -2176,7 +2176,7 @@ case_preferred_replica_wakes_up_during_the_failover() {
   eventually 60 eval 'sentinel n1 replicas orders | grep -q s_down'
   redis n1 client kill type replica
   write_data
-  { on n1 "timeout 280 sh -c 'until REDISCLI_AUTH=lab redis-cli -h $(address n2) config get replica-priority | grep -qx 1; do sleep 0.2; done'" &&
+  { on n1 "timeout 280 sh -c 'until REDISCLI_AUTH=lab redis-cli -h $(address n2) config get replica-priority | grep -qx 1; do sleep 0.2; done'"
     on n3 "kill -CONT $pid"; } &
   belay 0 move-leader --to n2 --yes
   wait $!
