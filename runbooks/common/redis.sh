@@ -47,6 +47,7 @@ beside() (                  # FILE COMMAND. The user of Redis could put a link t
 is_running() {              # a server that loads or has lost its master may refuse PING
   said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }
+is_off() { ! connects "$${1%:*}" "$${1##*:}"; }    # PLACE. A server that hangs gives no answer either, but it accepts a connection
 next_version() {            # of the program that its unit starts
   unit=$(systemctl show -P ExecStart ${here.service}) || exit
   program=$(printf '%s\n' "$unit" | sed -nE 's/^[{] path=([^ ]*\/(redis|valkey)-server) .*/\1/p')

@@ -19,9 +19,7 @@ steps:
       [ -n "$id" ] && ! is_running || exit 0
       replicas=$(awk -v id="$id" '$4 == id { sub(/@.*/, "", $2); print $2 }' "$${list:-nodes.conf}") waiting=
       for replica in $replicas; do
-        case $(at "$replica" role 2>&1) in master*) exit 0 ;; *'Could not connect'*) ;;
-          *'no answer') client 3 '' '' "$replica" -r 0 ping >/dev/null 2>&1; [ $? = 124 ] || waiting=$replica ;;    # one that hangs accepts a connection
-          *) waiting=$replica ;; esac
+        is_off "$replica" || case $(at "$replica" role 2>&1) in master*) exit 0 ;; *) waiting=$replica ;; esac
       done
       log=$(setting ${node.config_file} appenddirname) name=$(setting ${node.config_file} appendfilename) snapshot=$(setting ${node.config_file} dbfilename)
       appends=$(setting ${node.config_file} appendonly) remedy="If that replica has followed it to the end, first run CLUSTER FAILOVER FORCE there"

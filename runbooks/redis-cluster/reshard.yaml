@@ -258,7 +258,7 @@ steps:
     out:
       largest: .largest
       timeout: .timeout
-      probe: if .largest > 1000000 then 8000000 elif .largest > 100000 then 1000000 else 200000 end    # few sizes, so that a plan stays valid
+      probe: '[200000, .largest, 8000000] | sort[1]'
       peak: .largest * 5                    # a master holds a key several times while it receives it
       moves: '[$before.members[] | select(.id == $steps.shards.from).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}

@@ -118,8 +118,7 @@ before_run: |
     fail "$1 did not become the master. Its log says why"
   }
   check_away() {              # LOST_PLACE. Redis may be back before SSH is, and deletes its keys when another master takes their slots
-    keys=$(at "$1" dbsize 2>&1) || case $keys in *'Could not connect'* | *'no answer') keys=0 ;; esac
-    [ "$keys" = 0 ] || fail "$1 answers again, and may have the keys that this run gives up. To keep them, do not resume. To give them up, stop Redis there first"
+    is_off "$1" || [ "$(at "$1" dbsize 2>&1)" = 0 ] || fail "$1 runs again, and may have the keys that this run gives up. To keep them, do not resume. To give them up, stop Redis there first"
   }
   for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
     for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done

@@ -152,8 +152,7 @@ steps:
     rollback:
       at: leader
       run: |
-        ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
-        case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
+        is_off ${node.address}:${node.port} || fail ${node.name} "still runs"
         sentinel myid >/dev/null || watcher=${steps.whole.sentinel}
         forget ${node.address} all
       timeout: 10m
@@ -166,8 +165,7 @@ steps:
     idempotent: true
     rollback:
       run: |
-        ! problem=$(at ${node.address}:${node.port} ping 2>&1) || fail ${node.name} "still runs"
-        case $problem in *'Could not connect'* | *'no answer'*) ;; *) fail ${node.name} "may still run: $problem" ;; esac
+        is_off ${node.address}:${node.port} || fail ${node.name} "still runs"
         systemctl is-active --quiet ${here.sentinel_service} || exit 0
         masters=$(table 'ip name flags' masters) || exit
         replicas=$(for name in $(echo "$masters" | cut -d ' ' -f 2); do table 'ip place flags' replicas "$name" || exit; done) || exit

@@ -116,8 +116,7 @@ steps:
         redis client kill id "$link" >/dev/null || exit
       done
       for watcher in $(echo ${steps.others.watchers} | tr , ' '); do
-        said=$(sentinel myid 2>&1) || case $said in *'Could not connect'* | *'no answer')
-          fail "the sentinel at $watcher has stopped since the plan. It would keep this node, and make it a replica again. Start it first" ;; esac
+        said=$(table name masters 2>&1) || fail "$said. That sentinel would keep this node, and make it a replica again. Start or repair it first"
       done
       watcher=${steps.others.sentinel}; forget ${node.address} ${steps.others.staying}
     parse: { lines: '^to do: (?<text>.*)$' }

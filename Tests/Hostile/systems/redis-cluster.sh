@@ -1592,7 +1592,13 @@ case_lost_shard_returns_without_ssh() {
   on n1 'systemctl stop ssh'
   eventually 30 redis n1 ping
   belay 4,7 resume last
-  says "$(address n1):6379 answers again"
+  says 'may have the keys that this run gives up'
+  local process
+  process=$(redis n1 info server | sed -n 's/^process_id:\([0-9]*\).*/\1/p')
+  on n1 "kill -STOP $process"
+  belay 4,7 resume last
+  says 'may have the keys that this run gives up'
+  on n1 "kill -CONT $process"
   prints 1 redis n1 dbsize
 }
 

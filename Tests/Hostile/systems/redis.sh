@@ -2161,7 +2161,7 @@ case_sentinel_stops_during_a_pause_of_a_removal() {
   belay 7 remove-node n4 --yes --rehearse-failure forget:at
   on n2 'systemctl stop redis-sentinel'
   belay 7 resume last
-  says 'has stopped since the plan'
+  says 'That sentinel would keep this node'
   on n2 'systemctl start redis-sentinel'
   eventually 60 "$program" resume last
   if on n2 "grep -F $(address n4) /etc/redis/sentinel.conf"; then fail 'n2 still knows n4'; fi
