@@ -16,7 +16,7 @@ package func inParallel<Item: Sendable, Result: Sendable>(
 /// The first caller finds the answer, and the others wait for it. A `Task` would leave the executor of that caller.
 actor SharedAnswer<Answer: Sendable> {
   private var answer: Answer?
-  /// Nil while nobody looks for the answer.
+  /// The callers that wait for the first one. Nil if no call is in progress.
   private var waiting: [CheckedContinuation<Answer, Never>]?
 
   /// If the answer is not kept, a caller that comes after it finds a new one.

@@ -1,7 +1,7 @@
 import Expressions
 package import Model
 
-/// What a plan has taken from the results of its checks. The run repeats these checks, and may get other results.
+/// The results of checks that a plan depends on. The run repeats these checks, and may get other results.
 package struct Premises: Codable, Hashable, Sendable {
   var conditions: [Condition] = []
   /// The values in the commands and files of acts.
@@ -36,9 +36,10 @@ package struct Premises: Codable, Hashable, Sendable {
     for fixed in values where isFinished(fixed.check) {
       let found = run.value(at: ["steps", fixed.check.rawValue] + fixed.path) ?? .null
       guard found != fixed.value else { continue }
-      let change = ": \(found.json()), not \(fixed.value.json())"
-      return "\(fixed.check) finds another \(fixed.path.joined(separator: ".")) than the plan uses"
-        + (change.count <= 120 ? change : "") + ". Plan again"
+      let (name, new, old) = (fixed.path.joined(separator: "."), found.json(), fixed.value.json())
+      return new.count + old.count <= 120
+        ? "\(fixed.check) now gives \(new) for \(name), but the plan uses \(old). Plan again"
+        : "\(fixed.check) now gives another value for \(name) than the plan uses. Plan again"
     }
     return nil
   }

@@ -42,5 +42,14 @@ import Testing
     try replaceFile(state, with: Array(row.found.utf8), mode: 0o644)
     #expect(try await bench.start(bench.transport(), plan: plan) == row.end)
     #expect(bench.acts().isEmpty == (row.end == .refused))
+    guard row.end == .refused, !isCalled else { return }
+    let reason =
+      row.planned == "n2"
+      ? #"look now gives "n3" for found, but the plan uses "n2". Plan again"#
+      : "the plan \(row.planned == "yes" ? "runs" : "skips") maybe, but the result of look has changed since. Plan again"
+    let reasons = try bench.events().compactMap { event -> String? in
+      if case .finished(_, .refused(let reason), _) = event { reason } else { nil }
+    }
+    #expect(reasons == [reason])
   }
 }
