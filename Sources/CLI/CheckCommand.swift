@@ -89,12 +89,12 @@ private struct Check {
       let everywhere = RunbookLibrary(directories: library.directories + Set(near).sorted())
       take(everywhere.checkSystems(of: clusters ?? []), inventory.sources)
     }
-    let cache = SystemCache()
+    let cache = LibraryCache()
     for target in targets {
       switch target {
       case .runbook(let text):
         runbooks += 1
-        take(library.loadRunbook(text, clusters: clusters, systems: cache))
+        take(library.loadRunbook(text, clusters: clusters, cache: cache))
       case .system(let path):
         systems += 1
         let system = loadSystem(path: path, library: library.directories)

@@ -8,13 +8,13 @@ extension Command {
     summary: "list the runbooks, also by system or by written procedure", flags: [.json]
   ) { arguments, session in
     let wanted = try arguments.optionalWord(or: "belay runbooks takes one system or one procedure's id")
-    let (library, systems) = (session.library, SystemCache())
+    let (library, cache) = (session.library, LibraryCache())
     var entries = library.entries()
     if entries.isEmpty { throw Stop.noRunbooks }
     let ofSystem = entries.filter { $0.name.directory == wanted }
     if !ofSystem.isEmpty { entries = ofSystem }
     let all = entries.map { entry in
-      RunbookListing(entry: entry, runbook: library.loadRunbook(entry, systems: systems).value?.runbook)
+      RunbookListing(entry: entry, runbook: library.loadRunbook(entry, cache: cache).value?.runbook)
     }
     let listings = all.filter { listing in wanted.map(listing.fits) ?? true }
     if let wanted, listings.isEmpty {

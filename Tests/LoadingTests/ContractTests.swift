@@ -33,10 +33,10 @@ import Testing
     #expect(contract.unfounded == [], "these do not say where they come from")
     let definition = try #require(library.loadSystem(SystemName(system)).value)
     let functions = Usage.functions(in: definition.beforeRun ?? "")
-    let cache = SystemCache()
+    let cache = LibraryCache()
     var undocumented: [String] = []
     for entry in library.entries() where entry.name.system?.rawValue == system {
-      let runbook = try #require(library.loadRunbook(entry, systems: cache).value?.runbook, "\(entry.path)")
+      let runbook = try #require(library.loadRunbook(entry, cache: cache).value?.runbook, "\(entry.path)")
       let source = try readTextFile(entry.path).text
       undocumented +=
         Usage(of: runbook, functions).undocumented(in: contract)

@@ -26,8 +26,9 @@ import Testing
     let library = RunbookLibrary(directories: ["\(root)/runbooks"])
     let entries = library.entries()
     #expect(entries.count >= 3)
+    let cache = LibraryCache()
     for entry in entries {
-      let loaded = library.loadRunbook(entry.name.rawValue)
+      let loaded = library.loadRunbook(entry.name.rawValue, cache: cache)
       #expect(loaded.diagnostics == [], "\(entry.name)")
       #expect(wordless(try #require(loaded.value).runbook.steps) == [], "\(entry.name) needs otherwise:")
     }

@@ -149,6 +149,24 @@ import Testing
     #expect(library.loadRunbook("common/look").value?.system == nil)
   }
 
+  @Test func aCachedRunbookIsCheckedAgainForAnotherSystem() throws {
+    _ = try scratch.write(
+      "runbook: common/stop\nsummary: s\ninputs: { node: node }\nsteps:\n"
+        + "  a: { act: t, at: '${node}', run: systemctl stop etcd, rollback: none, because: b }\n",
+      to: "a/common/stop.yaml")
+    let cache = LibraryCache()
+    for name in ["nats", "etcd"] {
+      let text = system.replacing("etcd", with: name)
+        .replacing("observe: {", with: "observe: { service: \(name),")
+      _ = try scratch.write(text, to: "b/\(name)/system.yaml")
+      _ = try scratch.write(
+        "runbook: \(name)/a\nsummary: s\nsteps: { it: { use: common/stop, with: { node: n1 } } }\n",
+        to: "b/\(name)/a.yaml")
+      let loaded = library.loadRunbook("\(name)/a", cache: cache)
+      #expect((loaded.value == nil) == (name == "etcd"), "\(loaded.diagnostics)")
+    }
+  }
+
   @Test func noRunbookUsesItself() throws {
     try fill()
     try caller("a", uses: "b")

@@ -18,18 +18,18 @@ struct ShippedCast {
     ] {
       _ = try desk.write("\(name)\n", to: "certs/\(name)")
     }
-    let systems = SystemCache()
+    let cache = LibraryCache()
     // Systems without an example inventory are tested on real servers only.
     let examples = try listDirectory(Path.join(ShippedRunbook.root, "inventories")).map {
       $0.replacing(".yaml", with: "")
     }
     for entry in ShippedRunbook.library.entries() where examples.contains(entry.name.system?.rawValue ?? "") {
-      let loaded = ShippedRunbook.library.loadRunbook(entry, systems: systems)
+      let loaded = ShippedRunbook.library.loadRunbook(entry, cache: cache)
       guard let runbook = loaded.value?.runbook else { throw Scenario.Unfit(why: "\(loaded.diagnostics)") }
       guard Self.acts(runbook.steps), !Self.partsOfOthers.contains(entry.name.rawValue) else { continue }
       let parts = Self.parts[entry.name.rawValue] ?? [Part()]
       for part in Campaign.isSoak ? parts[...] : parts.prefix(1) {
-        carried.append(ShippedRunbook(entry.name, part, certs: desk.path(of: "certs"), systems: systems))
+        carried.append(ShippedRunbook(entry.name, part, certs: desk.path(of: "certs"), cache: cache))
       }
     }
   }

@@ -11,11 +11,11 @@ struct ShippedRunbook {
   let name: RunbookName
   private let part: ShippedCast.Part
   private let inputs: [String: String]
-  private let systems: SystemCache
+  private let cache: LibraryCache
 
-  init(_ name: RunbookName, _ part: ShippedCast.Part, certs: String, systems: SystemCache) {
+  init(_ name: RunbookName, _ part: ShippedCast.Part, certs: String, cache: LibraryCache) {
     self.name = name
-    self.systems = systems
+    self.cache = cache
     self.part = part
     inputs = ["certs": certs, "authorities": "\(certs)/ca.crt"].merging(
       part.with.mapValues { $0.replacing("$certs", with: certs) }
@@ -46,7 +46,7 @@ struct ShippedRunbook {
       if part.joined.contains(cluster.nodes[index].name.rawValue) { cluster.nodes[index].state = .member }
       if part.outside.contains(cluster.nodes[index].name.rawValue) { cluster.nodes[index].state = .spare }
     }
-    let loaded = Self.library.loadRunbook(name.rawValue, clusters: [cluster], systems: systems)
+    let loaded = Self.library.loadRunbook(name.rawValue, clusters: [cluster], cache: cache)
     guard let runbook = loaded.value?.runbook, var system = loaded.value?.system else {
       throw Scenario.Unfit(why: "\(loaded.diagnostics)")
     }

@@ -22,7 +22,7 @@ extension RunbookLibrary {
 
   /// Checks that every cluster has nodes, a known system and a known dialect.
   package func checkSystems(of clusters: [Cluster]) -> [Diagnostic] {
-    let systems = SystemCache()
+    let systems = LibraryCache()
     let empty = clusters.filter(\.nodes.isEmpty).map { cluster in
       Diagnostic(
         .error, "missing-key", "the cluster \(quoted(cluster.name.rawValue)) has no nodes",

@@ -1,8 +1,16 @@
 import Model
 
-/// Keeps loaded systems, because many runbooks share one.
-package final class SystemCache {
-  private var loaded: [[String]: LoadResult<ClusterSystem>] = [:]
+/// Keeps what many runbooks share: their system, and the runbooks that they call.
+package final class LibraryCache {
+  /// belay checks a runbook against the clusters, and against the system of its caller if it names none.
+  struct Call: Hashable {
+    var path: String
+    var systemFile: String
+    var clusters: [SourceLocation]?
+  }
+
+  private var systems: [[String]: LoadResult<ClusterSystem>] = [:]
+  var called: [Call: LoadResult<LoadedRunbook>] = [:]
 
   package init() {}
 
@@ -10,9 +18,9 @@ package final class SystemCache {
   func system(
     _ homes: [String], _ load: ([String]) -> LoadResult<ClusterSystem>
   ) -> LoadResult<ClusterSystem> {
-    if let known = loaded[homes] { return known }
+    if let known = systems[homes] { return known }
     let result = load(homes)
-    loaded[homes] = result
+    systems[homes] = result
     return result
   }
 }

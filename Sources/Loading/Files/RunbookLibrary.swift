@@ -30,17 +30,17 @@ package struct RunbookLibrary: Sendable {
 
   /// Loads a runbook with its templates and its system. `text` is a name such as `etcd/add-node`, or a path.
   /// `clusters`: the clusters it may run on, if known; their variables are checked too.
-  /// `systems`: a cache for systems that several runbooks share.
+  /// `cache`: for a caller that loads many runbooks.
   package func loadRunbook(
-    _ text: String, clusters: [Cluster]? = nil, systems: SystemCache = SystemCache()
+    _ text: String, clusters: [Cluster]? = nil, cache: LibraryCache = LibraryCache()
   ) -> LoadResult<LoadedRunbook> {
-    loadRunbook(clusters, CallTree(systems)) { () throws(FileProblem) in try locate(text) }
+    loadRunbook(clusters, CallTree(cache)) { () throws(FileProblem) in try locate(text) }
   }
 
   /// Loads a runbook for a run. If it names no system, it gets that of the cluster, so that the guards still apply.
   package func loadRunbook(_ text: String, toRunOn cluster: Cluster?) -> LoadResult<LoadedRunbook> {
     let system = cluster.map(\.system.value).flatMap { systemNames.contains($0.rawValue) ? $0 : nil }
-    return loadRunbook(cluster.map { [$0] }, CallTree(SystemCache(), systemOfCluster: system)) {
+    return loadRunbook(cluster.map { [$0] }, CallTree(LibraryCache(), systemOfCluster: system)) {
       () throws(FileProblem) in
       try locate(text)
     }
@@ -48,9 +48,9 @@ package struct RunbookLibrary: Sendable {
 
   /// Loads one of `entries()` without searching for it again.
   package func loadRunbook(
-    _ entry: Entry, clusters: [Cluster]? = nil, systems: SystemCache = SystemCache()
+    _ entry: Entry, clusters: [Cluster]? = nil, cache: LibraryCache = LibraryCache()
   ) -> LoadResult<LoadedRunbook> {
-    loadRunbook(clusters, CallTree(systems)) { () throws(FileProblem) in
+    loadRunbook(clusters, CallTree(cache)) { () throws(FileProblem) in
       Place(path: entry.path, name: entry.name)
     }
   }
@@ -61,8 +61,14 @@ package struct RunbookLibrary: Sendable {
   ) -> LoadResult<LoadedRunbook> {
     do throws(FileProblem) {
       let place = try find()
+      let call = calls.system?.sources.first.map {
+        LibraryCache.Call(path: place.path, systemFile: $0.path, clusters: clusters?.map(\.system.location))
+      }
+      if let call, let known = calls.cache.called[call] { return known }
       let file = try readTextFile(place.path)
       let loaded = try calls.result(for: place.path) { load(file, place, clusters, calls) }
+      // An error may depend on the callers, as a cycle does.
+      if let call, loaded.value != nil { calls.cache.called[call] = loaded }
       return isCalled ? loaded : loaded.withGuardRunbooks(from: source(for: place, clusters, calls))
     } catch {
       return LoadResult(error)
@@ -95,7 +101,7 @@ package struct RunbookLibrary: Sendable {
     _ file: SourceFile, _ place: Place, _ clusters: [Cluster]?, _ calls: CallTree
   ) -> LoadResult<LoadedRunbook> {
     let own = place.name?.system.map { name in
-      calls.systems.system(homes(of: place)) { loadSystem(name, in: $0) }
+      calls.cache.system(homes(of: place)) { loadSystem(name, in: $0) }
     }
     calls.system = calls.system ?? own ?? calls.systemOfCluster.map(loadSystem)
     let system = own ?? calls.system
@@ -225,15 +231,15 @@ package struct RunbookLibrary: Sendable {
 private final class CallTree {
   typealias Loaded = LoadResult<LoadedRunbook>
 
-  let systems: SystemCache
+  let cache: LibraryCache
   let systemOfCluster: SystemName?
   /// For runbooks that name none: that of the first runbook, or else that of the cluster.
   var system: LoadResult<ClusterSystem>?
   private var open: [String] = []
   private var done: [String: Loaded] = [:]
 
-  init(_ systems: SystemCache, systemOfCluster: SystemName? = nil) {
-    (self.systems, self.systemOfCluster) = (systems, systemOfCluster)
+  init(_ cache: LibraryCache, systemOfCluster: SystemName? = nil) {
+    (self.cache, self.systemOfCluster) = (cache, systemOfCluster)
   }
 
   func result(for path: String, _ load: () -> Loaded) throws(FileProblem) -> Loaded {
