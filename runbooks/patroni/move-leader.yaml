@@ -80,7 +80,11 @@ steps:
       said=$(rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}' 2>&1) && echo "$said" && exit
       case $said in *'answered 4'* | *'Switchover failed'*) fail "$said" ;; esac
       # Patroni may still be at work, so the replica stays synchronous.
-      for _ in $(seq 120); do [ "$(sql -c 'select pg_is_in_recovery()' 2>/dev/null)" = f ] || break; sleep 1; done
+      began=$(date +%s)
+      while sleep 1 && waited=$(($(date +%s) - began)) && [ "$waited" -lt 600 ]; do
+        if rest --max-time 4 --url ${steps.heir.next.api_url} 2>/dev/null | grep -qE '"role": *"(master|primary)"'; then echo "it leads after $waited s more"; exit; fi
+        [ "$waited" -lt 120 ] || ! sql -c 'select 1' >/dev/null 2>&1 || break    # PostgreSQL refuses this while it stops
+      done
       fail "$said"
     timeout: 15m                            # the checkpoint may have much to write
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name

@@ -2794,3 +2794,15 @@ case_settings_that_only_a_start_tries_and_a_copy_with_large_logs() {
   belay 4 plan reinit-node "$node"
   says 'free bytes, and needs'
 }
+
+case_stop_that_outlasts_the_answer_of_patroni() {
+  start 0
+  local old next session
+  old=$(leader) next=$(follower)
+  on "$old" "cd / && (sleep 300 | timeout 300 runuser -u postgres -- psql -d 'application_name=idle' >/dev/null 2>&1 &) && sleep 2"
+  session=$(sql "$old" "select pid from pg_stat_activity where application_name = 'idle'")
+  on "$old" "kill -STOP $session"
+  on "$old" "timeout 200 sh -c 'while pg_isready -q; do sleep 1; done'; sleep 60; kill -CONT $session" &
+  belay 0 move-leader --to "$next" --yes
+  prints "$next" leader
+}
