@@ -1,6 +1,6 @@
 import Acts
-import Model
-import Planning
+package import Model
+package import Planning
 
 /// Judges the evidence of a resumed run. A check shows only the moment in which it ran, and a pause may take days.
 struct Resumption {
@@ -89,6 +89,13 @@ extension Runner {
     }
     if machine.skippedTurns.isEmpty, let node = plan.changes.added.intersection(foreignNodes.keys).min() {
       return pause("\(foreignNodes[node] ?? ""). To end this run: belay rollback \(world.run)")
+    }
+    if machine.needsANewStart { _ = await observe(purpose: "after the pause") }
+    if let spare = machine.nextToJoin,
+      let change = await observer?.observe().membership.flatMap(machine.foreignChange)
+    {
+      return pause(
+        "\(change), so \(spare) needs a new plan. See how to end this run: belay rollback \(world.run)")
     }
     var failed = resumption.failedLine
     if let key = failed, let step = plan.step(key.step), step.landed != nil,
@@ -183,6 +190,24 @@ extension Runner {
 }
 
 extension RunMachine {
+  /// A spare that has yet to join. The plan prepares it for the members that it has seen, as with a list of its peers.
+  package var nextToJoin: NodeName? {
+    guard skippedTurns.isEmpty, !plan.isRecovery else { return nil }
+    return plan.steps.first {
+      !$0.isSkipped && $0.effect?.kind.addsAMember == true && !$0.taskKeys.contains(where: mayBeUndone)
+    }?.effect?.node
+  }
+
+  /// How somebody else has changed the members since the plan was made.
+  package func foreignChange(in now: Membership) -> String? {
+    guard let before = plan.before?.membership else { return nil }
+    let expected = plan.changes.added.union(plan.changes.removed).union(before.missing).map(\.rawValue)
+    let old = Set(before.members.map(\.label)).subtracting(expected)
+    let new = Set(now.members.map(\.label)).subtracting(expected)
+    if let joined = new.subtracting(old).min() { return "\(joined) has joined meanwhile" }
+    return now.listsDead == true ? old.subtracting(new).min().map { "\($0) has left meanwhile" } : nil
+  }
+
   /// Makes passed checks due again, and the conditions that may have used their answers.
   mutating func repeatChecks(_ ids: [StepID]) throws(IllegalEvent) {
     let checks = ids.compactMap(step).filter { ($0.role == .diagnose || $0.role == .verify) && isPassed($0) }

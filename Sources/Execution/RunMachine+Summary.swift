@@ -114,8 +114,12 @@ extension RunMachine {
     let done = plan.steps.filter { step in
       decisions[step.id] != false && step.taskKeys.contains { isDone($0) && undos[$0] == nil }
     }
-    return Expectation(
-      before: plan.before?.membership, effects: done.compactMap(\.effect), isRecovery: plan.isRecovery)
+    var (before, effects) = (plan.before?.membership, done.compactMap(\.effect))
+    if let start = newStart?.membership {
+      before?.members.removeAll { $0.node.flatMap(start.member) == nil }
+      effects.removeAll { $0.kind == .restart && start.member(of: $0.node) == nil }
+    }
+    return Expectation(before: before, effects: effects, isRecovery: plan.isRecovery)
   }
 }
 

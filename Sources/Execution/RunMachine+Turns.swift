@@ -111,6 +111,7 @@ extension RunMachine {
         for task in failed { startOver(task) }
       }
     }
+    needsANewStart = linePause == nil && plan.changes.added.isEmpty && plan.changes.removed.isEmpty
     (rollingPause, linePause) = (nil, nil)
     phase = .forward
   }

@@ -91,6 +91,10 @@ package struct RunMachine: Sendable {
   /// Whether the run has succeeded. belay then deleted the backups on its nodes.
   package private(set) var hasEndedWell = false
   package private(set) var lastMembership: Membership?
+  /// Set when the turns begin again after a pause, until the next observation.
+  var needsANewStart = false
+  /// That observation. Other runs may have replaced members, so it is `$before` for the remaining turns.
+  private(set) var newStart: Observation?
   /// The membership when the run ended or paused. A later undo uses it to detect replaced members.
   package internal(set) var membershipAtStop: Membership?
   package internal(set) var outputs = StepOutputs()
@@ -112,7 +116,7 @@ package struct RunMachine: Sendable {
   func step(_ id: StepID) -> PlannedStep? { places[id].map { plan.steps[$0] } }
 
   func scope(of run: RunID, nodes: [NodeName: Value.Object], now: Observation?) -> Scope {
-    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: plan.before, now: now)
+    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: newStart ?? plan.before, now: now)
     scope.steps = outputs.ofSteps
     scope.run = run
     return scope
@@ -127,6 +131,8 @@ package struct RunMachine: Sendable {
     case .restarting(let task, let life): downtimes.lives[task] = life
     case .observed(_, let observation):
       lastMembership = observation.membership ?? lastMembership
+      if needsANewStart, observation.membership != nil { newStart = observation }
+      needsANewStart = false
       strays = strays.filter { observation.membership?.member(of: $0)?.health != .healthy }
     case .strayed(let node): strays.insert(node)
     case .escaped(let stop): try noteEscape(from: stop)

@@ -45,7 +45,8 @@ extension Runner {
     for effect in [declared, start, removal].compactMap(\.self) {
       // The guards that judge both effects have just passed for the stop.
       let guards = observer.system.guardRunbooks.filter { effect != removal || !$0.effects.contains(.stop) }
-      var calls = plan.calls(of: guards, before: effect, now: context.scope.now, isUndo: isUndo)
+      var calls = plan.calls(
+        of: guards, before: effect, since: machine.newStart, now: context.scope.now, isUndo: isUndo)
       // The new member of a successful run has served like any other since.
       if effect.kind == .remove, machine.hasEndedWell {
         for index in calls.indices { calls[index].hasServed = true }

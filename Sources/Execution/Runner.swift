@@ -232,12 +232,14 @@ package actor Runner {
       try journal.append(entry, durable: !JournalFormat.mayShareSync(entry.kind))
       machine = next
       evidenceAge.note(event, in: machine)
+      scope.hasWaited = evidenceAge.hasWaited
       eventCount += 1
       freshObservation = nil
       switch event {
       case .finished(let task, .done, _), .settled(let task, .done, _):
         scope.steps[task.step] = machine.outputs[task.step]
       case .outdated: scope.steps = machine.outputs.ofSteps
+      case .observed: scope.before = machine.newStart ?? scope.before
       default: break
       }
       world.progress(event)

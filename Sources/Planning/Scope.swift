@@ -14,6 +14,8 @@ package struct Scope: LateValues {
   package var here: NodeName?
   package var loop: LoopBinding?
   package var run: RunID?
+  /// Whether the run has waited for a person. `before` may then be days old.
+  package var hasWaited = false
   /// Extra variables for the findings of `belay diagnose`: `$it`, `$nodes` and `$steps`.
   package var additions: [String: Value] = [:]
   private(set) var stepNames: [String: StepID] = [:]
@@ -84,7 +86,7 @@ package struct Scope: LateValues {
     case "before": before.map { .value(clusterValue($0)) }
     case "inputs": .value(.object(Value.Object(inputs.map { ($0.key, value(of: $0.value)) })))
     case "steps": .value(.object(stepValues))
-    case "run": run.map { .value(["id": .string($0.rawValue)]) }
+    case "run": run.map { .value(["id": .string($0.rawValue), "has_waited": .bool(hasWaited)]) }
     default: nil
     }
   }

@@ -136,6 +136,21 @@ case_every_member_replaced() {
 
 original_count() { echo 3; }
 
+# replaced_during_a_rolling_restart: for the systems that have this verb.
+replaced_during_a_rolling_restart() {
+  start 1
+  local count steps node run
+  count=$(member_count)
+  write_data
+  steps=$("$program" plan rolling-restart --json | jq -r '.steps[] | select(.effect.kind == "restart") | "\(.id) \(.effect.node)"' | sed -n 2p)
+  node=${steps#* }
+  belay 7 rolling-restart --yes --rehearse-failure "${steps% *}:before"
+  run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
+  belay 0 replace-node "$node" --with "${spares[0]}" --yes
+  belay 0 resume "$run" --skip "$node" --because replaced
+  is_whole "$count"
+}
+
 case_failure_in_the_last_step() {
   start 1
   local count node

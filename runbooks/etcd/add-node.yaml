@@ -118,7 +118,7 @@ steps:
     run: hashes_with ${node.client_url}
     parse: json
     expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash
-    otherwise: '"etcdctl endpoint hashkv does not show the same data on both. A forced start can cause this: restore the cluster from a snapshot of the leader"'
+    otherwise: '"etcdctl endpoint hashkv does not show the same data on both. A forced start or a damaged file can cause this. Find out whose data is right, and restore the cluster from a snapshot of that member"'
     timeout: 9m
     within: 30s
     every: 2s

@@ -32,8 +32,9 @@ steps:
 
   same_data:                                # an operator may have replaced its data while it was down
     verify: It has the same data as the others
-    when: $before.leader != null and ($before.voters | any(.name == $inputs.node.name and (.healthy | not)))
+    when: $before.leader != null and ($before.voters | length > 1 and any(.name == $inputs.node.name and ($run.has_waited or (.healthy | not))))
     at: any(healthy - ${node})
+    empty: ok
     run: hashes_with ${node.client_url} ${node.member.client_url}
     parse: json
     expect: length == 2 and .[0].HashKV.hash == .[1].HashKV.hash

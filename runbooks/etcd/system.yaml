@@ -147,8 +147,9 @@ before_run: |
     for url in $(echo "$@" | tr , ' '); do    # a loopback address leads to this member
       its=$(etcdctl --endpoints="$url" endpoint status -w fields) || continue
       case $own in *"$(printf '%s\n' "$its" | grep '^"MemberID"')"*) continue ;; esac
-      hash_at "$url,"${here.client_url} "$(printf '%s\n' "$its" | grep '^"Revision"' | cut -d ' ' -f 3)"
-      return
+      both=$(hash_at "$url,"${here.client_url} "$(printf '%s\n' "$its" | grep '^"Revision"' | cut -d ' ' -f 3)") || exit
+      case $both in *HashKV*HashKV*) printf '%s\n' "$both"; return ;; esac
+      fail "this member or $url tells no hash, so belay could not compare the data. See belay status"
     done
     fail "belay reaches no other member at $1, so it could not compare the data. Check client_url in the inventory"
   }

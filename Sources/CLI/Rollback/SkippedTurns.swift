@@ -31,10 +31,18 @@ extension Workspace {
   func refuseReplacedNodes(of machine: RunMachine, besides skipped: [PlannedTurn]) async throws {
     guard machine.rollingPause != nil, let now = await observer?.observeSettled().membership else { return }
     let left = Set(skipped.map(\.node))
-    guard let node = machine.replacedNodes(in: now).first(where: { !left.contains($0) }) else { return }
+    if let node = machine.replacedNodes(in: now).first(where: { !left.contains($0) }) {
+      throw Stop(
+        .changed,
+        "\(node) has been \(machine.linePause == nil ? "removed" : "added") or replaced since the run was planned; nothing was changed",
+        help: "leave it out: --skip \(node) --because \"it was replaced\"")
+    }
+    guard left.isEmpty, let spare = machine.nextToJoin,
+      machine.openTurns.contains(where: { $0.node == spare }),
+      let change = machine.foreignChange(in: now)
+    else { return }
     throw Stop(
-      .changed,
-      "\(node) has been \(machine.linePause == nil ? "removed" : "added") or replaced since the run was planned; nothing was changed",
-      help: "leave it out: --skip \(node) --because \"it was replaced\"")
+      .changed, "\(change), so \(spare) needs a new plan; nothing was changed",
+      help: "leave it out: --skip \(spare) --because \"the members have changed\"")
   }
 }

@@ -7,7 +7,7 @@ package struct GuardCall: Sendable {
   package var effect: PlannedEffect
   /// `$before` of the runbook.
   package var observation: Observation?
-  /// Whether the node was a healthy member before the run.
+  /// Whether the node was a healthy member before the run, or was a member and is healthy now.
   package var hasServed: Bool
 
   package func inputs(unit: String?, port: String?) -> [String: InputValue] {
@@ -24,23 +24,27 @@ package struct GuardCall: Sendable {
 }
 
 extension Plan {
-  /// The calls that are due right before an act or an undo with this effect.
+  /// The calls that are due right before an act or an undo with this effect. `start` replaces the cluster before the run.
   package func calls(
-    of guards: [GuardRunbook], before effect: PlannedEffect, now: Observation?, isUndo: Bool = false
-  )
-    -> [GuardCall]
-  {
+    of guards: [GuardRunbook], before effect: PlannedEffect, since start: Observation? = nil,
+    now: Observation?,
+    isUndo: Bool = false
+  ) -> [GuardCall] {
+    let before = start ?? before
     let member = now?.membership?.member(of: effect.node)
     // The undos after this one repair what has kept the member from starting. Its next start is judged then.
     let endsAFailedStart =
       isUndo && effect.kind == .stop
       && (member?.health != .healthy
         || now?.membership?.hasNewOutage(at: effect.node, since: before?.membership) == true)
-    let hasServed = before?.membership?.member(of: effect.node)?.health == .healthy
+    let old = before?.membership?.member(of: effect.node)
+    let servesNow = !isUndo && effect.kind != .start && old != nil && member?.health == .healthy
+    let hasServed = old?.health == .healthy || servesNow
     return guards.filter { !$0.exceptions.contains(runbook.rawValue) }.compactMap { declared in
-      // A start must be possible without a quorum, so it is judged by the cluster before the run.
+      // A start must be possible without a quorum. So the cluster before the run judges it, unless the member still serves.
       if declared.effects.contains(.start), leadsToAStart(effect), !endsAFailedStart {
-        return GuardCall(declared: declared, effect: effect, observation: before, hasServed: hasServed)
+        return GuardCall(
+          declared: declared, effect: effect, observation: servesNow ? now : before, hasServed: hasServed)
       }
       // The undo of a transfer may restart the member, also if it does not lead.
       let changesAMember =

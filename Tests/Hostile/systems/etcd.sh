@@ -51,7 +51,12 @@ case_failed_join_after_the_line() {
   belay 7 replace-node "$dead" --with n4 --yes --rehearse-failure join.start:at
   prints 2 eval 'any member list | wc -l'
   belay 0 add-node n5 --yes
-  belay 0 resume "$(basename -s .jsonl "$(find "$BELAY_HOME/runs" -name '*.jsonl' | sort | head -n 1)")" --skip n4 --because 'n5 took its place'
+  local run
+  run=$(basename -s .jsonl "$(find "$BELAY_HOME/runs" -name '*.jsonl' | sort | head -n 1)")
+  belay 9 resume "$run"
+  says 'n5 has joined meanwhile, so n4 needs a new plan'
+  says '--skip n4'
+  belay 0 resume "$run" --skip n4 --because 'n5 took its place'
   prints 3 voters
   is_whole 3
 }
@@ -2334,3 +2339,32 @@ case_spare_with_an_older_version() {
   says 'It has etcd 3.3.27, which cannot join'
   prints 3 voters
 }
+
+case_other_data_after_the_pause_of_a_restart() {
+  start 0
+  any put owner ALICE_ALICE
+  local node
+  node=$(follower)
+  killed_after 'ok  *restart ' restart-node "$node" --yes
+  on "$node" 'systemctl stop etcd && LC_ALL=C sed -i s/ALICE_ALICE/MALLO_MALLO/ /var/lib/etcd/default/member/snap/db && systemctl start etcd'
+  belay 5,6 resume last
+  says "$node has other data than"
+}
+
+case_dead_member_returns_with_the_only_right_data() {
+  start 1
+  any put owner ALICE_ALICE
+  eventually 10 eval "etcd n3 get owner | grep ALICE"
+  local node
+  for node in n1 n2; do on $node 'systemctl stop etcd && LC_ALL=C sed -i s/ALICE_ALICE/MALLO_MALLO/ /var/lib/etcd/default/member/snap/db && systemctl start etcd'; done
+  on n3 'systemctl stop etcd'
+  eventually 30 takes_writes
+  killed_after 'act  *trial.start @' replace-node n3 --with n4 --yes
+  on n3 'systemctl start etcd'
+  eventually 30 prints 3 member_count
+  belay 5,6,7 resume last
+  says 'n3 has the hash'
+  prints 3 voters
+}
+
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }

@@ -2806,3 +2806,5 @@ case_stop_that_outlasts_the_answer_of_patroni() {
   belay 0 move-leader --to "$next" --yes
   prints "$next" leader
 }
+
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }

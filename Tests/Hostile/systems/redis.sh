@@ -2183,3 +2183,5 @@ case_preferred_replica_wakes_up_during_the_failover() {
   prints n2 leader
   data_is_whole
 }
+
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }

@@ -1517,3 +1517,5 @@ case_own_name_on_loopback_and_a_wrapper_without_exec() {
   drop_in n3 wrapper ExecStart= ExecStart=/usr/local/bin/zk
   belay 0 restart-node n3 --yes
 }
+
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
