@@ -63,6 +63,21 @@ import Testing
     #expect(refusals.map(\.reason) == ["stop n2: next_start: n2: exit status 1: it is unfit"])
   }
 
+  @Test("a member that serves is judged by the cluster right before its stop")
+  func judgedAsItIsNow() async throws {
+    let check = """
+      summary: A check.
+      inputs: { node: { type: node, help: any } }
+      steps:
+        fit: { diagnose: It is fit, expect: '$before.members | all(.index == 10)', otherwise: '"it has moved on"' }
+      """
+    let bench = try bench(stop, start, check: check)
+    let plan = try await bench.survey(bench.transport())
+    for node in Bench.names { try bench.show(on: node, index: 11) }
+    #expect(try await bench.start(bench.transport(), plan: plan) == .refused)
+    #expect(bench.acts(on: "n2").isEmpty)
+  }
+
   @Test func thePlanAsksAGuardForNewNodes() async throws {
     let join = act("add-learner", undo: "remove").replacing("n2", with: "n4")
     let checks = [

@@ -72,6 +72,17 @@ import Testing
     #expect(summary.happened.contains("rolling.n2: ann left it out: its disk is broken"), "\(summary)")
   }
 
+  @Test func theRemainingTurnsSeeTheMembersAfterThePause() async throws {
+    let same =
+      "    same: { verify: All are there, expect: '$before.members == $cluster.members and $run.has_waited == ($inputs.member.name == \"n3\")', otherwise: '\"no\"' }"
+    let bench = try Bench(Self.steps + "\n" + same, spare: NodeName("n4"))
+    try await bench.type("touch bad-n2")
+    #expect(try await bench.start(bench.transport()) == .interrupted)
+    try bench.show(members: [("n1", "1"), ("n3", "3"), ("n4", "4")])
+    #expect(try await bench.resume(without: "n2") == .done)
+    #expect(bench.acts() == ["n1", "n2", "undo-n2", "n3"])
+  }
+
   @Test("guarantee 6: a failed undo is retried before the node's next turn")
   func undoFails() async throws {
     let bench = try await bench(failingOn: "n2")
