@@ -119,9 +119,7 @@ steps:
     diagnose: They would accept their settings, find their tables, and begin no replication from another server
     at: ${nodes}
     run: |
-      check_settings
-      source=$(next_source) || exit
-      [ -z "$source" ] || fail "it would replicate from" $source", and belay cannot tell whether somebody had stopped that. Set skip-slave-start, and run START SLAVE afterwards"
+      check_next_start
       names=$(setting lower.case.table.names) && keys=$(setting '.*file.key.management.filename') && cd ${here.data_dir} || exit
       case ${here.may_differ},$keys in *encryption_keys*,* | *,) keys= ;; *) keys=$(sha256sum < "$keys") || exit ;; esac
       [ "$${names:-0}" = 0 ] || ! table=$(find -L . -mindepth 2 -maxdepth 2 -name '*.frm' | sed 's/@..//g' | grep -m 1 '[[:upper:]]') ||
@@ -152,6 +150,7 @@ steps:
     run: |                                  # the acts above may take long
       state=$(if_running) || exit
       if printf '%s\n' "$state" | grep -qx WSREP_CLUSTER_STATUS=Primary; then fail "It is in a Primary component again, so this recovery must not go on"; fi
+      ran=$(systemctl show -P MainPID ${here.service}) || exit
       # A clean stop deletes this evidence of a fork, and a second `recover` needs it.
       cd ${here.data_dir} && { [ ! -e gvwstate.dat ] || cp -PpT --remove-destination gvwstate.dat gvwstate.kept; } && systemctl stop --no-block ${here.service} || exit
       idle=0
@@ -164,7 +163,9 @@ steps:
         sleep 1
       done
       systemctl stop ${here.service} || exit
-      [ ! -e gvwstate.kept ] || mv -T gvwstate.kept "$(kept_view)"
+      [ ! -e gvwstate.kept ] || mv -T gvwstate.kept "$(kept_view)" || exit
+      [ "$ran" = 0 ] || date '+stopped at %s'
+    out: { time: '[scan("stopped at ([0-9]+)")[0] | tonumber][0]' }
     timeout: 10m
     idempotent: true
     rollback: none
@@ -182,16 +183,19 @@ steps:
     out: { position: '.[0].position | tonumber', cluster: '.[0].cluster' }
     timeout: 10m
 
+  seen:
+    diagnose: Note when belay has read and stopped each node
+    out:
+      times: |
+        [$steps.check_data.nodes[] | .node as $name
+          | "\($name):\(.time):\([$steps.stop.nodes[] | select(.node == $name).time][0] // .time):\(.ran_alone)"] | join(",")
+
   idle:                                     # during a pause. Writes without Galera do not move the position
-    diagnose: None of them has served since belay read its state
+    diagnose: None of them has served since then
     at: ${nodes}
-    run: |
-      served=$(since ActiveEnter) && alone=$(run_without_galera) || exit
-      echo "served: $served" && echo "alone: $alone"
-    parse: keys
-    expect: |
-      ($steps.check_data.nodes[] | select(.node == $here.name)) as $then
-      | (.served | tonumber) <= $then.time and ($then.ran_alone or (.alone | test("has run without Galera( since|$)") | not))
+    # belay: allow text-may-run because the value has only names of nodes, and numbers
+    run: has_served ${steps.seen.times}
+    expect: . == "no"
     otherwise: '"MariaDB has served there meanwhile, and may have new rows. End this run with belay rollback, and recover again"'
 
   tables:                                   # a crash may damage a file, and a full copy would spread the damage
@@ -207,7 +211,6 @@ steps:
       name: |
         $steps.position.nodes | max_by(.node as $name | [.position, ($steps.tables.nodes[] | select(.node == $name) | -(.damaged | length)),
           ($steps.check_data.nodes[] | select(.node == $name).half_done | not)]) | .node
-      seen: '[$steps.check_data.nodes[] | "\(.node):\(.time):\(.ran_alone)"] | join(",")'
     expect: '[$steps.position.nodes[].cluster] | unique | length == 1'
     otherwise: '"Their data is from different clusters: \([$steps.position.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
 
@@ -333,6 +336,7 @@ steps:
       case $(sql -NBe "show status like 'wsrep_cluster_status'" 2>/dev/null) in *[[:space:]]Primary) systemctl enable ${here.service}; exit ;; esac
       all_stopped
       check_joins
+      check_next_start
       sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' ${here.data_dir}/grastate.dat || exit
       # belay: allow stop-without-effect because no cluster is left that a guard could judge
       galera_new_cluster ${here.service} && systemctl enable ${here.service}
@@ -417,10 +421,24 @@ steps:
     # belay: allow text-may-run because the function gets no value
     run: |
       [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it runs already"; exit; }
-      check_idle ${here.name} ${steps.first.seen} && check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
-      systemctl enable --now ${here.service} && exit
-      case $donors in '' | *,) exit 1 ;; esac
-      fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor"
+      if is_stopped; then
+        served=$([ ! -e ${here.data_dir}/grastate.dat ] || has_served ${steps.seen.times}) || exit
+        [ "$served" != yes ] || fail "MariaDB has served there meanwhile, and may have rows of its own. Move its data away, keep it, and resume"
+        check_next_start
+      fi
+      check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') && log=$(outside_logs) || exit
+      # Clients write by now, so any node may need a full copy, which deletes these files. A second name needs no room.
+      kept=$${log%/*}/set-aside-${run.id}
+      as_mysql() { runuser -u mysql -- "$@"; }
+      case ,${steps.behind.names}, in *,${here.name},*) log= ;; esac
+      [ -z "$log" ] || [ -e "$kept" ] || { as_mysql mkdir -p -- "$kept.part" && as_mysql ln -ft "$kept.part" -- "$log".[0-9]* && as_mysql mv -T -- "$kept.part" "$kept"; } || exit
+      systemctl enable --now ${here.service} || case $donors in '' | *,) exit 1 ;;
+        *) fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor" ;; esac
+      [ -n "$log" ] || exit 0
+      for file in "$kept"/*; do [ "$file" -ef "$${log%/*}/$${file##*/}" ] || { echo "kept: $kept"; exit; }; done
+      as_mysql rm -f -- "$kept/$${log##*/}".[0-9]* && as_mysql rmdir -- "$kept"
+    out:
+      todo: '[scan("kept: (.*)")[0] | "\($here.name) has deleted binary logs during its start. They are in \(.). Delete them when nobody needs them"][0] // ""'
     timeout: ${patience}
     rollback: none
     because: clients use it from then on
@@ -428,7 +446,9 @@ steps:
   synced:
     verify: All of them are synced
     expect: '[$inputs.nodes[].name] - [$cluster.members[] | select(.healthy) | .name] == []'
-    otherwise: '"Not synced: \([$inputs.nodes[].name] - [$cluster.members[] | select(.healthy) | .name] | join(", "))"'
+    otherwise: |
+      ([$inputs.nodes[].name] - [$cluster.members[] | select(.healthy) | .name]) as $names
+      | "Not synced: " + ([$names[] as $name | [$cluster | .members[], .nodes[] | select(.name == $name).why | values][0] | $name + if . == null then "" else " (\(.))" end] | join(", "))
     within: 5m
     every: 1s
     steady: 3

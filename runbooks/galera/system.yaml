@@ -110,12 +110,19 @@ before_run: |
     find -H ${here.data_dir} \( -name '*.ibd' -o -name '*.frm' -o -name '*.M[AY]D' -o -name ib_buffer_pool -o -name ibtmp1 \) ! -name 'wsrep_cluster*' \
       -newermt "@$((ended > written ? ended + 1 : written + 5))" -printf '%p has changed after Galera stopped' -quit
   }
-  check_idle() (              # NAME NAME:TIME:RAN_ALONE,… A recovery may have paused since that time
-    [ -e ${here.data_dir}/grastate.dat ] && is_stopped || exit 0
-    seen=$(echo "$2" | tr , '\n' | grep "^$1:") && served=$(since ActiveEnter) && alone=$(run_without_galera) || exit
-    case $seen,$alone in *:false,*'has run without Galera'*) false ;; esac && [ "$served" -le "$(echo "$seen" | cut -d : -f 2)" ] ||
-      fail "MariaDB has served there meanwhile, and may have rows of its own. Move its data away, keep it, and resume"
+  has_served() (              # NAME:READ:STOPPED:RAN_ALONE,… with the times at which a recovery has read and stopped each node. Prints yes or no
+    set -- $(echo "$1" | tr , '\n' | awk -F : -v name=${here.name} '$1 == name { print $2, $3, $4 }')
+    began=$(since ActiveEnter) && alone=$(run_without_galera) && homes=$(other_data_dirs) && cd ${here.data_dir} || exit
+    # systemd forgets the start of a disabled unit, and knows none by hand. Only a server that took clients leaves these files.
+    files=$(find -H . $homes -maxdepth 1 \( -name ib_buffer_pool -o -name ibtmp1 \) -newermt "@$(($2 + 1))") || exit
+    case $3,$alone in false,*'has run without Galera'*) files=any ;; esac
+    if [ -z "$files" ] && [ "$began" -le "$1" ]; then echo no; else echo yes; fi
   )
+  check_next_start() {        # of a recovery, which the guard `next_start` cannot judge without a cluster
+    check_settings
+    source=$(next_source) || exit
+    [ -z "$source" ] || fail "it would replicate from" $source", and belay cannot tell whether somebody had stopped that. Set skip-slave-start, and run START SLAVE afterwards"
+  }
   peers() {                   # the hosts in wsrep_cluster_address
     list=$(setting 'wsrep[_-]cluster[_-]address') || return
     printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/:[0-9]*//g; s/,/ /g'

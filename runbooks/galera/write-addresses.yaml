@@ -32,4 +32,4 @@ steps:
     rollback:
       run: |
         files=$(grep -rl --include='*.cnf' "^# before ${run.id}: " ${here.config_dir}) || [ $? = 1 ] || exit
-        [ -z "$files" ] || sed -i --follow-symlinks "/^# before ${run.id}: /{s///;n;d}" $files
+        [ -z "$files" ] || sed -i --follow-symlinks "/^# before ${run.id}: /{s///;n;/gcomm:/d}" $files

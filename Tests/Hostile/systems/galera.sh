@@ -1917,3 +1917,70 @@ case_certificate_that_the_copy_rejects_and_a_new_ca() {
   says 'has changed since MariaDB started'
   prints 3 member_count
 }
+
+case_events_in_the_pause_of_a_recovery() {
+  start 0
+  local node own=/etc/mysql/mariadb.conf.d/99-own.cnf
+  write_data
+  for node in n3 n2 n1; do on $node 'systemctl disable --now mariadb'; [ $node != n2 ] || sql n1 'insert into writes values (0)'; done
+  fault n3 drop-from n1
+  recover_all
+  belay 7 "${words[@]}" --yes
+  fault n3 accept-all
+  on n2 "(mariadbd --user=mysql --wsrep-on=OFF >/dev/null 2>&1 &)"
+  eventually 60 sql n2 'insert into writes values (5002)'
+  on n2 'mariadb-admin shutdown'
+  eventually 60 on n2 '! pgrep mariadbd'
+  on n3 "printf '[mysqld]\nskip-grant-tables\n' > $own"
+  belay 7 resume last
+  says 'has served there meanwhile'
+  on n2 'mv /var/lib/mysql /root/ && install -d -o mysql /var/lib/mysql'
+  belay 7 resume last
+  says 'an option for a repair'
+  on n3 "rm $own && sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat && galera_new_cluster"
+  sql n3 'insert into writes values (5003)'
+  on n3 'systemctl stop mariadb'
+  belay 7 resume last
+  says 'has served there meanwhile'
+  prints $'n1\nn2' serving
+}
+
+case_writes_that_outrun_the_cache_during_a_recovery() {
+  start 0
+  local node
+  for node in n2 n3; do
+    on $node "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart mariadb"
+  done
+  as_root n3 'flush logs; flush logs'
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; [ $node != n2 ] || write_data n1; done
+  recover_all
+  belay 7 "${words[@]}" --yes --rehearse-failure others:before
+  # A resume would check the cache again. So the writes come while it starts n2.
+  drop_in n2 wait "ExecStartPost=/bin/sh -c 'touch /var/lib/mysql/began; timeout 200 sh -c \"while test -e /var/lib/mysql/began; do sleep 1; done\"'"
+  { eventually 200 on n2 'test -e /var/lib/mysql/began' &&
+    as_root n1 'create table lab.big (id serial, text text)' &&
+    on n1 "yes 'insert into big (text) values (space(10000));' | head -n 4000 | mariadb lab" && on n2 'rm /var/lib/mysql/began'; } &
+  belay 0 resume last
+  says 'n3 has deleted binary logs'
+  on n3 'test -s /srv/logs/set-aside-*/bin.000003'
+  on n2 '! ls -d /srv/logs/set-aside-*'
+  data_is_whole
+}
+
+case_feed_that_begins_during_a_rolling_restart() {
+  start 0
+  on n3 "printf '[mysqld]\nskip-slave-start\n' >> $config && systemctl restart mariadb"
+  on n2 "printf '[mysqld]\nlog_bin=changes\nserver_id=22\n' >> $config && systemctl restart mariadb"
+  as_root n2 'grant replication slave on *.* to app'
+  local process file
+  process=$(on n1 'systemctl show -P MainPID mariadb')
+  as_root n2 'flush logs'
+  file=$(on n2 "mariadb -NBe 'show master status'" | cut -f 1)
+  eventually 30 "$program" status
+  { eventually 300 on n1 "! kill -0 $process" 2>/dev/null &&
+    as_root n3 "change master to master_host = '$(address n2)', master_user = 'app', master_password = 'lab', master_log_file = '$file'; start slave"; } &
+  belay 7 rolling-restart --set skip=n2 --yes
+  says 'a restart ends its replication'
+}
+
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
