@@ -110,27 +110,22 @@ steps:
     needs: [peer]
     at: any(healthy)
     # belay: allow text-may-run because belay refuses a name with special characters
-    run: |
-      rabbit '
-        Size = fun(Q, stream, N) -> Bytes(Q, stream, N);
-          (Q, quorum, N) -> {ok, {_, Facts}, _} = ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun rabbit_fifo:overview/1, 5000),
-            maps:get(enqueue_message_bytes, Facts) + maps:get(checkout_message_bytes, Facts) end,
-        [case catch Size(Q, Kind, N) of
-          Small when is_integer(Small), Small < 10000000 -> ok;
-          Large -> throw([Name(Q), " has one copy", [[" of ", integer_to_list(Large), " bytes"] || is_integer(Large)],
-            ", so its publishers would wait until the second one is full. To accept that, add --set block=true"]) end
-          || {Q, Kind, [N], []} <- Now(), CanGrow(Kind, [N], []), _1 == <<"all">> orelse _1 == atom_to_binary(N, utf8)], ok' ${steps.peer.like}
+    run: rabbit 'CheckSingles(_1)' ${steps.peer.like}
     timeout: 5m
 
-  enable:
-    act: Enable RabbitMQ on it
+  disable:                                  # after a reboot, it would serve as a cluster of its own
+    act: Keep RabbitMQ from starting at boot until it has joined
     needs: [vacant, same, same_plugins, peer, same_settings, single]
     at: ${node}
-    run: systemctl enable ${node.service}
+    # belay: allow stop-without-effect because it does not run
+    run: systemctl disable ${node.service}
     idempotent: true
     # belay: allow stop-without-effect because it is not a member then
     rollback:
       run: |
+        case $(ask '#{own => [Name(Q) || Members() == [node()], Q <- rabbit_amqqueue:list(), rabbit_amqqueue:info(Q, [messages]) /= [{messages, 0}]]}' 2>/dev/null) in *'["'*)
+          fail "it serves as a cluster of its own, and has messages. Move them to the cluster, or stop it to give them up" ;;
+        esac
         systemctl disable --now ${node.service} && transfer_queues mv .set-aside-${run.id} || exit
         data=${node.data_dir}/mnesia aside=${node.data_dir}/mnesia.set-aside-${run.id}
         if mountpoint -q "$data" || [ -L "$data" ]; then transfer mv "$aside"
@@ -173,6 +168,7 @@ steps:
           _ -> throw("it has queues, or is a member of another cluster")
         end' ${node.rabbit_name} ${steps.peer.name} ${node.data_dir} ${steps.mirrored.bytes}) || exit
       [ -n "$joined" ] || { rabbitmqctl -q stop_app && rabbitmqctl -q join_cluster ${steps.peer.name} && rabbitmqctl -q start_app; } || exit
+      systemctl enable -q ${node.service} || exit
       ask 'os:unsetenv("RABBITMQ_DEFAULT_VHOST"), {ok, Host} = rpc:call(hd(nodes()), application, get_env, [rabbit, default_vhost]),
         #{done => application:set_env(rabbit, default_vhost, Host, [{persistent, true}])}' >/dev/null
     timeout: 5m
@@ -192,7 +188,8 @@ steps:
     at: ${node}
     # belay: allow text-may-run because belay refuses a name with special characters
     run: |
-      rabbit '
+      systemctl enable -q ${node.service} && rabbit '
+        _2 == <<"true">> orelse CheckSingles(_1),
         Wanted = [Found || Found = {_, _, Nodes, _} <- Now(), not lists:member(node(), Nodes),
           _1 == <<"all">> orelse lists:member(binary_to_atom(_1, utf8), Nodes)],
         Fit([{Q, Kind, Nodes -- Down, node()} || {Q, Kind, Nodes, Down} <- Wanted, Kind == quorum orelse Kind == stream, Nodes /= Down]
@@ -201,7 +198,7 @@ steps:
         Watched(fun() -> [AddCopy({Q, Kind, Nodes, node()}) || Kind <- [stream, quorum], {Q, Own, Nodes, Down} <- Wanted, Own == Kind, CanGrow(Kind, Nodes, Down)] end),
         Until(60, fun() -> Has = maps:from_list([{Name(Q), true} || {Q, _, Nodes, Down} <- Now(), lists:member(node(), Nodes -- Down)]),
           [[Name(Q), " has no copy here yet"] || {Q, stream, _, []} <- Wanted, not is_map_key(Name(Q), Has)] end),
-        Sync()' ${steps.peer.like}
+        Sync()' ${steps.peer.like} ${block}
     timeout: ${patience}
     idempotent: true
     retries: 2
@@ -225,12 +222,12 @@ steps:
     at: ${node}
     run: |
       rabbit 'CatchUp(5, none)' &&
-        ask '#{skipped => [Name(Q) || {Q, Kind, Nodes, [_ | _]} <- Queues(Raft()), Kind == quorum orelse Kind == stream, not lists:member(node(), Nodes)]}'
+        ask '#{skipped => [Name(Q) || {Q, Kind, Nodes, _} <- Queues(Raft()), Kind == quorum orelse Kind == stream, not lists:member(node(), Nodes)]}'
     parse: json
     out:
       todo: |
         if $inputs.like == null and .skipped != []
-        then "\(.skipped[0]) has a copy that is down, so it got none on \($inputs.node.name). When that copy runs again, use `rabbitmq-queues grow` and `rabbitmq-streams add_replica`. Or remove its node with belay"
+        then "\(.skipped[0]) got no copy on \($inputs.node.name), because it is new or one of its copies was down. When all of them run, use `rabbitmq-queues grow` and `rabbitmq-streams add_replica`. Or remove the dead node with belay"
         else "" end
     within: ${patience}
     every: 2s

@@ -67,9 +67,11 @@ steps:
 
   copies:                                   # while they had a dead copy, a new one would have blocked their publishers
     act: Give each quorum queue and stream with an even number of copies another one
-    when: |                                 # the old node may also fail during a replacement
+    when: |                                 # the old node may also fail during the run
+      def sized($size): [.groups[]? | select((.members | length) == $size and .tolerates * 2 < $size).count] | add // 0;    # not the mirrored ones
       def copies($name): [.groups[]? | select(.members | index($name)).count] | add // 0;
-      if $inputs.to == null then ($before.members | length > 3) and ($before.groups | any(.down | index($inputs.node.name)))
+      if $inputs.to == null then ($before.members | length > 3) and (($before.groups | any(.down | index($inputs.node.name)))
+        or any(2, 4, 6; . as $size | ($cluster | sized($size)) > ($before | sized($size))))
       else ($before.groups | any(.down | index($inputs.node.name))) or ($cluster | copies($inputs.to.name)) < ($before | copies($inputs.node.name)) end
     at: any(members - ${node})
     # belay: allow text-may-run because belay refuses a name with special characters

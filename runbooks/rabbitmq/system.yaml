@@ -140,11 +140,19 @@ before_run: |
         Left when is_integer(Left) -> throw([atom_to_list(To), " has no room in ", Place, " for ", integer_to_list(Size), " bytes of copies. A full disk there would block all publishers"]);
         _ -> throw(["belay could not read the free space in ", Place, " on ", atom_to_list(To)]) end
         || Kind <- [quorum, stream], lists:keymember(Kind, 1, Parts), Size <- [lists:sum(proplists:get_all_values(Kind, Parts))], Place <- DataDirs(Kind, To)],
-      Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(Needed, 1 bsl 29)
+      Log == [] orelse rpc:call(To, vm_memory_monitor, get_memory_limit, []) - rpc:call(To, vm_memory_monitor, get_process_memory, []) > min(lists:sum(proplists:get_all_values(quorum, Parts)), 1 bsl 29)
         orelse throw([atom_to_list(To), " has too little free memory to copy the quorum queues. Its alarm would block all publishers. Raise its vm_memory_high_watermark"])
       end || To <- lists:usort([element(4, Copy) || Copy <- Copies])], ok end,
     Refills = fun(Leaving) -> [{Q, Kind, Nodes -- Down, Free} || {Q, Kind, Nodes = [_, _ | _], Down} <- Now(), lists:member(Leaving, Nodes), Down -- [Leaving] == [],
       Kind == quorum orelse Kind == stream, length(Nodes) rem 2 == 1, [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]] end,
+    CheckSingles = fun(Like) -> Length = fun(Q, stream, N) -> Bytes(Q, stream, N);
+        (Q, quorum, N) -> {ok, {_, Facts}, _} = ra:local_query({element(1, amqqueue:get_pid(Q)), N}, fun rabbit_fifo:overview/1, 5000),
+          maps:get(enqueue_message_bytes, Facts) + maps:get(checkout_message_bytes, Facts) end,
+      [case catch Length(Q, Kind, N) of
+        Small when is_integer(Small), Small < 10000000 -> ok;
+        Large -> throw([Name(Q), " has one copy", [[" of ", integer_to_list(Large), " bytes"] || is_integer(Large)],
+          ", so its publishers would wait until the second one is full. To accept that, add --set block=true"]) end
+        || {Q, Kind, [N], []} <- Now(), CanGrow(Kind, [N], []), Like == <<"all">> orelse Like == atom_to_binary(N, utf8)], ok end,
     AddCopy = fun({Q, quorum, _, To}) -> Call(rabbit_quorum_queue, add_member, Q, [To, 60000]); ({Q, stream, _, To}) -> Call(rabbit_stream_queue, add_replica, Q, [To]) end,
     Sync = fun() -> Until(60, fun() -> Up = [N || {N, _} <- Raft()],
       [begin [begin Cancel(), throw("an alarm keeps the mirrors from filling, so belay has stopped that. Lower ha-sync-batch-size, or make room") end || Alarm()],
@@ -265,6 +273,7 @@ before_run: |
   # A queue with an odd number of copies would tolerate one failure less, so another member gets a copy first, if all copies run.
   # That also holds for a quorum queue that a client declares meanwhile.
   # Clients may also declare a classic queue meanwhile. The others would drop its messages, so belay closes the node to them, and looks again before the stop.
+  # `delete_member` destroys the old copy also if the others cannot commit the change. So belay asks them before each queue.
   # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
   leave() {                   # $2: how many queues the operator has given up
     rabbit '
@@ -276,13 +285,17 @@ before_run: |
       Planned = maps:from_list([{Name(Q), true} || {Q, _, _, _} <- Held()]),
       HasNoLog = fun Ask(0) -> true; Ask(Tries) -> lists:keymember(Old, 1, Raft()) andalso undefined == rpc:call(Old, erlang, whereis, [ra_log_wal], 5000)
         andalso ok == timer:sleep(500) andalso Ask(Tries - 1) end,
+      CanSpare = fun(Q, Nodes, Down) -> Rest = Nodes -- [Old],
+        Lost = [N || N <- Rest, lists:member(N, Down) orelse not lists:member(N, [node() | nodes()]) orelse not is_pid(rpc:call(N, erlang, whereis, [rabbit_sup], 5000))],
+        lists:member(Old, Down) orelse length(Lost) * 2 < length(Rest) orelse
+          throw([atom_to_list(hd(Lost)), " does not answer, so ", Name(Q), " needs its copy on ", _1, ". Start that node, and resume"]) end,
       Shrink = fun() ->
         [Must(Q, case rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), Old) of {ok, Reply, _} -> Reply; Error -> Error end)
-          || {Q, stream, [_, _ | _], _} <- Kept()],
+          || {Q, stream, Nodes = [_, _ | _], Down} <- Kept(), CanSpare(Q, Nodes, Down)],
         HasNoLog(10) andalso begin rpc:cast(Old, erlang, halt, [0]), Until(30, fun() -> [[_1, " hangs. Stop it"] || lists:member(Old, nodes())] end) end,
         [begin [Call(rabbit_quorum_queue, add_member, Q, [Free, 60000]) || not is_map_key(Name(Q), Planned), length(Nodes) rem 2 == 1, Down -- [Old] == [],
             [Free | _] <- [lists:sort([N || {N, _} <- Raft()] -- Nodes)]],
-          Call(rabbit_quorum_queue, delete_member, Q, [Old]) end || {Q, quorum, Nodes = [_, _ | _], Down} <- Kept()] end,
+          Call(rabbit_quorum_queue, delete_member, Q, [Old]) end || {Q, quorum, Nodes = [_, _ | _], Down} <- Kept(), CanSpare(Q, Nodes, Down)] end,
       Moved = fun(Kinds) -> Until(30, fun() -> [[Name(Q), " still needs ", _1] || {Q, Kind, _, _} <- Kept(), lists:member(Kind, Kinds),
         Kind /= mirrored orelse node(amqqueue:get_pid(Q)) == Old] end) end,
       NewCopies = [Copy || Copy = {_, _, From, _} <- Refills(Old), lists:member(Old, From)], Fit(NewCopies), lists:foreach(AddCopy, NewCopies),
