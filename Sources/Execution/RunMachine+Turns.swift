@@ -68,6 +68,12 @@ extension RunMachine {
       }
   }
 
+  /// Whether the operator has left out a node that is no longer a member. The other turns may have tasks on it too.
+  func wasReplaced(_ node: NodeName) -> Bool {
+    guard let now = newStart?.membership, now.member(of: node) == nil else { return false }
+    return plan.steps.contains { $0.turn.map { $0.node == node && skippedTurns[$0.id] != nil } == true }
+  }
+
   /// The operator has resumed a paused run, so belay retries failed undos and checks unknown outcomes again.
   mutating func resumeRollingChange() {
     guard rollingPause != nil else { return }

@@ -24,6 +24,9 @@ extension Runner {
     guard let step = plan.step(key.step) else { return }
     let task = step.tasks[key.index]
     if let reason = failedPremise, isStillToStart(key) { return refuse(key, reason) }
+    if let node = task.place.name, step.tasks.count > 1, machine.wasReplaced(node) {
+      return finish(key, .unnecessary(why: "\(node) is no longer a member"))
+    }
     if step.role == .act {
       await act(step, task, key)
     } else {

@@ -75,7 +75,8 @@ import Testing
   @Test func theRemainingTurnsSeeTheMembersAfterThePause() async throws {
     let same =
       "    same: { verify: All are there, expect: '$before.members == $cluster.members and $run.has_waited == ($inputs.member.name == \"n3\")', otherwise: '\"no\"' }"
-    let bench = try Bench(Self.steps + "\n" + same, spare: NodeName("n4"))
+    let all = "    all: { verify: They answer, at: members, run: 'test -s ${here.home}/view.json' }"
+    let bench = try Bench([Self.steps, same, all].joined(separator: "\n"), spare: NodeName("n4"))
     try await bench.type("touch bad-n2")
     #expect(try await bench.start(bench.transport()) == .interrupted)
     try bench.show(members: [("n1", "1"), ("n3", "3"), ("n4", "4")])

@@ -142,7 +142,7 @@ replaced_during_a_rolling_restart() {
   local count steps node run
   count=$(member_count)
   write_data
-  steps=$("$program" plan rolling-restart --json | jq -r '.steps[] | select(.effect.kind == "restart") | "\(.id) \(.effect.node)"' | sed -n 2p)
+  steps=$("$program" plan rolling-restart --json | jq -r '.steps[] | select(.effect.kind == "restart" or .effect.kind == "stop") | "\(.id) \(.effect.node)"' | sed -n 2p)
   node=${steps#* }
   belay 7 rolling-restart --yes --rehearse-failure "${steps% *}:before"
   run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
