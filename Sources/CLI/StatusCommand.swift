@@ -19,21 +19,22 @@ extension Command {
     }
     var (isHealthy, isReached) = (true, false)
     for cluster in try await session.clusters(arguments) {
-      let (seen, lock) = try await cluster.withAccess(arguments, session) {
-        ($0.observation, await $0.lock.read())
+      let runs = unfinishedRuns(on: cluster)
+      let (seen, lock, dangers) = try await cluster.withAccess(arguments, session) {
+        ($0.observation, await $0.lock.read(), await $0.observer?.lostNodesThatRun(after: runs) ?? [])
       }
       guard let seen else {
         throw Stop(
           .invalid, "there is no system \(cluster.system.value), so belay cannot ask \(cluster.name)",
           help: "`belay check` says what is missing")
       }
-      let status = StatusText(cluster, seen, paint: session.outputPaint)
+      let status = StatusText(cluster, seen, dangers: dangers, paint: session.outputPaint)
       isHealthy = isHealthy && status.isHealthy
       isReached = isReached || seen.unreachableNodes.count < seen.reports.count
       if arguments.has(.json) {
         session.print(status.json(lock: lock.state))
       } else {
-        session.print(status.text([("lock", lock.summary)] + unfinishedRuns(on: cluster)))
+        session.print(status.text([("lock", lock.summary)] + notes(on: runs, of: cluster)))
         session.sayHelps(seen.connectionFailures.map { ($0.node, $0.help) })
       }
     }
@@ -48,8 +49,10 @@ extension Cluster {
       while let observer = access.observer {
         let seen = await observer.observeCompared()
         let lock = await ClusterLock(self, seen: seen.membership, through: access.transport).read()
-        let notes = [("lock", lock.summary)] + unfinishedRuns(on: self)
-        let lines = StatusText(self, seen, paint: Paint(isOn: false)).text(notes).split(separator: "\n")
+        let runs = unfinishedRuns(on: self)
+        let dangers = await observer.lostNodesThatRun(after: runs)
+        let lines = StatusText(self, seen, dangers: dangers, paint: Paint(isOn: false))
+          .text([("lock", lock.summary)] + notes(on: runs, of: self)).split(separator: "\n")
         let size = StandardStream.error.size
         session.showBelow(lines.prefix(size.rows - 1).map { cut(String($0), to: size.columns - 1) })
         try await Task.sleep(for: .seconds(2))
@@ -59,14 +62,17 @@ extension Cluster {
 }
 
 /// The runs recorded here that left something to do, newest last. Other machines may have had this name before.
-private func unfinishedRuns(on cluster: Cluster) -> [(label: String, text: String)] {
+private func unfinishedRuns(on cluster: Cluster) -> [RunLog.Replay] {
   let store = RunStore()
   let addresses = Set(cluster.nodes.map(\.address))
-  let unfinished = store.latestEntries(RunFilter(cluster: cluster.name.rawValue, hasPendingWork: true))
+  return store.latestEntries(RunFilter(cluster: cluster.name.rawValue, hasPendingWork: true))
     .compactMap { store.replay($0) }.filter(\.machine.hasPendingWork)
     .filter { $0.machine.plan.nodes.contains { addresses.contains($0.address) } }
-    .map { ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)") }
-  return unfinished + TeamStore.queuedRuns(on: cluster.name).map { ("queued", $0) }
+}
+
+private func notes(on runs: [RunLog.Replay], of cluster: Cluster) -> [(label: String, text: String)] {
+  runs.map { ("unfinished", "run \($0.start.run), \($0.machine.plan.runbook): \($0.pendingCommand)") }
+    + TeamStore.queuedRuns(on: cluster.name).map { ("queued", $0) }
 }
 
 extension LockObservation {

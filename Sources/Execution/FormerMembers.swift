@@ -113,6 +113,21 @@ struct FormerMembers {
 }
 
 extension Observer {
+  /// A sentence for each lost node that a recovery has still to stop, and that runs. Nobody observes it as a spare.
+  package func lostNodesThatRun(after runs: [RunLog.Replay]) async -> [String] {
+    let spares = cluster.nodes.filter { $0.state == .spare }.map(\.name)
+    let waiting = runs.filter(\.machine.plan.isRecovery).flatMap { run in
+      spares.filter { !run.machine.waiting(on: $0).isEmpty }.map { (node: $0, run: run.start.run) }
+    }
+    return await inParallel(waiting) { node, run in
+      await liveness.isActive(on: node) != true
+        ? []
+        : [
+          "\(node) runs again with its old data, and may be part of a second cluster. Stop it: belay resume \(run)"
+        ]
+    }.flatMap(\.self)
+  }
+
   /// For the preview of a rollback: the nodes on which it would undo nothing, with the reason.
   package func foreignNodes(of machine: RunMachine, in now: Observation?) async -> [NodeName: String] {
     await FormerMembers(machine: machine, observer: self, clock: SystemClock()).foreignNodes(in: now)

@@ -198,6 +198,12 @@ extension RunMachine {
     }?.effect?.node
   }
 
+  /// Whether a member is healthy again that leaves before its replacement joins, because the plan found it down.
+  func hasReturned(_ node: NodeName, in now: Membership) -> Bool {
+    guard let before = plan.before?.membership, firstFinalAct == nil, nextToJoin != nil else { return false }
+    return before.member(of: node)?.health != .healthy && now.member(of: node)?.health == .healthy
+  }
+
   /// How somebody else has changed the members since the plan was made.
   package func foreignChange(in now: Membership) -> String? {
     guard let before = plan.before?.membership else { return nil }

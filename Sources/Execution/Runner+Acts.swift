@@ -147,6 +147,11 @@ extension Runner {
       return .refused(
         reason: "belay keeps \(effect.node), because clients cannot use the new member \(trouble)")
     }
+    if leaves, machine.hasReturned(effect.node, in: membership) {
+      return .refused(
+        reason:
+          "\(effect.node) is healthy again, but this plan removes it before a new member joins. Plan again")
+    }
     guard let reason = guardReason(effect, on: membership, key: key, isUndo: false, landed: landed) else {
       return nil
     }

@@ -6,8 +6,11 @@ package struct StatusText {
   private let cluster: Cluster
   private let observation: Observation
   private let paint: Paint
+  /// Problems that only a journal shows.
+  private let dangers: [String]
 
-  package init(_ cluster: Cluster, _ observation: Observation, paint: Paint) {
+  package init(_ cluster: Cluster, _ observation: Observation, dangers: [String] = [], paint: Paint) {
+    self.dangers = dangers
     self.cluster = cluster
     self.observation = observation
     self.paint = paint
@@ -15,10 +18,11 @@ package struct StatusText {
 
   /// `$cluster`. Only a run that has recovered the cluster knows why most of its members are missing.
   private var observed: Value {
-    guard case .object(var value) = clusterValue(observation), mayBeAnotherCluster else {
+    guard case .object(var value) = clusterValue(observation), mayBeAnotherCluster || !dangers.isEmpty else {
       return clusterValue(observation)
     }
     value["healthy"] = false
+    value["problems"] = .array((value["problems"]?.arrayValue ?? []) + dangers.map(Value.string))
     return .object(value)
   }
 
@@ -28,7 +32,9 @@ package struct StatusText {
 
   /// Whether belay could not check some members, and has no evidence of a problem.
   package var isUnknown: Bool {
-    guard !isHealthy, !observation.incomplete.isEmpty, observation.membership?.mayHaveLostAny != true else {
+    guard !isHealthy, dangers.isEmpty, !observation.incomplete.isEmpty,
+      observation.membership?.mayHaveLostAny != true
+    else {
       return false
     }
     return !observation.reports.contains { $0.state == .down && $0.isSpare != true }
@@ -58,7 +64,8 @@ package struct StatusText {
       lines.append(String(line.reversed().drop { $0 == " " }.reversed()))
     }
     let missing = mayBeAnotherCluster ? observation.membership?.absenceTexts.prefix(1) : nil
-    let problems = observation.disagreements + (observation.membership?.outages ?? []) + (missing ?? [])
+    let problems =
+      observation.disagreements + (observation.membership?.outages ?? []) + (missing ?? []) + dangers
     lines += problems.map { "  " + paint("problem", .error) + ": \(visible($0))" }
     lines += notes.map { "  \($0.label): \(visible($0.text))" }
     return lines.joined(separator: "\n") + "\n"

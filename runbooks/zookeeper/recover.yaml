@@ -179,7 +179,7 @@ steps:
       run: |
         directories && cd "$snapshots" || exit
         [ -e acceptedEpoch.before-${run.id} ] || exit 0
-        [ "$(cat currentEpoch)" -le "$(cat acceptedEpoch.before-${run.id})" ] || fail "ZooKeeper has served in the new epoch, and would not start with the old one"
+        check_old_epoch ${run.id}
         mv -T acceptedEpoch.before-${run.id} acceptedEpoch
 
   alone:                                    # `standaloneEnabled` would keep other members from joining
@@ -196,7 +196,8 @@ steps:
     rollback:
       run: |
         set -e
-        find_server && [ "$process" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first, or keep it"
+        check_old_epoch ${run.id}
+        find_server && [ "$process" = 0 ] || fail "ZooKeeper runs with the new members. Stop it first"
         [ ! -e ${keep.members_file}.before-${run.id} ] || mv -T -- ${keep.members_file}.before-${run.id} ${keep.members_file}
         [ ! -e ${keep.config_file}.next-${run.id} ] || mv -T -- ${keep.config_file}.next-${run.id} ${keep.config_file}.dynamic.next
         [ ! -e ${keep.config_file}.before-${run.id} ] || mv -T -- ${keep.config_file}.before-${run.id} ${keep.config_file}

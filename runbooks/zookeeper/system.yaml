@@ -66,6 +66,11 @@ before_run: |
     sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}" | grep . ||
       printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null || fail "keytool cannot read its trust store $file"
   )
+  check_old_epoch() {         # RUN: before an undo of this recovery. A reboot may have started the node
+    directories && old=$snapshots/acceptedEpoch.before-$1 || exit
+    [ ! -e "$old" ] || [ "$(cat "$snapshots/currentEpoch")" -le "$(cat "$old")" ] ||
+      fail "ZooKeeper has served alone, so the recovery is done. Keep it running, and stop and disable it on the lost nodes. Then close each undo with --settle STEP=undone"
+  }
   directories() {             # sets `snapshots` and `logs`
     snapshots=$(setting dataDir) && logs=$(setting dataLogDir) || exit
     [ "$(realpath -m -- "$${snapshots:-/}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "dataDir is $snapshots: correct data_dir in the inventory"

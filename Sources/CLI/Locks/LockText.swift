@@ -100,7 +100,7 @@ extension Stop {
       self.init(
         view.answered == 0 ? .unreachable : .refused,
         view.answered == 0
-          ? "no node could be reached; nothing was changed"
+          ? "belay reaches none of the nodes that hold the lock of \(cluster); nothing was changed"
           : "\(view.answered) of \(view.members.count) members of \(cluster) answered, and its lock needs \(view.majority); nothing was changed",
         details: view.failureTexts,
         help: view.helps.min { $0.key < $1.key }?.value

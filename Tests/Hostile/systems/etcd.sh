@@ -2359,11 +2359,17 @@ case_dead_member_returns_with_the_only_right_data() {
   for node in n1 n2; do on $node 'systemctl stop etcd && LC_ALL=C sed -i s/ALICE_ALICE/MALLO_MALLO/ /var/lib/etcd/default/member/snap/db && systemctl start etcd'; done
   on n3 'systemctl stop etcd'
   eventually 30 takes_writes
+  sed "s/^  remove:/  back: { verify: It returns, at: n3, run: 'sleep 20' }\n&/" runbooks/etcd/remove-node.yaml > runbooks/etcd/late.yaml
+  sed -i 's,^runbook: .*,runbook: etcd/late,; /^verb:/d' runbooks/etcd/late.yaml
+  { eventually 200 on n3 'pgrep -fx "sleep 20"' && on n3 'systemctl start etcd'; } &
+  belay 4 run etcd/late n3 --yes
+  says 'n3 has the hash'
+  on n3 'systemctl stop etcd'
   killed_after 'act  *trial.start @' replace-node n3 --with n4 --yes
   on n3 'systemctl start etcd'
   eventually 30 prints 3 member_count
   belay 5,6,7 resume last
-  says 'n3 has the hash'
+  says 'n3 is healthy again'
   prints 3 voters
 }
 

@@ -1519,3 +1519,50 @@ case_own_name_on_loopback_and_a_wrapper_without_exec() {
 }
 
 case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
+
+case_dead_member_returns_during_its_replacement() {
+  start 1
+  local node
+  node=$(follower)
+  on "$node" "systemctl stop $service"
+  { eventually 300 serves n4 && on "$node" "systemctl start $service"; } &
+  sed -i "s/^  leave:/  back: { verify: x, expect: '\$cluster.members | all(.healthy)', otherwise: '\"x\"', within: 2m }\n&/" runbooks/zookeeper/replace-node.yaml
+  belay 5 replace-node "$node" --with n4 --yes
+  says "$node is healthy again"
+  prints 3 member_count
+}
+
+case_lost_member_returns_as_a_spare() {
+  start 0
+  write_data
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 90 "$program" plan "${words[@]:0:3}"
+  belay 7 "${words[@]}" --yes
+  inventory_says n2 spare
+  inventory_says n3 spare
+  belay 0 status
+  fault n2 start-host
+  eventually 60 on n2 "systemctl is-active $service"
+  belay 4 status
+  says 'n2 runs again with its old data'
+}
+
+case_reboot_after_the_recovery_has_listed_one_member() {
+  start 0
+  write_data
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 90 "$program" plan "${words[@]:0:3}"
+  sed -i "s/^  start:/  wait: { verify: x, at: n1, run: 'sleep 30' }\n&/" runbooks/zookeeper/recover.yaml
+  killed_after 'ok  *alone ' "${words[@]}" --yes
+  fault n1 reboot-host
+  eventually 90 takes_writes
+  on n1 "systemctl stop $service"
+  belay 6 rollback last --yes
+  says 'the recovery is done'
+  on n1 "systemctl start $service"
+  eventually 60 takes_writes
+}
