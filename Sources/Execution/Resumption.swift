@@ -90,7 +90,7 @@ extension Runner {
     if machine.skippedTurns.isEmpty, let node = plan.changes.added.intersection(foreignNodes.keys).min() {
       return pause("\(foreignNodes[node] ?? ""). To end this run: belay rollback \(world.run)")
     }
-    if machine.needsANewStart { _ = await observe(purpose: "after the pause") }
+    if machine.seen.needsANewStart { _ = await observe(purpose: "after the pause") }
     if let spare = machine.nextToJoin,
       let change = await observer?.observe().membership.flatMap(machine.foreignChange)
     {

@@ -115,7 +115,7 @@ extension RunMachine {
       decisions[step.id] != false && step.taskKeys.contains { isDone($0) && undos[$0] == nil }
     }
     var (before, effects) = (plan.before?.membership, done.compactMap(\.effect))
-    if let start = newStart?.membership {
+    if let start = seen.newStart?.membership {
       before?.members.removeAll { $0.node.flatMap(start.member) == nil }
       effects.removeAll { $0.kind == .restart && start.member(of: $0.node) == nil }
     }

@@ -70,7 +70,7 @@ extension RunMachine {
 
   /// Whether the operator has left out a node that is no longer a member. The other turns may have tasks on it too.
   func wasReplaced(_ node: NodeName) -> Bool {
-    guard let now = newStart?.membership, now.member(of: node) == nil else { return false }
+    guard let now = seen.newStart?.membership, now.member(of: node) == nil else { return false }
     return plan.steps.contains { $0.turn.map { $0.node == node && skippedTurns[$0.id] != nil } == true }
   }
 
@@ -117,7 +117,7 @@ extension RunMachine {
         for task in failed { startOver(task) }
       }
     }
-    needsANewStart = linePause == nil && plan.changes.added.isEmpty && plan.changes.removed.isEmpty
+    seen.needsANewStart = linePause == nil && plan.changes.added.isEmpty && plan.changes.removed.isEmpty
     (rollingPause, linePause) = (nil, nil)
     phase = .forward
   }

@@ -44,7 +44,7 @@ extension RunMachine {
       undos[task] = .stillToUndo(reason: reason)
       if !wasSent { refusedUndos.insert(task) }
       // The receipt of a stop must not count as that of the undo.
-      if undoSentTo[task].map(strays.contains) == true { earlierUndos[task] = undoAttempts[task] }
+      if undoSentTo[task].map(seen.strays.contains) == true { earlierUndos[task] = undoAttempts[task] }
       return
     }
     undos[task] = .undone

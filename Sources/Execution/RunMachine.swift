@@ -81,8 +81,7 @@ package struct RunMachine: Sendable {
   var ineffective: Set<TaskKey> = []
   /// The reason of each act that has said `not needed`.
   var withoutWork: [TaskKey: String] = [:]
-  /// Members that have started as a cluster of their own, until they are healthy members again.
-  private(set) var strays: Set<NodeName> = []
+  var seen = Sightings()
   var downtimes = DowntimeState()
   /// The turns that an operator left out, and why.
   package internal(set) var skippedTurns: [StepID: String] = [:]
@@ -90,11 +89,7 @@ package struct RunMachine: Sendable {
   var earlierUndos: [TaskKey: Int] = [:]
   /// Whether the run has succeeded. belay then deleted the backups on its nodes.
   package private(set) var hasEndedWell = false
-  package private(set) var lastMembership: Membership?
-  /// Set when the turns begin again after a pause, until the next observation.
-  var needsANewStart = false
-  /// That observation. Other runs may have replaced members, so it is `$before` for the remaining turns.
-  private(set) var newStart: Observation?
+  package var lastMembership: Membership? { seen.lastMembership }
   /// The membership when the run ended or paused. A later undo uses it to detect replaced members.
   package internal(set) var membershipAtStop: Membership?
   package internal(set) var outputs = StepOutputs()
@@ -116,7 +111,7 @@ package struct RunMachine: Sendable {
   func step(_ id: StepID) -> PlannedStep? { places[id].map { plan.steps[$0] } }
 
   func scope(of run: RunID, nodes: [NodeName: Value.Object], now: Observation?) -> Scope {
-    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: newStart ?? plan.before, now: now)
+    var scope = Scope(nodes: nodes, inputs: plan.inputs, before: seen.newStart ?? plan.before, now: now)
     scope.steps = outputs.ofSteps
     scope.run = run
     return scope
@@ -129,12 +124,8 @@ package struct RunMachine: Sendable {
     switch event {
     case .guarded, .judged: break
     case .restarting(let task, let life): downtimes.lives[task] = life
-    case .observed(_, let observation):
-      lastMembership = observation.membership ?? lastMembership
-      if needsANewStart, observation.membership != nil { newStart = observation }
-      needsANewStart = false
-      strays = strays.filter { observation.membership?.member(of: $0)?.health != .healthy }
-    case .strayed(let node): strays.insert(node)
+    case .observed(_, let observation): seen.note(observation)
+    case .strayed(let node): seen.strays.insert(node)
     case .escaped(let stop): try noteEscape(from: stop)
     case .keeping(let stop, let reason): try keepActs(after: stop, reason)
     case .reopened(_, let why): try reopen(why)

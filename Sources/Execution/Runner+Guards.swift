@@ -46,7 +46,7 @@ extension Runner {
       // The guards that judge both effects have just passed for the stop.
       let guards = observer.system.guardRunbooks.filter { effect != removal || !$0.effects.contains(.stop) }
       var calls = plan.calls(
-        of: guards, before: effect, since: machine.newStart, now: context.scope.now, isUndo: isUndo)
+        of: guards, before: effect, since: machine.seen.newStart, now: context.scope.now, isUndo: isUndo)
       // The new member of a successful run has served like any other since.
       if effect.kind == .remove, machine.hasEndedWell {
         for index in calls.indices { calls[index].hasServed = true }
@@ -124,7 +124,7 @@ extension Runner {
     }
     let node = effect.node
     let run = Expectation(before: plan.before?.membership, effects: [PlannedEffect(kind: .start, node: node)])
-    guard machine.strays.contains(node) || observer.stray(in: scope.now, after: run) != nil else {
+    guard machine.seen.strays.contains(node) || observer.stray(in: scope.now, after: run) != nil else {
       return false
     }
     let now = await observer.observe()
@@ -140,7 +140,7 @@ extension Runner {
         return true
       }
     }
-    guard machine.strays.contains(node) else { return false }
+    guard machine.seen.strays.contains(node) else { return false }
     if machine.undos[key] == .running || machine.actions.contains(.undo(key)) {
       leavePending(
         key,

@@ -239,7 +239,7 @@ package actor Runner {
       case .finished(let task, .done, _), .settled(let task, .done, _):
         scope.steps[task.step] = machine.outputs[task.step]
       case .outdated: scope.steps = machine.outputs.ofSteps
-      case .observed: scope.before = machine.newStart ?? scope.before
+      case .observed: scope.before = machine.seen.newStart ?? scope.before
       default: break
       }
       world.progress(event)

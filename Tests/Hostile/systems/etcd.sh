@@ -2361,7 +2361,7 @@ case_dead_member_returns_with_the_only_right_data() {
   eventually 30 takes_writes
   sed "s/^  remove:/  back: { verify: It returns, at: n3, run: 'sleep 20' }\n&/" runbooks/etcd/remove-node.yaml > runbooks/etcd/late.yaml
   sed -i 's,^runbook: .*,runbook: etcd/late,; /^verb:/d' runbooks/etcd/late.yaml
-  { eventually 200 on n3 'pgrep -fx "sleep 20"' && on n3 'systemctl start etcd'; } &
+  eventually 200 on n3 'pgrep -fx "sleep 20"' && on n3 'systemctl start etcd' &
   belay 4 run etcd/late n3 --yes
   says 'n3 has the hash'
   on n3 'systemctl stop etcd'

@@ -1957,9 +1957,9 @@ case_writes_that_outrun_the_cache_during_a_recovery() {
   belay 7 "${words[@]}" --yes --rehearse-failure others:before
   # A resume would check the cache again. So the writes come while it starts n2.
   drop_in n2 wait "ExecStartPost=/bin/sh -c 'touch /var/lib/mysql/began; timeout 200 sh -c \"while test -e /var/lib/mysql/began; do sleep 1; done\"'"
-  { eventually 200 on n2 'test -e /var/lib/mysql/began' &&
+  eventually 200 on n2 'test -e /var/lib/mysql/began' &&
     as_root n1 'create table lab.big (id serial, text text)' &&
-    on n1 "yes 'insert into big (text) values (space(10000));' | head -n 4000 | mariadb lab" && on n2 'rm /var/lib/mysql/began'; } &
+    on n1 "yes 'insert into big (text) values (space(10000));' | head -n 4000 | mariadb lab" && on n2 'rm /var/lib/mysql/began' &
   belay 0 resume last
   says 'n3 has deleted binary logs'
   on n3 'test -s /srv/logs/set-aside-*/bin.000003'
@@ -1977,8 +1977,8 @@ case_feed_that_begins_during_a_rolling_restart() {
   as_root n2 'flush logs'
   file=$(on n2 "mariadb -NBe 'show master status'" | cut -f 1)
   eventually 30 "$program" status
-  { eventually 300 on n1 "! kill -0 $process" 2>/dev/null &&
-    as_root n3 "change master to master_host = '$(address n2)', master_user = 'app', master_password = 'lab', master_log_file = '$file'; start slave"; } &
+  eventually 300 on n1 "! kill -0 $process" 2>/dev/null &&
+    as_root n3 "change master to master_host = '$(address n2)', master_user = 'app', master_password = 'lab', master_log_file = '$file'; start slave" &
   belay 7 rolling-restart --set skip=n2 --yes
   says 'a restart ends its replication'
 }

@@ -1365,7 +1365,7 @@ case_other_copy_dies_during_a_removal() {
   belay 0 add-node n4 --yes
   inventory_says n4 member
   sed -i 's/run: leave /run: touch \/tmp\/began \&\& sleep 15 \&\& leave /; s/^  forget:/  # belay: allow fixed-sleep because it is a test\n&/' runbooks/rabbitmq/remove-node.yaml
-  { eventually 400 on n1 'test -e /tmp/began' && on n4 "systemctl kill -s KILL $service; systemctl stop $service"; } &
+  eventually 400 on n1 'test -e /tmp/began' && on n4 "systemctl kill -s KILL $service; systemctl stop $service" &
   belay 6,7 remove-node n3 --yes
   says 'needs its copy on rabbit@n3'
   on n4 "systemctl start $service"
@@ -1382,7 +1382,7 @@ case_leaving_node_dies_after_the_plan() {
   inventory_says n4 member
   client n3 "c.queue_declare('three', durable=True, arguments={'x-queue-type': 'quorum', 'x-quorum-initial-group-size': 3})"
   sed -i "s/^  forget:/  crash: { verify: It dies, at: n3, run: 'sleep 25' }\n&/" runbooks/rabbitmq/remove-node.yaml
-  { eventually 400 on n3 'pgrep -fx "sleep 25"' && on n3 "systemctl kill -s KILL $service; systemctl stop $service"; } &
+  eventually 400 on n3 'pgrep -fx "sleep 25"' && on n3 "systemctl kill -s KILL $service; systemctl stop $service" &
   belay 0 remove-node n3 --yes
   prints 'n1 n2 n4' copies three
 }

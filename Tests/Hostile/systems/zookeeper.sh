@@ -1525,7 +1525,7 @@ case_dead_member_returns_during_its_replacement() {
   local node
   node=$(follower)
   on "$node" "systemctl stop $service"
-  { eventually 300 serves n4 && on "$node" "systemctl start $service"; } &
+  eventually 300 serves n4 && on "$node" "systemctl start $service" &
   sed -i "s/^  leave:/  back: { verify: x, expect: '\$cluster.members | all(.healthy)', otherwise: '\"x\"', within: 2m }\n&/" runbooks/zookeeper/replace-node.yaml
   belay 5 replace-node "$node" --with n4 --yes
   says "$node is healthy again"
