@@ -137,7 +137,7 @@ case_every_member_replaced() {
 original_count() { echo 3; }
 
 # replaced_during_a_rolling_restart: for the systems that have this verb.
-replaced_during_a_rolling_restart() {
+replaced_during_a_rolling_restart() { # [edit]: the operator corrects the inventory before the resume
   start 1
   local count steps node run
   count=$(member_count)
@@ -147,6 +147,10 @@ replaced_during_a_rolling_restart() {
   belay 7 rolling-restart --yes --rehearse-failure "${steps% *}:before"
   run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
   belay 0 replace-node "$node" --with "${spares[0]}" --yes
+  if [ $# != 0 ]; then
+    inventory_says "$node" spare
+    inventory_says "${spares[0]}" member
+  fi
   belay 0 resume "$run" --skip "$node" --because replaced
   is_whole "$count"
 }

@@ -449,7 +449,7 @@ observe:
     sentinel:
       run: |
         sentinel_login
-        if ! masters=$(table 'name place quorum flags failover-timeout down-after-milliseconds info-refresh runid' masters 2>&1); then
+        if ! masters=$(table 'name place quorum flags failover-timeout down-after-milliseconds info-refresh runid role-reported-time' masters 2>&1); then
           [ -e ${here.sentinel_file} ] || systemctl is-active --quiet ${here.sentinel_service} || { echo "state - absent"; exit; }
           case $masters in *"Connection refused"*) ;; *) fail "$masters" ;; esac
           if systemctl is-enabled --quiet ${here.sentinel_service}; then echo "state - stopped"; else echo "state - disabled"; fi
@@ -481,10 +481,11 @@ observe:
     .info as $info | .settings as $settings | .sentinel as $lines | "\($node.address):\($node.port)" as $self
     | def rows($kind; $name): [$lines[]? | select(.kind == $kind and .name == $name) | .text | split(" ")];
     rows("state"; "-")[0] as [$sentinel, $named, $unit]
-    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience, $informed, $run] | {
+    | [$lines[]? | select(.kind == "master") | .name as $name | (.text | split(" ")) as [$place, $quorum, $flags, $timeout, $patience, $informed, $run, $age] | {
         name: $name, quorum: ($quorum | tonumber), failover_timeout: $timeout, down_after: $patience, verdict: (rows("ckquorum"; $name)[0] | join(" ")),
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
-        uninformed: ($flags == "master" and $informed != null and (($informed | tonumber) > 30000 or ($run // "" | length) < 40)),
+        # After a failover, it lacks the id of the master until its next INFO, for up to 10 s.
+        uninformed: ($flags == "master" and $informed != null and (($informed | tonumber) > 30000 or (($run // "" | length) < 40 and ($age // 0 | tonumber) > 15000))),
         forgets: ($name == $node.master or ([$flags, rows("replica"; $name)[][1]] | all(runs))),    # see the function `forget`
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]

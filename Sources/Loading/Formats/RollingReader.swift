@@ -19,7 +19,7 @@ struct RollingReader {
 
   private static let whatIsMissing = """
     [($cluster.members[] | select(.healthy | not) | "\\(.name) is \\(.health): \\(.why // "no answer")"), \
-    ($cluster.missing[] | "\\(.) is missing"), $cluster.problems[], \
+    ($cluster.missing[] | "\\(.) is missing, but the inventory calls it a member"), $cluster.problems[], \
     ($cluster.groups[] | select(.healthy | not) | "\\(.name) lacks a copy")][:5] \
     | if . == [] then "the cluster has no leader, or does not list \\($inputs.member.name)" else join("; ") end
     """

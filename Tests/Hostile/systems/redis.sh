@@ -2184,4 +2184,15 @@ case_preferred_replica_wakes_up_during_the_failover() {
   data_is_whole
 }
 
-case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
+case_status_right_after_a_failover() {
+  start 0
+  sentinel n1 failover orders
+  local end=$((SECONDS + 25))
+  while [ $SECONDS -lt $end ]; do
+    belay 0,4 status
+    never_says 'gets no INFO'
+  done
+}
+
+# Redis does not list dead members, so only the inventory can tell that one was removed.
+case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart edit; }
