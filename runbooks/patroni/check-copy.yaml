@@ -112,7 +112,11 @@ steps:
     run: |
       cd / && echo ${steps.size.tablespaces} | tr , '\n' | while read -r _ place; do
         case $place in /*) can_make tablespace "$place" || exit ;; *) continue ;; esac
-        for link in ${node.data_dir}/pg_tblspc/*; do [ ! "$link" -ef "$place" ] || continue 2; done
+        for link in ${node.data_dir}/pg_tblspc/*; do
+          [ "$link" -ef "$place" ] || continue
+          [ ! -L "$place" ] || fail "the tablespace $place is a link. Patroni would delete its target, and the copy would fail. Mount the disk there, or use belay replace-node"
+          continue 2
+        done
         files=$([ ! -e "$place" ] || ls -A -- "$place") || exit
         [ -z "$files" ] || fail "the copy would fail, because there is data in the tablespace $place. Move it away first"
       done

@@ -52,12 +52,17 @@ steps:
     at: ${to}
     run: |
       check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
-      [ -z "$file" ] || openssl x509 -noout -checkend 0 -in "$file" >/dev/null || fail "its certificate $file has expired, or is missing. Clients that verify it could not connect"
-      [ -z "$file" ] || timeout 10 runuser -u postgres -- openssl s_client -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
-        openssl x509 -noout -checkend 0 >/dev/null 2>&1 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
-      list=$(sql -c "select current_setting('ssl_crl_file') where current_setting('ssl')::bool") || exit
-      [ -z "$list" ] || { end=$(openssl crl -noout -nextupdate -in "$list") && case $end in *NONE) ;; *) [ "$(date -d "$${end#*=}" +%s)" -gt "$(date +%s)" ] ;; esac; } ||
-        fail "its revocation list $list has expired, or is missing. Clients with a certificate could not log in"
+      [ -n "$file" ] || exit 0
+      as_postgres cat -- "$file" | is_current x509 ||
+        fail "its certificate $file has expired, is not valid yet, or is missing. That includes each certificate of its chain. Clients that verify it could not connect"
+      timeout 10 runuser -u postgres -- openssl s_client -showcerts -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
+        is_current x509 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
+      lists=$(sql -c "select setting from pg_settings where name = 'ssl_crl_file' and setting <> ''
+        union all select setting || '/' || list from pg_settings, pg_ls_dir(nullif(case name when 'ssl_crl_dir' then setting end, ''), true, false) list where list ~ '[.]r[0-9]+$'") || exit
+      printf '%s\n' "$lists" | while read -r list; do
+        [ -z "$list" ] || as_postgres cat -- "$list" | is_current crl ||
+          fail "its revocation list $list has expired, or is missing. That includes each list in this file. Clients with a certificate could not log in"
+      done
 
   hook:
     diagnose: The next leader could commit, and has the scripts for its promotion and its archive

@@ -83,8 +83,8 @@ steps:
       cd / && links=$(as_postgres mktemp -d) || exit
       trap 'as_postgres rm -r "$links"' EXIT
       as_postgres find -H "$data" -mindepth 1 -maxdepth 1 ! -name 'postmaster.*' -exec ln -st "$links" {} + || exit
-      # Patroni writes its parameters at the start. It checks numbers and keywords itself, and no text.
-      all=$(configuration) && texts=$(sql -c "select '^postgresql.parameters.' || name || '=' from pg_settings where vartype = 'string'") || exit
+      # Patroni writes its parameters at the start. It checks numbers and keywords itself, but no text, and not what they need of the machine.
+      all=$(configuration) && texts=$(sql -c "select '^postgresql.parameters.' || name || '=' from pg_settings where vartype = 'string' or context = 'postmaster'") || exit
       { echo "include=$main"; printf '%s\n' "$all" | grep -i "$texts" | cut -d . -f 3-; } |
         sed -E "s/['\\]/&&/g; s/=(.*)/ '\\1'/" | as_postgres tee "$links/belay-trial.conf" >/dev/null || exit
       export links programs=${node.bin_dir}
@@ -98,7 +98,8 @@ steps:
       [ "$name" != port ] || { pages=$(show shared_buffers) && megabytes=$((pages / 128)); } || exit
       more=$([ "$huge" != on ] || cat /proc/sys/vm/nr_overcommit_hugepages) &&
         room=$(awk -v huge="$huge" -v more="$more" '{ has[$1] = $2 } END { printf "%d", (huge == "on" ? (has["HugePages_Total:"] + more) * has["Hugepagesize:"] : has["MemTotal:"] + has["SwapTotal:"]) / 1024 }' /proc/meminfo) || exit
-      [ "$megabytes" -le "$room" ] || [ "$(sql -c "select bool_or(pending_restart) or current_setting('huge_pages') <> '$huge' from pg_settings")" = f ] ||
+      [ "$megabytes" -le "$room" ] || [ "$(sql -c "select current_setting('huge_pages') = '$huge' and $megabytes <= max(setting::int8 / case name when 'shared_buffers' then 128 else 1 end)
+        from pg_settings where name in ('shared_buffers', 'shared_memory_size')")" = t ] ||
         fail "PostgreSQL would not start again: it needs $megabytes MB of shared memory, and the machine has $room MB with huge_pages = $huge"
 
   followers:

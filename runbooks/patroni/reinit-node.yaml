@@ -41,6 +41,7 @@ steps:
       [ -z "$other" ] || fail "Patroni would also delete $other, which is not a part of its log. Move that away"
       next=$(log_dir) || exit
       [ -n "$next" ] || fail "the copy would put its log beside the data, and not in $log. Set waldir under postgresql.basebackup, and reload Patroni"
+      [ ! -L "$${next%/}" ] || fail "its waldir $next is a link. Patroni would delete its target, and the copy would fail. Set waldir to $log, and reload Patroni"
 
   keys:                                     # by their contents, because a server that is down does not tell its settings
     diagnose: Read the TLS keys in the data directory of each

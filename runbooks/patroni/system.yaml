@@ -37,8 +37,15 @@ before_run: |
   plain_psql() {              # Debian's wrapper takes longer than most queries
     if [ "$(command -v psql)" -ef /usr/share/postgresql-common/pg_wrapper ] && [ -x ${here.bin_dir}/psql ]; then echo ${here.bin_dir}/psql; else echo psql; fi
   }
-  # With the usual search_path, a function of any role that may create one could run as the superuser.
-  sql_in() ( export PGDATABASE="$1" PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 -c default_transaction_isolation=read\ committed' && shift && cd / && as_postgres "$(plain_psql)" -XAtqw -p ${here.port} "$@" )
+  # The owner of a database can change its settings. With another search_path, encoding or syntax of strings, code of that role could run as the superuser.
+  # Each row is one line, because a name may contain a line break and a false fact.
+  sql_in() (                  # DATABASE ARGUMENTS…
+    export PGDATABASE="$1" PGCLIENTENCODING=SQL_ASCII PGOPTIONS='-c search_path=pg_catalog,pg_temp -c role=none -c standard_conforming_strings=on
+      -c statement_timeout=0 -c default_transaction_isolation=read\ committed'
+    shift && cd / && exec 5>&1 || exit
+    status=$({ { as_postgres "$(plain_psql)" -XAtqw0 -p ${here.port} "$@" 4>&- 5>&-; echo $? >&4; } | tr '\n\r\0' '  \n' >&5; } 4>&1)
+    exit "$${status:-1}"
+  )
   sql() { sql_in postgres "$@"; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
@@ -174,6 +181,16 @@ before_run: |
     ${here.bin_dir}/pg_isready -q -h "$host" -p ${here.port} -d sslmode=require ||
       fail "it has ssl = on, but offers no TLS. Correct its key and certificate, and reload PostgreSQL"
   }
+  is_current() (              # x509|crl, with PEM on its input. openssl reads only the first object, and clients check each
+    case $1 in crl) reader='crl -lastupdate -nextupdate' ;; *) reader='x509 -dates' ;; esac
+    dates=$(cd / && awk -v reader="runuser -u postgres -- openssl $reader -noout" \
+      '/^-----BEGIN .*(CERTIFICATE|CRL)-/ { inside = 1 } inside { print | reader } inside && /^-----END/ { close(reader); inside = 0 }') && [ -n "$dates" ] || exit
+    printf '%s\n' "$dates" | while IFS== read -r name time; do
+      [ "$time" != NONE ] || continue
+      time=$(date -d "$time" +%s) || exit
+      case $name in notBefore | lastUpdate) [ "$time" -le "$(date +%s)" ] ;; *) [ "$time" -gt "$(date +%s)" ] ;; esac || exit
+    done
+  )
   # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops.
   make_synchronous() {        # MEMBER, on the leader
     # The values stay in the file until the act ends, so that a reload cannot end the wait. Then `back` takes them out.
@@ -270,7 +287,7 @@ before_run: |
   }
   each_database() {           # QUERY
     names=$(sql -c 'select datname from pg_database where datallowconn and datconnlimit <> -2') || exit
-    printf '%s\n' "$names" | while read -r name; do
+    printf '%s\n' "$names" | while IFS= read -r name; do
       said=$(printf '%s\n' "$1" | sql_in "$name" -v ON_ERROR_STOP=1 2>&1 >&3) ||
         echo "cannot open the database $name ($(printf '%s\n' "$said" | sed -nE 's/.*(ERROR|FATAL): +//p' | head -n 1))"
     done 3>&1
@@ -605,6 +622,8 @@ observe:
             then "another member has the same restapi.connect_address, so Patroni asks the wrong server in a failover" else null end),
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           ahead: $ahead,
+          foreign_slots: (($postgres.physical_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
+            | map(select(. as $slot | $config.postgresql.use_slots == false or ($config.ignore_slots // [] | any(.name == $slot))))),
           local_commits: ($postgres.local_commits // ""),
           manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
@@ -690,6 +709,11 @@ guards:                       # `stop` includes `restart`
     require: ($target.member.outsiders // []) == []
     because: a server or a program outside the cluster gets its changes from ${target}. Connect it to another member first
     evidence: $target.member.outsiders // [] | join(", ")
+  foreign_slots:              # its client may be away now
+    on: [remove, wipe]
+    require: ($target.member.foreign_slots // []) - [$cluster.members[] | select(.name != $target.name).foreign_slots[]?] == []
+    because: only ${target} keeps the log for the client of a slot. Move that client to another member, or drop the slot with pg_drop_replication_slot
+    evidence: $target.member.foreign_slots // [] | join(", ")
   kept_slots:
     on: [remove, transfer-leadership]
     severity: warning

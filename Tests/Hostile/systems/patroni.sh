@@ -2808,3 +2808,83 @@ case_stop_that_outlasts_the_answer_of_patroni() {
 }
 
 case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
+
+case_names_of_a_hostile_owner() {
+  start 0
+  local old
+  old=$(leader)
+  as_app() { on "$old" "runuser -u postgres -- psql -XAtqv ON_ERROR_STOP=1 -d $1 -c 'set session authorization app' -f -"; }
+  sql "$old" 'create role app createdb'
+  as_app postgres <<<'create database shop'
+  # In SJIS, the first name begins like the second one.
+  as_app shop <<'SQL'
+\encoding UTF8
+create collation public."¥' from version() word;alter role app superuser;select 1--" from "C";
+create collation public."\' from version() word;alter role app superuser;select 1--" from "C";
+alter database shop set client_encoding = 'SJIS';
+alter database shop set standard_conforming_strings = off;
+alter database shop set backslash_quote = on;
+SQL
+  sleep 3
+  belay 0,4 plan move-leader
+  prints f sql "$old" "select rolsuper from pg_roles where rolname = 'app'"
+  sql "$old" 'create unlogged table carts ()'
+  as_app postgres <<<'create database other'
+  as_app other <<<'create unlogged table own ()'
+  as_app postgres <<<$'alter database other allow_connections false; alter database other rename to "x\nunlogged="'
+  belay 4 plan move-leader
+  says UNLOGGED
+}
+
+case_copy_with_a_linked_tablespace_or_a_foreign_slot() {
+  start 0
+  local node one
+  node=$(follower)
+  configure '{"ignore_slots": [{"name": "barman"}]}'
+  sleep 5
+  sql "$node" "select pg_create_physical_replication_slot('barman', true)"
+  belay 4 plan reinit-node "$node"
+  says 'keeps the log for the client of a slot'
+  sql "$node" "select pg_drop_replication_slot('barman')"
+  for one in n1 n2 n3; do on $one 'install -d -o postgres /var/lib/spaces /var/lib/spaces/slow'; done
+  sql "$(leader)" "create tablespace slow location '/var/lib/spaces/slow'"
+  eventually 20 prints 1 sql "$node" "select count(*) from pg_tablespace where spcname = 'slow'"
+  belay 0 plan reinit-node "$node"
+  on "$node" 'cd /var/lib/spaces && mv slow disk && ln -s disk slow'
+  belay 4 plan reinit-node "$node"
+  says 'the tablespace /var/lib/spaces/slow is a link'
+}
+
+case_memory_in_a_file_that_patroni_has_not_read() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "cp $config /tmp/kept && sed -i 's/^postgresql:/&\n  parameters: { shared_buffers: 1TB }/' $config"
+  belay 4 plan restart-node "$node"
+  says 'MB of shared memory'
+  on "$node" "sed -i 's/1TB/64MB/' $config"
+  belay 0 plan restart-node "$node"
+}
+
+case_expired_certificate_behind_a_valid_one() {
+  start 0
+  local new node line
+  new=$(follower)
+  for node in $(members); do
+    on "$node" "mkdir /etc/tls && cd /etc/tls && openssl req -new -nodes -subj /CN=db -keyout key -out request && chown postgres key &&
+      openssl x509 -req -in request -signkey key -days 0 -out old && openssl x509 -req -in request -signkey key -out cert &&
+      touch index && printf '[ca]\ndefault_ca=own\n[own]\ndatabase=index\ndefault_md=sha256\n' > config && mkdir lists &&
+      openssl ca -config config -gencrl -keyfile key -cert cert -crldays 9 -out lists/00000000.r0 &&
+      openssl ca -config config -gencrl -keyfile key -cert cert -crlsec 1 -out old-list"
+    for line in ssl=on "ssl_cert_file='/etc/tls/cert'" "ssl_key_file='/etc/tls/key'" "ssl_crl_dir='/etc/tls/lists'"; do sql "$node" "alter system set $line"; done
+    sleep 1
+    sql "$node" 'select pg_reload_conf()'
+  done
+  belay 0 plan move-leader --to "$new"
+  on "$new" 'cd /etc/tls && cat old-list >> lists/00000000.r0'
+  belay 4 plan move-leader --to "$new"
+  says 'its revocation list /etc/tls/lists/00000000.r0 has expired'
+  on "$new" 'cd /etc/tls && cat old >> cert'
+  belay 4 plan move-leader --to "$new"
+  says 'its certificate /etc/tls/cert has expired'
+}
