@@ -9,6 +9,8 @@ inputs:
 steps:
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
+  safe: { use: common/check-backup, with: { node: "${node}", unit: "${node.unit}", to: "${node.backups}", data: "${node.data_dir}" } }
+
   voters:                                   # `restore` compares them
     diagnose: The members agree on the voters
     expect: $before.agreed
@@ -37,7 +39,9 @@ steps:
     run: |
       umask 077 && mkdir -p -- ${node.backups} && cd -- "$(dirname -- ${node.data_dir})" || exit
       echo ${steps.voters.ids} > ${node.backups}/${run.id}.tar.gz.voters || exit
-      tar -chzf ${node.backups}/${run.id}.part "$(basename -- ${node.data_dir})" && mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
+      user=$(systemctl show -P User ${node.unit}) || exit    # root would follow a link to any file
+      runuser -u "$${user:-root}" -- tar --exclude=lost+found -chzf - "$(basename -- ${node.data_dir})" > ${node.backups}/${run.id}.part &&
+        mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
     idempotent: true
     rollback: { run: "rm -f -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz ${node.backups}/${run.id}.tar.gz.voters" }
 

@@ -100,7 +100,7 @@ findings:
       | if ($leaders | length) < 2 then null
         else $steps.status.nodes as $all | ($leaders | max_by(.index)) as $newest
         | ([$leaders[] | select(.number as $id | ([$all[] | select(.ok and .leader == $id)] | length) * 2 > ($all | length))][0] // $newest) as $ahead
-        | {keep: $ahead.node, newest: $newest.node, behind: (if $ahead.index < $newest.index then " --set behind=true" else "" end),
+        | {keep: $ahead.node, newest: $newest.node, behind: ($ahead.index < $newest.index),
            losers: ([$steps.status.nodes[].node] - [$ahead.node] | join(","))}
         end
     means: there is more than one leader, so writes go to separate clusters (split brain)
@@ -108,11 +108,11 @@ findings:
       - '[$steps.status.nodes[] | select(.ok) | "\(.node): leader \(.leader), term \(.term), raft_index \(.index)"]'
       - '[$steps.list.nodes[] | select(.ok) | "\(.node) knows \(.ids)"]'
       - |
-        if $it.behind == "" then "\($it.keep) has the highest raft_index"
+        if $it.behind | not then "\($it.keep) has the highest raft_index"
         else "most members follow \($it.keep), although \($it.newest) has a higher raft_index. To keep that one: "
           + "belay split-brain \($it.newest) --set losers=\([$steps.status.nodes[].node] - [$it.newest] | join(","))" end
         + ". The other side loses its writes, so check first which side your clients use"
-    mend: belay split-brain ${it.keep} --set losers=${it.losers}${it.behind}
+    mend: belay split-brain ${it.keep} --set losers=${it.losers} --set behind=${it.behind}
   no_majority:
     severity: critical
     when: |                                 # only voters count, and only a node that can be reached can be started

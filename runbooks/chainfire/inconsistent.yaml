@@ -12,7 +12,7 @@ steps:
     at: members
     run: |
       start=$(systemctl show --property=InvocationID --value ${here.unit})
-      journalctl _SYSTEMD_INVOCATION_ID="$start" --since "-1d" --no-pager -o cat | grep -i corrupt | tail -n 3 | grep . ||
+      journalctl --namespace='*' _SYSTEMD_INVOCATION_ID="$start" --since "-1d" --no-pager -o cat | grep -i corrupt | tail -n 3 | grep . ||
         if is_damaged all; then echo "its log file has a corrupted log entry"; fi
     out: { corrupt: '[split("\n")[] | select(. != "")]' }
     timeout: 1m

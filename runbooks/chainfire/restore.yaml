@@ -32,6 +32,8 @@ steps:
     expect: .backup != null and .sum != null
     otherwise: '"belay could not read the name and the checksum of the backup"'
 
+  safe: { use: common/check-backup, with: { node: "${node}", unit: "${node.unit}", to: "${node.backups}" } }
+
   disks: { use: common/check-disks, with: { node: "${node}" } }
 
   place: { use: chainfire/check-files, with: { nodes: "${node}" } }
@@ -77,9 +79,10 @@ steps:
     timeout: 1h
     # belay: allow text-may-run because the path is that of a backup, and a name with special characters is refused
     run: |
-      echo ${steps.backup.sum} "" ${steps.backup.path} | sha256sum --check --quiet &&
-        open_directory ${node.data_dir} && tar -xzf ${steps.backup.path} -C ${node.data_dir} --strip-components=1 &&
-        chown -R -- ${here.user}: ${node.data_dir}
+      echo ${steps.backup.sum} "" ${steps.backup.path} | sha256sum --check --quiet && own_directory ${here.user} ${node.data_dir} && cd -- ${node.data_dir} || exit
+      old=${node.data_dir}.set-aside-${run.id}
+      [ ! -d "$old" ] || chmod --reference="$old" . || exit
+      runuser -u ${here.user} -- tar -xpzf - --strip-components=1 < ${steps.backup.path}
     rollback: { covered-by: aside }
 
   consistent:                               # an archive with other paths leaves the directory without data

@@ -29,6 +29,13 @@ steps:
       printf -- '%s\n' ${steps.handed.text} | openssl verify -no-CApath -no-CAstore -CAfile /dev/stdin -untrusted ${here.certs}/chainfire-node-${here.node_id}.crt ${here.certs}/chainfire-node-${here.node_id}.crt >/dev/null 2>&1 ||
         { echo "that CA has not signed its certificate, or that has expired. Finish belay rotate-certs first" >&2; exit 1; }
 
+  loaded:
+    diagnose: They show these certificates
+    at: members
+    run: |
+      shown=$(timeout 10 openssl s_client -host ${here.address} -port ${here.client_port} </dev/null 2>/dev/null | openssl x509 2>/dev/null)
+      [ "$shown" = "$(openssl x509 -in ${here.certs}/chainfire-node-${here.node_id}.crt)" ] || fail "it does not show that certificate yet. First run: belay restart-node" ${here.name}
+
   clients:
     for: { peer: members }
     steps:

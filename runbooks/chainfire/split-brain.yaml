@@ -79,10 +79,15 @@ steps:
       [ "$free" -gt "$bytes" ] ||
         { echo "there is no room for an archive of $bytes bytes in" ${here.backups} >&2; exit 1; }
 
+  safe:
+    for: { member: ["${keep}", "${losers}"] }
+    steps:
+      one: { use: common/check-backup, with: { node: "${member}", unit: "${member.unit}", to: "${member.backups}" } }
+
   # belay: allow all-at-once, stop-without-effect because no quorum can be counted while two leaders write
   stop:
     act: Stop all members at once, without a quorum check, to end the conflicting writes
-    needs: [sound, ahead, paths, able]
+    needs: [sound, ahead, paths, safe]
     at: ["${keep}", "${losers}"]
     service: { name: "${here.unit}", state: stopped }
 

@@ -36,7 +36,7 @@ before_run: |
       { echo "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall" >&2; exit 1; }
   }
   other_certificates() { ls -- ${here.certs}/flaredb-node-*.crt ${here.certs}/placement-driver.crt 2>/dev/null; }
-  unit_and_file() { echo ${here.unit} ${here.config}; }
+  unit_and_file() { echo ${here.unit} ${here.config} ${here.client_port}; }
   check_tls_paths() {         # otherwise belay would replace files that the server does not read
     for pair in ca_file,ca.crt cert_file,chainfire-node-${here.node_id}.crt key_file,chainfire-node-${here.node_id}.key; do
       used=$(grep -oE "^[^#]*\b$${pair%,*} *= *./[[:alnum:]_./-]+" ${here.config} | grep -oE '/[[:alnum:]_./-]+$') own=${here.certs}/$${pair#*,}
@@ -44,14 +44,17 @@ before_run: |
     done
   }
   check_log() {               # with Storage=none, journalctl prints nothing and ends with 0
-    last=$(journalctl --quiet --lines=1) || exit
+    space=$(systemctl show -P LogNamespace ${here.unit}) && last=$(journalctl --namespace="$space" --quiet --lines=1) || exit
+    case $(systemctl show -P StandardOutput ${here.unit}),$(systemctl show -P StandardError ${here.unit}) in null,null | null,inherit)
+      echo "its unit discards the log, so belay cannot look for a corrupted one. Set StandardOutput=journal" >&2; exit 1 ;;
+    esac
     [ -n "$last" ] || [ -f "/proc/$(systemctl show -P MainPID ${here.unit})/fd/2" ] ||
       { echo "the journal is empty, so belay cannot look for a corrupted log. Set Storage=volatile in journald.conf" >&2; exit 1; }
   }
   is_damaged() {              # LINES: how many of the log since its last start, or "all"
     [ "$1" != all ] || check_log
     if [ "$1" = all ]; then part=--since=-1d lines=+1; else part=--lines=$1 lines=$1; fi    # with both, systemd 252 gives the first lines
-    journalctl _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
+    journalctl --namespace='*' _SYSTEMD_INVOCATION_ID="$(systemctl show --property=InvocationID --value ${here.unit})" "$part" --no-pager -o cat |
       grep -qi 'corrupted log entry' && return
     # Its output may go to a file. There, a line without a time counts as new.
     process=$(systemctl show -P MainPID ${here.unit}) && began=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp ${here.unit}) || exit

@@ -26,11 +26,14 @@ steps:
     diagnose: Every member has enough memory for the profile
     needs: []
     at: members
-    run: memory_of ${here.unit}
-    expect: |
-      ({write: 1610612736, read: 2147483648, latency: 0, disk: 671088640, cpu: 0}[$inputs.profile]) * 100
-      <= tonumber * $inputs.memory_share
-    otherwise: '"The profile needs more than \($inputs.memory_share) % of the \(tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
+    run: rocksdb_memory ${here.unit} ${here.config}
+    parse: keys
+    expect: |                               # in MiB. The settings that the profile does not name stay
+      ({write: {buffer: 128, buffers: 4, cache: 1024}, read: {cache: 2048}, disk: {buffer: 128, cache: 512}}[$inputs.profile]) as $new
+      | map_values(gsub("_"; "") | tonumber) as $old | def mib($name): ($old[$name] // 0) / 1048576;
+      $new == null or (($new.cache // mib("block_cache_size")) + ($new.buffer // mib("write_buffer_size")) * ($new.buffers // $old.max_write_buffer_number // 1)) * 100
+      <= mib("limit") * $inputs.memory_share
+    otherwise: '"With the settings that stay, the profile needs more than \($inputs.memory_share) % of the \(.limit | tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
 
   before:
     needs: []

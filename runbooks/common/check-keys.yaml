@@ -4,7 +4,7 @@ inputs:
   node: { type: node, help: the member that restarts }
 
 steps:
-  files:                                    # `unit_and_file` is a function of system.yaml
+  files:                                    # `unit_and_file` is a function of system.yaml. Its third word is the port for clients
     diagnose: The user of ${node} can read the files for TLS, and its key fits and is still private
     when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
     at: ${node}
@@ -23,5 +23,15 @@ steps:
         # A server that has started with this mode accepts it.
         find -L "$file" -perm /077 -newerct "$since" -printf 'others may read %p now\n'
       done
+      # A renewal on the disk may lack a name or an intermediate CA. belay compares it with the one that the server shows.
+      named() { echo "$files" | sed -n "s/^$1 //p" | head -n 1; }
+      ca=$(named ca) cert=$(named cert)
+      [ -n "$ca" ] && [ -r "$cert" ] && [ -n "$${3:-}" ] || exit 0
+      case ${node.address} in *:*) check=-verify_ip ;; *[a-zA-Z]*) check=-verify_hostname ;; *) check=-verify_ip ;; esac
+      for options in "" "$check "${node.address}; do
+        case $(timeout 10 openssl s_client -host ${node.address} -port "$3" -CAfile "$ca" $options </dev/null 2>/dev/null) in *'Verification: OK'*) ;; *) exit 0 ;; esac
+        said=$(openssl verify -CAfile "$ca" -untrusted "$cert" $options "$cert" 2>&1) ||
+          { echo "clients would refuse $cert ($(printf '%s\n' "$said" | sed -n 's/^error.*lookup: *//p' | head -n 1))"; exit 0; }
+      done
     expect: . == ""
-    otherwise: '"It would not start again: \(split("\n")[0]). Correct that first"'
+    otherwise: '"It would not start again, or would refuse clients: \(split("\n")[0]). Correct that first"'

@@ -40,6 +40,12 @@ memory_of() {               # UNIT: in bytes
   limit=$(systemctl show -P MemoryMax -- "$1") && all=$(grep MemTotal /proc/meminfo | tr -dc 0-9 | numfmt --from-unit=1024) || exit
   printf '%s\n' "$all" "$limit" | grep -xE '[0-9]+' | sort -n | head -n 1
 }
+rocksdb_memory() {          # UNIT FILE: prints the memory of the unit, and the settings in that TOML file that take most of it
+  limit=$(memory_of "$1") && text=$(cat -- "$2") || exit
+  echo "limit=$limit"
+  printf '%s\n' "$text" | grep -o '^[^#]*' | grep -oE '(block_cache_size|write_buffer_size|max_write_buffer_number) *= *[0-9_]+' | tr -d ' '
+  true
+}
 authorities_in() (          # TEXT with certificates. Prints a digest and the name of each; a renewal keeps both
   for line in $(printf '%s\n' "$1" | grep -n 'BEGIN CERTIFICATE' | cut -d : -f 1); do
     found=$(printf '%s\n' "$1" | tail -n +"$line" | openssl x509 -noout -subject -pubkey) || exit
@@ -51,7 +57,7 @@ journal() {                 # UNIT OPTIONS… An empty journal says nothing abou
   case $places in *=append* | *=file* | *=truncate* | *Error=null*)
     echo "the unit $1 does not log to the journal, and belay reads no other log. Look there yourself" >&2; exit 1 ;;
   esac
-  journalctl -u "$@"
+  journalctl --namespace='*' -u "$@"
 }
 # If sh is bash, arithmetic runs a command in a value such as a[$(id)]. A server's user can choose what its programs print.
 check_numbers() {           # WHAT WORD…: decimal or hexadecimal

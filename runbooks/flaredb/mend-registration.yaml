@@ -41,6 +41,11 @@ steps:
       and ([.stores[] | (.store // .).id] | (all(type == "number") and (index($inputs.node.store_id) | not)))
     otherwise: '"PD knows the store_id \($inputs.node.store_id), or it is 0. Give \($inputs.node.name) an unused one in the inventory"'
 
+  machine:
+    use: flaredb/check-pd
+    when: $inputs.cause == "duplicate-id"
+    with: { node: "${node}" }
+
   firewall:                                 # Debian comes without firewalld
     diagnose: firewalld is installed on PD's machine
     when: $inputs.cause == "network"
@@ -59,7 +64,7 @@ steps:
 
   stop:                                     # first: the store must not register just before it is stopped
     act: Stop FlareDB on ${node}
-    needs: [complete, unique, firewall, client_auth]
+    needs: [complete, machine, firewall, client_auth]
     at: ${node}
     effect: { stop: "${node}" }
     service: { name: flaredb, state: stopped }

@@ -13,18 +13,7 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     with: { node: "${node}" }
 
-  machine:
-    diagnose: PD runs on ${node} too, so this machine must stay. It has no files among those of the store
-    when: $inputs.node.address == $inputs.node.pd_address
-    at: ${node}
-    unreachable: skip
-    run: |
-      unit=$(systemctl show -p ExecStart -p WorkingDirectory placement-driver) || exit
-      settings=$(for file in $(printf '%s\n' "$unit" | grep -oE '/[^ =]+[.]toml'); do sed 's/#.*//' -- "$file" || exit; done) || exit
-      for path in $(printf '%s\n' "$unit" "$settings" | grep -oE '/[[:alnum:]_./-]+'); do
-        case $(realpath -m -- "$path")/ in "$(realpath -m -- ${node.data_dir})"/*) fail "PD uses $path, which belay would set aside with the data of the store. Move it first" ;; esac
-      done
-    out: { todo: '"Keep \($inputs.node.name) switched on: PD runs there"' }
+  machine: { use: flaredb/check-pd, with: { node: "${node}" } }
 
   drain:
     act: Tell PD to empty and remove the store

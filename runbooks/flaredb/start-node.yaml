@@ -14,9 +14,10 @@ steps:
 
   serves:
     verify: It is healthy, and if no other store was down, all replicas are complete
-    expect: |                               # except those that were down before
+    expect: |                               # except those that were down before. A store that is being emptied is never healthy
       [$before.members[] | select((.healthy | not) and .name != $inputs.node.name).name] as $down
-      | if $down == [] then $cluster.healthy and ($cluster.members | all(.pending == 0))
+      | if $cluster.members | any(.name == $inputs.node.name and .state == "Offline") then $cluster.members | any(.name == $inputs.node.name and .listens)
+        elif $down == [] then $cluster.healthy and ($cluster.members | all(.pending == 0))
         else $cluster.agreed and ($cluster.members | all(.healthy or (.name | IN($down[])))) end
     otherwise: |
       [$cluster.members[] | select(.healthy and .pending == 0 | not) | "\(.name): \(.why // "it has incomplete replicas")"] | join("; ") + ". See belay diagnose flaredb/registration"

@@ -30,7 +30,7 @@ include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
   other_certificates() { ls -- ${here.certs}/chainfire-node-*.crt 2>/dev/null; }
-  unit_and_file() { echo flaredb ${here.settings}; }
+  unit_and_file() { echo flaredb ${here.settings} ${here.store_port}; }
   setting() {                 # KEY, in any table of the TOML text on the standard input
     grep -o '^[^#]*' | tr "'\t" '" ' | grep -oE "(^|[ .{,\"])$1\"? *= *(\"[^\"]*|[0-9]+)" | cut -d = -f 2- | tr -d ' "' | head -n 1
   }
@@ -126,11 +126,14 @@ observe:
         answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
         case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
-    trouble:                  # its port and its metrics answer while its reads hang. Any other end of the read is an answer
+    trouble:                  # its port and its metrics answer while its reads hang. The key may be absent, so most errors are an answer
       run: |
         problem=$(data_dirs | disk_trouble flaredb) || exit
-        [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || timeout 6 flaredb-client --endpoint ${here.store_url} get test-key >/dev/null 2>&1 ||
-          [ $? != 124 ] || problem="it has not answered a read for 6 s"
+        [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || said=$(timeout 6 flaredb-client --endpoint ${here.store_url} get test-key 2>&1) ||
+          case $?,$said in
+            124,*) problem="it has not answered a read for 6 s" ;;
+            *[Cc]ertificate* | *CERTIFICATE*) problem="a read fails on a certificate. See belay diagnose flaredb/tls" ;;
+          esac
         echo "$${problem:-ok}"
   view: |
     if .stores != null and .unfinished == null then error("PD does not count the regions, so it may hide a store that still has some") else . end
@@ -212,8 +215,10 @@ guards:
     evidence: '[$cluster.members[] | "\(.name) \(.health)"]'
   three_copies:
     on: stop
-    require: $target.member.healthy != true or ($target.member | .regions == 0 or .joining) or $target.replicas >= 3
-    because: with fewer than three replicas, the regions of ${target} have no majority without it
+    require: |
+      $target.member.healthy != true or ($target.member | .regions == 0 or .joining)
+      or $target.replicas >= 3 and ([$cluster.members[] | select(.regions != 0)] | length) >= 3
+    because: with fewer than three replicas or stores, the regions of ${target} have no majority without it
   last_copy:                  # PD's list does not say which stores share a region
     on: [remove, wipe]
     require: |
@@ -238,7 +243,11 @@ guards:
           | ($target.member | .capacity - .available) as $used
           | ($rest | length) > 0 and ($rest | all(.available != null and .capacity != null))
             and ($rest | map(.available - .capacity / 10) | sort | reverse | to_entries
-                 | any(.key + 1 >= ([$target.replicas, ($rest | length)] | min) and .value * (.key + 1) >= $used)))
+                 | any(.key + 1 >= ([$target.replicas, ($rest | length)] | min) and .value * (.key + 1) >= $used))
+            # A store that has most regions already can take only few more.
+            and ($target.member.regions as $own | ($rest | length) < ($after.members | length) or $own == null or ($rest | any(.regions == null))
+                 or (($rest | map(.regions) | add + $own) / $target.replicas) as $all
+                    | ($rest | map([([.available - .capacity / 10, ($all - .regions) * $used / $own] | min), 0] | max) | add) >= $used * 0.99))
     because: the data of ${target} would leave less than 10 % free on the other stores
     evidence: '[$cluster.members[] | "\(.name): \(.available) of \(.capacity) bytes free"]'
   one_leaves:

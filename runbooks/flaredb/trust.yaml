@@ -33,8 +33,16 @@ steps:
     run: openssl x509 -in ${authorities} -noout -checkend 86400 >&2 && cat -- ${authorities}
     out: { text: . }
 
+  loaded:
+    diagnose: The stores show the certificates in their files
+    when: $inputs.authorities != ""
+    at: members
+    run: |
+      shown=$(served_at ${here.address}:${here.store_port}) || exit
+      [ "$shown" = "$(openssl x509 -in ${here.cert_file})" ] || fail "it has not loaded" ${here.cert_file}". First run: belay restart-node" ${here.name}
+
   still_good:
-    diagnose: The certificates in use are signed by one of these CAs
+    diagnose: They are signed by one of these CAs
     when: $inputs.authorities != ""
     at: members
     run: printf -- '%s\n' ${steps.readable.text} | openssl verify -CAfile /dev/stdin -untrusted ${here.cert_file} ${here.cert_file}

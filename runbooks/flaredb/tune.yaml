@@ -22,11 +22,14 @@ steps:
     diagnose: The settings fit into the memory of every store
     needs: []
     at: members
-    run: memory_of flaredb
-    expect: >-
-      ({ingest: 1536, query: 4096, "slow-disk": 1024, throttle: 0}[$inputs.profile]) * 1048576 * 100
-      <= tonumber * $inputs.memory_share
-    otherwise: '"The profile needs more than \($inputs.memory_share) % of the \(tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
+    run: rocksdb_memory flaredb ${here.settings}
+    parse: keys
+    expect: |                               # in MiB. The settings that the profile does not name stay
+      ({ingest: {buffer: 256, buffers: 6}, query: {cache: 4096}, "slow-disk": {buffer: 128, cache: 512}}[$inputs.profile]) as $new
+      | map_values(gsub("_"; "") | tonumber) as $old | def mib($name): ($old[$name] // 0) / 1048576;
+      $new == null or (($new.cache // mib("block_cache_size")) + ($new.buffer // mib("write_buffer_size")) * ($new.buffers // $old.max_write_buffer_number // 4)) * 100
+      <= mib("limit") * $inputs.memory_share
+    otherwise: '"With the settings that stay, the profile needs more than \($inputs.memory_share) % of the \(.limit | tonumber / 1048576 | floor) MiB that the machine and MemoryMax allow. Choose another profile, or raise memory_share"'
 
   client:
     diagnose: Check whether belay can time a get with flaredb-client

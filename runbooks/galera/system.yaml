@@ -89,7 +89,7 @@ before_run: |
   run_without_galera() {      # prints the evidence for one. Galera writes grastate.dat at each start and each stop
     # A later attempt to start with Galera writes that file too. Then only the log and the last view can tell.
     log=$(setting log.error) || return
-    { if [ -n "$log" ]; then (cd ${here.data_dir} && tail -n 20000 -- "$log"); else journalctl -q -o cat -n 20000 -u ${here.service}; fi; } 2>/dev/null |
+    { if [ -n "$log" ]; then (cd ${here.data_dir} && tail -n 20000 -- "$log"); else journalctl --namespace='*' -q -o cat -n 20000 -u ${here.service}; fi; } 2>/dev/null |
       awk '/Starting MariaDB .* as process/ { has_begun = 1; has_joined = 0 } /WSREP: Shifting/ { has_joined = 1 }
         /d: ready for connections/ && has_begun { is_alone = !has_joined } END { exit !is_alone }' && { echo "its log says that it has run without Galera"; return; }
     written=$(stat -c %Y ${here.data_dir}/grastate.dat) && began=$(since ExecMainStart) && ready=$(since ActiveEnter) || return

@@ -31,7 +31,7 @@ steps:
     effect: { stop: "${node}" }
     service: { name: ledger, state: stopped }
 
-  save: { use: common/archive, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}", without: "${without}" } }
+  save: { use: common/archive, with: { node: "${node}", unit: ledger, data: "${node.data_dir}", to: "${node.backup_dir}", without: "${without}" } }
 
   start:
     act: Start it again

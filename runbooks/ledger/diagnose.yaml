@@ -86,7 +86,7 @@ steps:
       if systemctl is-active --quiet ledger; then echo 'unit active'; fi
       if systemctl is-failed --quiet ledger; then echo 'unit failed'; fi
       start=$(systemctl show --property=InvocationID --value ledger)   # the log of its last start only
-      [ -z "$start" ] || journalctl _SYSTEMD_INVOCATION_ID="$start" -n 200 --no-pager --output=cat
+      [ -z "$start" ] || journalctl --namespace='*' _SYSTEMD_INVOCATION_ID="$start" -n 200 --no-pager --output=cat
     parse: { lines: '^(unit (?<unit>\w+)|.*discovered (?<peers>\d+) peers.*|Error: (?<error>.*))$' }
     out:
       running: any(.unit == "active")

@@ -30,7 +30,7 @@ steps:
         echo "$parts" | tail -n 20 | while read -r _ part; do zcat -f -- "$part"; done
       }
       # Debian's script writes the console into a file. The patterns fit plain text and JSON.
-      { rotated "$log" || is_quiet console || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
+      { rotated "$log" || is_quiet console || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --namespace='*' --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
         awk 'function says(pattern) { return match($0, pattern) && split(substr($0, RSTART, RLENGTH), word, " ") }
           NR == 1 && /^unknown: / { found = $0; exit } { gsub(/\033[^m]*m|\047/, "") }
           /running_partitioned_network/ { found = "partition" }

@@ -27,7 +27,7 @@ steps:
     effect: { stop: "${node}" }
     service: { name: "${node.service}", state: stopped }
 
-  save: { use: common/archive, with: { node: "${node}", data: "${node.data_dir}", only: "db,wal", to: "${node.backup_dir}" } }
+  save: { use: common/archive, with: { node: "${node}", unit: "${node.service}", data: "${node.data_dir}", only: "db,wal", to: "${node.backup_dir}" } }
 
   start:
     act: Start it again

@@ -93,7 +93,7 @@ steps:
         echo "the node is not healthy after the restart" >&2
         exit 1
 
-  copy: { use: common/archive, with: { node: "${first}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
+  copy: { use: common/archive, with: { node: "${first}", unit: "${first.service}", data: "${first.data_dir}", only: "db,wal", to: "${first.backup_dir}" } }
 
   no_boot:                                  # with the next file, a boot would cross the line without belay
     act: Keep StemeDB from starting at boot on the first node

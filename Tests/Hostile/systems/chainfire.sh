@@ -661,3 +661,47 @@ case_late_rollback_of_a_step_down_with_a_broken_file() {
   says twice
   prints 3 member_count
 }
+
+case_links_of_the_user_in_a_backup() {
+  start 0
+  local node
+  node=$(follower)
+  write_data
+  on "$node" 'ln -s /etc/shadow /var/lib/chainfire/000098.sst'
+  belay 4 backup "$node" --yes
+  says 'cannot read ./000098.sst'
+  on "$node" 'rm /var/lib/chainfire/000098.sst && install -d -o chainfire /var/backups/chainfire && chmod 700 /var/lib/chainfire'
+  belay 4 backup "$node" --yes
+  says 'can write in /var/backups/chainfire'
+  on "$node" 'chown root /var/backups/chainfire'
+  belay 0 backup "$node" --yes
+  belay 0 restore "$node" --yes
+  prints 'chainfire 700' on "$node" 'stat -c "%U %a" /var/lib/chainfire'
+  data_is_whole
+}
+
+case_damaged_member_with_a_journal_of_its_own() {
+  start 0
+  local node
+  node=$(follower)
+  drop_in "$node" log LogNamespace=db
+  on "$node" 'systemctl restart chainfire'
+  eventually 30 "$program" status
+  on "$node" 'standin fault corrupt minor'
+  write_data
+  belay 4 status
+  says 'corrupted log entry'
+}
+
+case_authority_retired_before_a_restart() {
+  STANDIN_PROFILE=tls start 0
+  belay 0 run chainfire/make-certs --set "out=$PWD/new" --set nodes=n1,n2,n3 --yes
+  local id file
+  for id in 1 2 3; do on n$id 'cat >> /etc/centra-cloud/certs/ca.crt && systemctl restart chainfire' < new/ca.crt; done
+  eventually 60 "$program" status
+  for id in 1 2 3; do
+    for file in crt key; do on n$id "cat > /etc/centra-cloud/certs/chainfire-node-$id.$file" < "new/chainfire-node-$id.$file"; done
+  done
+  belay 4 plan retire-authority --set "certs=$PWD/new"
+  says 'does not show that certificate yet'
+}

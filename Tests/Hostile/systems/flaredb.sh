@@ -562,3 +562,56 @@ case_registration_of_a_store_with_another_port() {
   says 'may be the store at'
   prints "$process" on n2 'systemctl show -P MainPID flaredb'
 }
+
+case_renewed_certificate_without_its_address() {
+  STANDIN_PROFILE=actual-tls start 0
+  on n1 'cat /etc/centra-cloud/certs/ca.crt' > both.crt
+  belay 0 run flaredb/make-certs --set stores=n1,n2,n3 --set "certs=$PWD/new" --yes
+  cat new/ca.crt >> both.crt
+  belay 0 run flaredb/trust --set "authorities=$PWD/both.crt" --yes
+  openssl req -new -key new/flaredb-node-2.key -subj /CN=n2 |
+    openssl x509 -req -CA new/ca.crt -CAkey new/ca.key -extfile <(echo subjectAltName=DNS:n2.example) | on n2 'cat > /etc/centra-cloud/certs/flaredb-node-2.crt'
+  on n2 'cat > /etc/centra-cloud/certs/flaredb-node-2.key' < new/flaredb-node-2.key
+  belay 4 plan restart-node n2
+  says 'IP address mismatch'
+  belay 4 plan flaredb/trust --set "authorities=$PWD/both.crt"
+  says 'it has not loaded'
+  on n2 'systemctl restart flaredb'
+  sleep 26
+  belay 4 status
+  says 'a read fails on a certificate'
+}
+
+case_two_stores() {
+  lab 2 0
+  belay 4 plan restart-node n2
+  says 'fewer than three replicas or stores'
+}
+
+case_pd_by_name_and_little_memory() {
+  lab 4 0
+  on n1 'mkdir /var/lib/flaredb/pd && echo "data_dir = \"/var/lib/flaredb/pd\"" >> /etc/centra-cloud/placement-driver.toml'
+  local node
+  for node in n1 n2 n3 n4; do on $node "echo $(address n1) pd.lab >> /etc/hosts"; done
+  sed -i -E 's/pd_address: [^,}]+/pd_address: pd.lab/' "$BELAY_INVENTORY"
+  belay 4 plan remove-node n1
+  says 'PD uses /var/lib/flaredb/pd'
+  belay 0 plan remove-node n2
+  drop_in n2 memory MemoryMax=2300M
+  belay 0 plan tune ingest
+  on n2 "printf '[storage]\nblock_cache_size = 1_500_000_000\n' >> /etc/centra-cloud/flaredb.toml"
+  belay 4 plan tune ingest
+  says 'With the settings that stay'
+}
+
+# The others have room, but they have all regions already.
+case_room_only_on_stores_that_lack_nothing() {
+  start 1
+  on n1 'standin fault stuck && standin fault disk n4 80'
+  "$program" add-node n4 --yes &
+  eventually 90 prints 4 member_count
+  kill -9 $!
+  inventory_says n4 member
+  belay 4 plan remove-node n2
+  says 'less than 10 % free'
+}
