@@ -9,8 +9,8 @@ inputs:
 steps:
   stays:
     diagnose: PD is not emptying this store
-    expect: $before.members | all(.name != $inputs.node.name or .state != "Offline" or .listens != true)
-    otherwise: '"PD is emptying \($inputs.node.name), so it would not be Up again. Finish that with belay remove-node \($inputs.node.name)"'
+    expect: $before.members | all(.name != $inputs.node.name or .state != "Offline")
+    otherwise: '"PD is emptying \($inputs.node.name), so it would not be Up again. If it is down, start it with belay run flaredb/start-node. Finish with belay remove-node \($inputs.node.name)"'
 
   stop:
     act: Stop FlareDB on it

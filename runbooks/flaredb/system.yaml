@@ -162,6 +162,7 @@ observe:
   identify: |                 # by store_id in the inventory, if PD lists no addresses
     if $member.address then $member.address == "\($node.address):\($node.store_port)"
     else $member.id == "\($node.store_id)" end
+  compare: '{state, leaves_and_runs: (.state == "Offline" and .listens == true)}'    # such a store is never healthy
   lists_dead: true          # PD keeps a store that is down
   service: flaredb
   port: ${store_port}

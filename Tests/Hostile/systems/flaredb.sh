@@ -615,3 +615,13 @@ case_room_only_on_stores_that_lack_nothing() {
   belay 4 plan remove-node n2
   says 'less than 10 % free'
 }
+
+case_start_of_a_store_that_is_being_emptied() {
+  lab 4 0
+  on n1 "standin fault stuck && curl -q -fsS -X DELETE $(address n1):2379/pd/api/v1/store/2"
+  on n2 "systemctl stop $service"
+  belay 4 restart-node n2 --yes
+  says 'start it with belay run flaredb/start-node'
+  belay 0 run flaredb/start-node --set node=n2 --yes
+  on n2 "systemctl is-active $service"
+}
