@@ -117,7 +117,12 @@ package struct Survey: Sendable {
     let checks = machine.plan.steps.filter {
       $0.role == .diagnose && !$0.isSkipped && machine.decisions[$0.id] != false && machine.isPassed($0)
     }
-    return await refusal(by: checks, reading: ["$before"], in: scope, expecting: machine.changes)
+    // A resume repeats the other checks, unless an approval has followed them.
+    let isApproved = machine.plan.steps.contains {
+      $0.role == .approve && $0.taskKeys.allSatisfy { machine.tasks[$0] == .done }
+    }
+    return await refusal(
+      by: checks, reading: isApproved ? nil : ["$before"], in: scope, expecting: machine.changes)
   }
 
   /// Repeats these checks, or only those that read one of the `variables` or a result that has changed.

@@ -1,5 +1,5 @@
 runbook: common/archive
-summary: Write the data of a stopped server to data-RUN.tar, and compare the archive with the data.
+summary: Write the data of a stopped server to data-RUN.tar, and compare the archive with the data. Use common/check-backup before the stop.
 inputs:
   node: { type: node, help: the node with the data }
   unit: { type: string, pattern: '[\w.@-]+', help: the systemd unit of the server }
@@ -9,8 +9,6 @@ inputs:
   without: { type: string, default: "", pattern: '[\w./-]*', help: a file of the data to leave out }
 
 steps:
-  safe: { use: common/check-backup, with: { node: "${node}", unit: "${unit}", to: "${to}", data: "${data}", only: "${only}" } }
-
   write:                                    # only an archive that is equal to the data gets the name of a backup
     act: Write the backup, and compare it with the data
     at: ${node}

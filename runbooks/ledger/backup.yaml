@@ -19,6 +19,8 @@ steps:
 
   current: { use: common/check-current, with: { node: "${node}" } }
 
+  safe: { use: common/check-backup, with: { node: "${node}", unit: ledger, to: "${node.backup_dir}", data: "${node.data_dir}" } }
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 
   lead:

@@ -89,8 +89,9 @@ before_run: |
       return
     fi
     check_data_dir
-    script=$(printf '%s\n' "$all" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
-    [ -n "$data" ] || ! grep -qsIE '^([^#]|[^ #]#)*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
+    for script in $(printf '%s\n' "$all" | grep '^{ path=' | grep -oE '/[^ ;=]+' | grep -v '/inferadb-ledger$'); do
+      [ ! -f "$script" ] || ! grep -qsIE '^([^#]|[^ #]#)*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
+    done
     case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
     [ "$(systemctl show -P NeedDaemonReload ledger)" != yes ] ||
       ! grep -qsE '^([^#]|[^ #]#)*--single' "$(systemctl show -P FragmentPath ledger)" /etc/systemd/system/ledger.service.d/*.conf ||

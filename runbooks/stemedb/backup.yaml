@@ -10,6 +10,7 @@ steps:
     diagnose: ${node} does not serve apart from the others
     expect: $before.members | all(.name != $inputs.node.name or (.answered | not) or .alone == null or .status == "UP" and .quorum != false) or all(.quorum != true)
     otherwise: '"\($inputs.node.name) is cut off, so its backup would lack the newest assertions. Back up another member"'
+    out: { todo: 'if $inputs.node.counts == "equal" or ($before.members | length == 1) then "" else "This backup has only the shards of \($inputs.node.name). Back up the other members too" end' }
 
   complete:
     diagnose: It has as many assertions as the others had a moment ago
@@ -18,6 +19,8 @@ steps:
     otherwise: '"Its backup would lack assertions: \([$cluster.members[] | "\(.name) has \(.assertion_count)"] | join(", ")). Back up another member"'
     within: 10s
     every: 1s
+
+  safe: { use: common/check-backup, with: { node: "${node}", unit: "${node.service}", to: "${node.backup_dir}", data: "${node.data_dir}", only: "db,wal" } }
 
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
 

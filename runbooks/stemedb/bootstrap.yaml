@@ -27,6 +27,8 @@ steps:
     needs: []
     out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")', id: $inputs.first.node_id | tostring, factor: $inputs.first.factor | tonumber }
 
+  safe: { use: common/check-backup, with: { node: "${first}", unit: "${first.service}", to: "${first.backup_dir}", data: "${first.data_dir}", only: "db,wal" } }
+
   room: { use: common/check-room, with: { node: "${first}", data: "${first.data_dir}", to: "${first.backup_dir}" } }
 
   prepare:

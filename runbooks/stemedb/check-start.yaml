@@ -29,3 +29,7 @@ steps:
       [ -n "$(find -H ${node.data_dir}/db -name lost+found -prune -o -type f -size +0 ! -name '.*' -print -quit)" ] ||
         { echo "there is no data in" ${node.data_dir}". Mount its disk, or correct data_dir in the inventory" >&2; exit 1; }
       [ -e ${node.data_dir}/wal ] || { echo ${node.data_dir}/wal "is missing, or links to nothing. Mount its disk" >&2; exit 1; }
+      open=$(find "/proc/$(systemctl show -P MainPID ${node.service})/fd" -type l -printf '%l\n' 2>/dev/null)
+      other=$(printf '%s\n' "$open" | grep -m 1 -E '/(db|wal)/') || exit 0
+      printf '%s\n' "$open" | grep -qF -e "$(realpath -- ${node.data_dir}/db)/" -e "$(realpath -- ${node.data_dir}/wal)/" ||
+        fail "its server uses $other, and no file in" ${node.data_dir}". Correct data_dir in the inventory"

@@ -62,7 +62,7 @@ steps:
     at: [healthy, "${node}"]
     run: |
       files=$(systemctl show -P EnvironmentFiles -- ${here.service}) && own=$(systemctl show -P Environment -- ${here.service}) || exit
-      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=yes)//p'); do [ ! -s "$file" ] || echo "$file"; done
+      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=.*)//p'); do [ ! -s "$file" ] || echo "$file"; done
       printf '%s\n' "$own" | grep -oE '(^| )"?[A-Z_][A-Z0-9_]*=' | tr -d '" ='
     out: { names: split("\n") }
 

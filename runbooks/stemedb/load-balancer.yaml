@@ -41,6 +41,9 @@ steps:
         [ -s "$file" ] || { echo "$file is missing" >&2; exit 1; }
       done
       said=$(nginx -t 2>&1) || { printf '%s\n' "$said" | grep -m 1 emerg >&2; exit 1; }
+      # A new file has no rules for access, and nginx may prefer it.
+      [ -s ${balancer.nginx_file} ] || ! nginx -T 2>/dev/null | grep -o '^[^#]*' | grep -qwF -e ${balancer.server_name} -e ${balancer.api_port} ||
+        { echo "another file of nginx serves StemeDB already, and belay's own would bypass its rules. Name that file as nginx_file in the inventory" >&2; exit 1; }
 
   watched:
     diagnose: Envoy is installed, and the directory that it watches exists
@@ -91,11 +94,6 @@ steps:
         | [$steps.backends.nginx | split("\n")[] | backend as $place | [$old[] | select(backend == $place)][0] // .] + [$old[] | select(test("\\S") and backend == null)]
         | $head + $begin + join("\n") + "\n}" + ($parts[1:] | join("}")) + "\n"
 
-  marks:
-    diagnose: No member would lose its weight, or a mark such as `down`
-    expect: ($steps.nginx_file.unknown // []) == []
-    otherwise: '"belay cannot tell which member \($steps.nginx_file.unknown[0]) is, and would drop its options. Write its address from the inventory into that line, or delete the line"'
-
   envoy_file:
     diagnose: Put the members into its file, or into a new one
     needs: [backends]
@@ -130,11 +128,20 @@ steps:
       split("\"lb_endpoints\": ") | length == 2 and (.[0] | contains("\"stemedb_cluster\"")) and (.[1] | split("\n")[0] | endswith("] }]"))
     otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.envoy_file), and does not replace your file. Edit it yourself, or move it away"'
     out:
+      unknown: |
+        [split("\"lb_endpoints\": ")[1] // "" | split("\n")[0] // "" | rtrimstr(" }]") | fromjson[] | select(keys != ["endpoint"]).endpoint.address.socket_address.address]
+        - [$before.members[].address]
       ports: '[split("\"lb_endpoints\": ")[1] // "" | split("\n")[0] // "" | scan("\"port_value\": *\"?([0-9]+)")[0]]'
       text: |
         split("\"lb_endpoints\": ") | (.[1] // "" | split("\n")[0] // "" | rtrimstr(" }]") | fromjson) as $old    # a member keeps its marks and its weight
         | [$steps.backends.envoy | fromjson[] | .endpoint.address as $place | [$old[] | select(.endpoint.address == $place)][0] // .] as $new
         | "\(.[0])\"lb_endpoints\": \($new | tojson) }]\n\(.[1] | split("\n")[1:] | join("\n"))\n"
+
+  marks:
+    diagnose: No member would lose its weight, or a mark such as `down`
+    needs: [nginx_file, envoy_file]
+    expect: ($steps.nginx_file.unknown // $steps.envoy_file.unknown // []) == []
+    otherwise: '"belay cannot tell which member \(($steps.nginx_file.unknown // $steps.envoy_file.unknown)[0]) is, and would drop its options. Write its address from the inventory into that line, or delete the line"'
 
   ports:                                    # a proxy for TLS may stand before each member
     diagnose: The balancer already uses the port of the members

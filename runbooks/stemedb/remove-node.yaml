@@ -27,7 +27,7 @@ steps:
     act: Tell the cluster to move the node's shards and then remove the node
     at: any(members - ${node})
     effect: { remove: "${node}" }
-    run: remove ${node.node_id} false
+    run: mkdir -p /var/lib/belay && remove ${node.node_id} false && touch /var/lib/belay/draining-${node.node_id}    # see the guard `one_drains`
     idempotent: true                        # no `landed`: a slow drain would look like one that never started
     retries: 2
     every: 2s
@@ -62,6 +62,25 @@ steps:
     otherwise: '"A member still lists \($inputs.node.name)"'
     within: ${patience}
     every: 1s
+
+  moved:                                    # members that restart together forget one that drains
+    verify: No shard lists the node as a replica
+    when: $before.members | any(.shards != null)
+    at: any(members - ${node})
+    run: shards
+    parse: json
+    expect: .shards | all(.replicas | index("\($inputs.node.node_id)") == null)
+    otherwise: '"The members have forgotten \($inputs.node.name) before its shards had moved. Start StemeDB there, and remove it again"'
+    within: 30s
+    every: 1s
+
+  noted:
+    act: Delete belay's note about the drain
+    at: members - ${node}
+    run: rm -f /var/lib/belay/draining-${node.node_id}
+    idempotent: true
+    rollback: none
+    because: the drain is over
 
   quiet:                                    # a machine that is off must not start StemeDB when it is switched on
     act: Stop and disable StemeDB on the node

@@ -398,3 +398,33 @@ case_unfit_spare_for_a_dead_member() {
 }
 
 case_closed_port_beside_open_connections() { firewall_that_spares_open_connections 50051; }
+
+case_wrapper_with_single_and_a_link_in_the_data() {
+  start 0
+  local node other
+  node=$(follower) other=$(leader)
+  on "$node" "echo 'exec inferadb-ledger --single \"\$@\"' > /usr/local/bin/run-ledger"
+  drop_in "$node" zz ExecStart= 'ExecStart=/usr/local/bin/run-ledger --data /var/lib/ledger'
+  belay 4 plan backup "$node"
+  says 'out of /usr/local/bin/run-ledger'
+  on "$node" 'rm /etc/systemd/system/ledger.service.d/zz.conf && ln -s /etc/shadow /var/lib/ledger/x.log && chown -hR nobody /var/lib/ledger'
+  drop_in "$node" user User=nobody
+  belay 4 backup "$node" --yes
+  says 'cannot read ./x.log'
+  prints "$other" leader
+}
+
+case_cluster_heals_before_the_approval() {
+  start 0
+  local node
+  on n1 'standin fault no-election'
+  for node in n1 n2 n3; do on $node 'systemctl restart ledger'; done
+  words=(split-brain n1 'n2,n3' --confirm 'start anew from n1 and lose what only n2,n3 have')
+  eventually 30 "$program" plan "${words[@]:0:3}"
+  belay 7 "${words[@]}" --yes
+  on n1 'standin heal no-election'
+  eventually 60 "$program" status
+  belay 4,5 resume last --approve sure
+  says 'the cluster is not split'
+  prints 3 member_count
+}

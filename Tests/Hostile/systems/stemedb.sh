@@ -604,3 +604,44 @@ case_rollback_of_an_unfinished_join_that_is_cut_off() {
   says 'n3 runs, but is cut off'
   on n3 "systemctl is-active $service"
 }
+
+case_drain_that_others_do_not_know() {
+  start 0
+  sed -i -E '/^ +n[0-9]: /s|vars: [{]|vars: {"counts":"shares",|' "$BELAY_INVENTORY"
+  on n1 'standin fault placement shares && standin fault drain-stuck'
+  eventually 30 "$program" plan remove-node n3
+  belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  BELAY_HOME=$scratch/other belay 4 plan remove-node n2
+  says 'another member is still leaving'
+  local node
+  for node in n1 n2 n3; do on $node "systemctl stop $service"; done
+  for node in n1 n2; do on $node "systemctl start $service"; done
+  belay 7 resume last --approve ask
+  says 'before its shards had moved'
+  on n3 "systemctl is-enabled $service"
+}
+
+case_balancer_with_rules_and_marks_of_its_own() {
+  start 0
+  on n4 "echo 'server { listen 8080; server_name stemedb.example.com; deny all; }' > /etc/nginx/conf.d/own.conf"
+  belay 4 load-balancer n4 --yes
+  says 'would bypass its rules'
+  belay 0 load-balancer n4 --set kind=envoy --yes
+  on n4 "sed -i 's/{\"endpoint\"/{\"health_status\":\"DRAINING\",\"endpoint\"/; s/$(address n1)/n1.example/' /etc/envoy/stemedb-cds.json"
+  belay 4 load-balancer n4 --set kind=envoy --yes
+  says 'which member n1.example is'
+}
+
+# The stand-in keeps no file open, so its unit does that.
+case_old_copy_of_the_data_and_a_file_of_variables() {
+  start 1
+  on n1 'cp -a /data /srv/old && echo KEY=1 > /etc/stemedb/auth.env'
+  drop_in n1 own StandardInput=file:/data/db/assertions.json EnvironmentFile=/etc/stemedb/auth.env
+  on n1 "systemctl restart $service"
+  eventually 30 "$program" plan backup n1
+  belay 4 plan replace-node n3 --with n4
+  says 'the members run with /etc/stemedb/auth.env'
+  sed -i -E '/^ +n1: /s|vars: [{]|vars: {"data_dir":"/srv/old",|' "$BELAY_INVENTORY"
+  belay 4 plan backup n1
+  says 'and no file in /srv/old'
+}
