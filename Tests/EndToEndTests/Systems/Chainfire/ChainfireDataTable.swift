@@ -155,7 +155,7 @@ extension ChainfireTable {
           trouble: [
             .run(
               """
-              mount -t tmpfs -o size=64k tmpfs /var/backups/chainfire
+              mount -t tmpfs -o mode=755,size=64k tmpfs /var/backups/chainfire
               dd if=/dev/zero of=/var/backups/chainfire/filler bs=4k 2>/dev/null; df /var/backups/chainfire | grep -q 100%
               """, on: "n1", cure: "umount /var/backups/chainfire")
           ], command: ["split-brain", "n3", "--set", "losers=n1,n2"], exit: 4,

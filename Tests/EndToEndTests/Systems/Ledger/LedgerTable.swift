@@ -60,7 +60,8 @@ enum LedgerTable {
           what: "the disk is too full for the backup",
           trouble: [
             .run(
-              "mount -t tmpfs -o size=4k tmpfs /var/backups", on: "{follower}", cure: "umount /var/backups")
+              "mount -t tmpfs -o mode=755,size=4k tmpfs /var/backups", on: "{follower}",
+              cure: "umount /var/backups")
           ], command: ["backup", "{follower}"], exit: 4, says: ["there is no room for a copy"]),
       ]),
     Procedure(

@@ -108,7 +108,9 @@ enum StemeDBEdgeTable {
         ProcedureFault(
           what: "the disk is too full for the copy of the data",
           trouble: [
-            .run("mount -t tmpfs -o nr_inodes=2 tmpfs /var/backups", on: "n1", cure: "umount /var/backups")
+            .run(
+              "mount -t tmpfs -o mode=755,nr_inodes=2 tmpfs /var/backups", on: "n1",
+              cure: "umount /var/backups")
           ], exit: 5, says: ["FAILED copy"]),
         ProcedureFault(
           what: "the data is not copied", trouble: [.standIn("copy-rate 0")], exit: 7,

@@ -119,7 +119,8 @@ enum StemeDBTable {
         ProcedureFault(
           what: "the disk is too full for the backup",
           trouble: [
-            .run("mount -t tmpfs -o size=4k tmpfs /var/backups", on: "n2", cure: "umount /var/backups")
+            .run(
+              "mount -t tmpfs -o mode=755,size=4k tmpfs /var/backups", on: "n2", cure: "umount /var/backups")
           ], exit: 4, says: ["there is no room for a copy"]),
       ]),
     Procedure(
