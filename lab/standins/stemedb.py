@@ -873,7 +873,7 @@ def settings(here, node):
     shutil.rmtree("/etc/stemedb", ignore_errors=True)
     os.makedirs("/etc/stemedb")
     os.makedirs("/etc/envoy", exist_ok=True)
-    for path in (BINARY, SERVICE, "/etc/nginx/conf.d/stemedb.conf", "/etc/envoy/stemedb-cds.json"):
+    for path in (BINARY, SERVICE, "/etc/nginx/conf.d/stemedb.conf", "/etc/envoy/stemedb-cds.json", "/var/lib/belay/draining"):
         if os.path.lexists(path):
             os.unlink(path)
     members = [n for n in here["nodes"] if n["role"] == "member"]

@@ -17,7 +17,7 @@ steps:
   quiet:
     act: Make sure that StemeDB is stopped on the node
     at: ${node}
-    run: systemctl stop ${node.service}
+    run: systemctl stop ${node.service} && rm -f /var/lib/belay/draining
     idempotent: true
     rollback:                               # a server that runs would join again, and its data would stop the next attempt
       # belay: allow stop-without-effect because the undo of `join` has already removed the node

@@ -122,7 +122,7 @@ observe:
     id:                     # no answer of the server tells which member it is
       run: |
         all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p' || exit
-        ls /var/lib/belay 2>/dev/null | sed -n 's/^draining-/draining=/p'
+        [ ! -e /var/lib/belay/draining ] || echo draining=true
         # With a wrong config_file, a member of a cluster would seem to have no cluster settings.
         ! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X ${here.gossip_port}) " /proc/net/udp /proc/net/udp6 || echo enabled=true
     trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.service} && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
@@ -142,7 +142,7 @@ observe:
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
             factor: [$lines[] | select(startswith("factor=")) | .[7:] | tonumber][0],
-            draining: [$lines[] | select(startswith("draining=")) | .[9:]],
+            draining: ($lines | any(. == "draining=true")),
             identified: ($alone or $id != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
             address: $node.address, api_port: ($node.api_port | tonumber), gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
@@ -215,9 +215,9 @@ guards:
     evidence: '"\([$after.members[] | select(.healthy)] | length) healthy members after it, \($target.factor) copies"'
   one_drains:               # another operator does not have the journal of a paused removal
     on: [stop, remove, wipe]
-    require: '[$cluster.members[].draining[]?] - ["\($target.node_id)"] | all(IN($cluster.members[].id) | not)'
-    because: another member is still leaving. Finish its removal first. If it does not drain, delete belay's note
-    evidence: '[$cluster.members[] | "/var/lib/belay/draining-\(.draining[]?) on \(.name)"] | join(", ")'
+    require: ($before.members | all(.name != $target.name)) or ($cluster.members | all(.draining != true or .name == $target.name))
+    because: another member is still leaving. Finish its removal first. If it does not drain, delete /var/lib/belay/draining there
+    evidence: '[$cluster.members[] | select(.draining).name] | join(", ")'
   others_serve:             # also checks how each member sees the others: a partition may be one-way
     on: [stop, remove]
     require: |
