@@ -1,7 +1,7 @@
 import Model
 import Planning
 
-/// What a run keeps of its observations.
+/// The facts from its observations that a run needs later.
 struct Sightings: Sendable {
   private(set) var lastMembership: Membership?
   /// Members that have started as a cluster of their own, until they are healthy members again.

@@ -44,7 +44,6 @@ rocksdb_memory() {          # UNIT FILE: prints the memory of the unit, and the 
   limit=$(memory_of "$1") && text=$(cat -- "$2") || exit
   echo "limit=$limit"
   printf '%s\n' "$text" | grep -o '^[^#]*' | grep -oE '(block_cache_size|write_buffer_size|max_write_buffer_number) *= *[0-9_]+' | tr -d ' '
-  true
 }
 authorities_in() (          # TEXT with certificates. Prints a digest and the name of each; a renewal keeps both
   for line in $(printf '%s\n' "$1" | grep -n 'BEGIN CERTIFICATE' | cut -d : -f 1); do
