@@ -622,6 +622,8 @@ case_start_of_a_store_that_is_being_emptied() {
   on n2 "systemctl stop $service"
   belay 4 restart-node n2 --yes
   says 'start it with belay run flaredb/start-node'
-  belay 0 run flaredb/start-node --set node=n2 --yes
+  # No run ends with 0 while a member that it has started is unhealthy. But the store must keep running.
+  belay 7 run flaredb/start-node --set node=n2 --yes
+  says 'n2 has been started, and is unhealthy now'
   on n2 "systemctl is-active $service"
 }
