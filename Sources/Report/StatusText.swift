@@ -101,7 +101,10 @@ package struct StatusText {
     }
     let missing = (membership?.missing ?? []).map {
       Row(
-        cells: ["\($0)", "missing", "-"], remark: "in the inventory, and not in the cluster",
+        cells: ["\($0)", "missing", "-"],
+        remark: observation.report(of: $0)?.listens == true
+          ? "not in the cluster, but its database accepts connections. \(problem(of: $0))"
+          : "in the inventory, and not in the cluster",
         isWell: membership?.mayHaveLostAny != true && !mayBeAnotherCluster)
     }
     let shown = Set((members + missing).map { $0.cells[0] })

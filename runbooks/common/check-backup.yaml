@@ -35,6 +35,8 @@ steps:
     run: |
       user=$(systemctl show -P User ${unit}) || exit
       [ -d ${data} ] || exit 0
-      cd -- ${data} && { runuser -u "$${user:-root}" -- find -L $(echo ${only} | tr , ' ') -name lost+found -prune -o ! -readable -print -quit 2>/dev/null || true; }
+      cd -- ${data} || exit                 # the server may delete a file meanwhile
+      runuser -u "$${user:-root}" -- find -L $(echo ${only} | tr , ' ') -ignore_readdir_race -name lost+found -prune \
+        -o \( -type d ! -executable -o ! -readable \( -type l -o -exec test -e {} \; \) \) -print -quit
     expect: . == ""
     otherwise: '"The user of the server cannot read \(.) in \($inputs.data), so belay does not put it into a backup. Move it away, or give it to that user"'

@@ -559,6 +559,7 @@ observe:
     | (($tags.nosync | IN(null, false, 0, "")) and ($tags.sync_priority // 1 | tonumber) > 0) as $may_be_synchronous
     | ($may_be_synchronous and ($tags.nofailover | IN(null, false, 0, "")) and $tags.replicatefrom == null) as $can_be_synchronous
     | ([$members[] | select(.name != $holder.name and .tags.replicatefrom != .name) | {key: .name, value: .tags.replicatefrom}] | from_entries) as $source
+    | ($config.ignore_slots // [] | any(.name == null and .database == null and .plugin == null and .type != "logical")) as $keeps_slots
     | (if $self.state == "unknown" then null
       elif $self.state != "running" then "PostgreSQL does not run: Patroni says \($self.state)"
         + if $self.state == "stopping" then ". It may wait for archive_command, or for the client of a slot" else "" end
@@ -601,7 +602,7 @@ observe:
           failover_lag: ($config.maximum_lag_on_failover // 1048576 | tonumber),
           slots: ($config.slots // {} | keys), logical_slots: ($postgres.slots // "" | split(" ")),
           # Patroni creates the slots of the members all the same, and never drops them.
-          kept_slots: (if $config.ignore_slots // [] | any(.name == null and .database == null and .plugin == null and .type != "logical") then $postgres.physical_slots else null end),
+          kept_slots: (if $keeps_slots then $postgres.physical_slots else null end),
           unlogged: ($postgres.unlogged // ""),    # the databases with such tables; each table has a file NUMBER_init
           waits: ($postgres.held == "true" or $postgres.postpones == "true"), postpones: ($postgres.postpones == "true"), access: $postgres.access, delays: ($postgres.delays == "true"), applied: ($postgres.applied | if . then tonumber else null end),
           limits: ($postgres // {} | with_entries(select(.key | startswith("max_"))) | map_values(tonumber)),
@@ -623,7 +624,7 @@ observe:
           outsiders: ($postgres.followers // "" | split(",") - [$members[] | select($postgres.recovery != "true" or .tags.replicatefrom == $name).name]),
           ahead: $ahead,
           foreign_slots: (($postgres.physical_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
-            | map(select(. as $slot | $config.postgresql.use_slots == false or ($config.ignore_slots // [] | any(.name == $slot))))),
+            | map(select(. as $slot | $config.postgresql.use_slots == false or $keeps_slots or ($config.ignore_slots // [] | any(.name == $slot))))),
           local_commits: ($postgres.local_commits // ""),
           manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),

@@ -7,6 +7,8 @@ package struct AbsentMember: Codable, Hashable, Sendable {
   package var mayVote: Bool
   /// The plan itself adds or removes it, so it does not count as missing.
   package var isPlanned = false
+  /// True if another node can connect to its database; nil means false or unknown.
+  package var listens: Bool?
 }
 
 /// The members that a plan adds or removes. For these, the inventory may differ from the cluster.
@@ -60,7 +62,11 @@ extension Observation {
     let absent = expected.filter { membership.member(of: $0) == nil && !renamed.contains($0) }
     membership.listsDead = listsDead ? true : nil
     let mayVote = membership.hasVotes && membership.isWeighted != true && !listsDead
-    membership.absent = absent.isEmpty ? nil : absent.map { AbsentMember(node: $0, mayVote: mayVote) }
+    let open = Set(reports.filter { $0.listens == true }.map(\.node))
+    let found = absent.map {
+      AbsentMember(node: $0, mayVote: mayVote, listens: open.contains($0) ? true : nil)
+    }
+    membership.absent = found.isEmpty ? nil : found
     membership.lacksMost = listsDead && absent.count * 2 > expected.count ? true : nil
     membership.excuse(changes)
     self.membership = membership
@@ -111,11 +117,15 @@ extension Membership {
   package func absenceTexts(afterRecovery: Bool) -> [String] {
     missing.map { node in
       if mayBeAnotherCluster, !afterRecovery { return textOfAnotherCluster(without: node) }
-      let mayVote = (absent ?? []).contains { $0.node == node && $0.mayVote }
+      let member = absent?.first { $0.node == node }
+      if member?.listens == true {
+        return "\(node) is missing: the cluster does not list it, but its database accepts connections. "
+          + "Clients may read old data there, or write data that the cluster lacks. Repair it, or stop it"
+      }
       let why =
         listsDead == true
         ? "it was removed from the cluster"
-        : mayVote ? "it may be dead, and counts as a voter that is down" : "it may be dead"
+        : member?.mayVote == true ? "it may be dead, and counts as a voter that is down" : "it may be dead"
       return "\(node) is missing: the inventory calls it a member, but the cluster does not list it; \(why). "
         + "Repair it or add it again, or write `state: spare` for it in the inventory"
     }

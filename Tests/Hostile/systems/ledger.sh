@@ -411,6 +411,9 @@ case_wrapper_with_single_and_a_link_in_the_data() {
   drop_in "$node" user User=nobody
   belay 4 backup "$node" --yes
   says 'cannot read ./x.log'
+  on "$node" 'cd /var/lib/ledger && rm x.log && ln -s . loop'
+  belay 4 backup "$node" --yes
+  says 'loop detected'
   prints "$other" leader
 }
 

@@ -2845,6 +2845,9 @@ case_copy_with_a_linked_tablespace_or_a_foreign_slot() {
   sql "$node" "select pg_create_physical_replication_slot('barman', true)"
   belay 4 plan reinit-node "$node"
   says 'keeps the log for the client of a slot'
+  configure '{"ignore_slots": [{"type": "physical"}]}'
+  belay 4 plan reinit-node "$node"
+  says 'keeps the log for the client of a slot'
   sql "$node" "select pg_drop_replication_slot('barman')"
   for one in n1 n2 n3; do on $one 'install -d -o postgres /var/lib/spaces /var/lib/spaces/slow'; done
   sql "$(leader)" "create tablespace slow location '/var/lib/spaces/slow'"
@@ -2887,4 +2890,17 @@ case_expired_certificate_behind_a_valid_one() {
   on "$new" 'cd /etc/tls && cat old >> cert'
   belay 4 plan move-leader --to "$new"
   says 'its certificate /etc/tls/cert has expired'
+}
+
+case_second_primary_whose_patroni_hangs() {
+  start 0
+  local old
+  old=$(leader)
+  on "$old" 'systemctl kill -s STOP --kill-who=main patroni'
+  primaries() { for node in n1 n2 n3; do sql $node 'select pg_is_in_recovery()'; done | grep -c f; }
+  eventually 90 prints 2 primaries
+  eventually 30 on "$(nodes | grep -vx "$old" | sed -n 1p)" "! patronictl -c $config list | grep -w $old"
+  belay 4,8 status
+  says 'its database accepts connections'
+  never_says 'may be dead'
 }
