@@ -34,7 +34,7 @@ extension EndToEndTests.OnOneLab {
       _ = try belay.scratch.write(inventory.replacing(lab.files.identity, with: key), to: "inventory.yaml")
       let result = try await belay.run("add-node", "n4", "--yes")
       #expect(result.exit == 10, "\(result)")
-      #expect(result.err.contains("no node could be reached; nothing was changed"), "\(result)")
+      #expect(result.err.contains("reaches none of the nodes that hold the lock"), "\(result)")
       #expect(result.err.contains(key), "it should name the key that was refused: \(result)")
     }
 
