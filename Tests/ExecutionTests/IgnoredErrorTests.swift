@@ -17,6 +17,12 @@ import Transport
       step, step.tasks[0], in: Scope(nodes: [:], inputs: [:], before: nil, now: nil))
   }
 
+  @Test(arguments: [("sed", false), ("command sed", true)])
+  func aTextDoesNotMakeSedRunAProgram(program: String, runs: Bool) async throws {
+    let attempt = try await attempt(#"key="x/echo ran/e;s/x"; echo x | \#(program) "s/$key/y/" | grep ran"#)
+    #expect((attempt.outcome == .done) == runs, "\(attempt.outcome)")
+  }
+
   @Test(arguments: [
     ("! no-such-probe", ""), ("no-such-probe || exit 1", ""), ("no-such-probe | cat", ", expect: . == \"\""),
     ("no-such-probe || echo closed", ", out: { state: . }, expect: . == \"open\""),

@@ -151,6 +151,7 @@ steps:
     out:
       todo: |
         if $inputs.slots == $steps.shards.owned or ([$before.members[] | select(.shard == $steps.shards.to)] | length) > 1 then ""
+        elif $before.members | any(.migrates == true) then "Redis may move a replica of another shard to \($inputs.to.name), which has none. See belay status"
         else "\($inputs.to.name) has no replica. Add one: belay add-node SPARE --set beside=\($inputs.to.name)" end
 
   writable:                                 # a master without slots is healthy without them
@@ -159,11 +160,12 @@ steps:
     otherwise: '"The shard of \($inputs.to.name) has fewer replicas than min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
   stays:                                    # Redis moves a replica to a master that gets its first slots and has none
-    diagnose: No other shard would lose a replica that min-replicas-to-write needs
+    diagnose: No other shard would lose a replica that it needs
     expect: |
       $before.members | group_by(.shard) | all(length > 1 or .[0].shard != $steps.shards.to)
-      or all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1))
-    otherwise: '"Redis would move a replica to \($inputs.to.name), and its old shard would refuse writes. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
+      or all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1)
+        and (map(select(.role == "slave" and .barred == null and (.maxmemory == 0 or .memory <= .maxmemory * 1.1))) | length != 1 or .[0].migrates != true))
+    otherwise: '"Redis would move a replica to \($inputs.to.name), and its old shard needs it for a failover or for min-replicas-to-write. Add one first: belay add-node SPARE --set beside=\($inputs.to.name)"'
 
   reach:                                    # a master answers no client while it waits for the other one
     diagnose: All nodes reach the master of the second shard

@@ -31,6 +31,7 @@ before_run: |
     # With a shorter timeout than the masters, a replica thinks its data too old before they let it take over.
     now=$(redis config get cluster-databases cluster-node-timeout cluster-replica-validity-factor) || exit
     echo "$now" | paste - - | while read -r key value; do
+      case $key,$value in *[!a-z0-9,-]*) fail "CONFIG GET gives another answer than that of Redis" ;; esac
       next=$(setting ${here.config_file} "$(echo "$key" | sed 's/replica/[a-z]+/')") || exit
       case $key,$value,$next in *databases,*,) next=1 ;; *timeout,*,) next=15000 ;; *factor,*,0) continue ;; *factor,0,*) next=-1 ;; *factor,*,) next=10 ;; esac
       [ "$value" -le "$next" ] || echo "$key"
@@ -397,8 +398,9 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member as $own | [$cluster.members[] | select(.healthy and .name != $target.name)] as $left
       | $own.healthy != true or $own.shard_slots == "" or ([$left[] | select(.joining or .shard == $own.shard)] | length) > 1
-      or ($left | map(select(.shard != $own.shard)) | group_by(.shard) | all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1)))
-    because: Redis would replace ${target} with a replica of another shard, which min-replicas-to-write needs there. Set cluster-allow-replica-migration to no on those replicas, or add a node first (belay add-node SPARE --set beside=${target})
+      or ($left | map(select(.shard != $own.shard)) | group_by(.shard) | all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1)
+        and (map(select(.role == "slave" and .barred == null and (.maxmemory == 0 or .memory <= .maxmemory * 1.1))) | length != 1 or .[0].migrates != true)))
+    because: Redis would replace ${target} with a replica that another shard needs, for a failover or for min-replicas-to-write. Set cluster-allow-replica-migration to no on those replicas, or add a node first (belay add-node SPARE --set beside=${target})
     evidence: '[$cluster.members[] | select(.migrates == true and .shard != $target.member.shard).name] | join(", ")'
   no_followers:               # a replica cannot forget its own master
     on: remove

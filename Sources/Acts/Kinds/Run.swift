@@ -119,8 +119,10 @@ private let failFunction = """
 
   """
 
-/// `find` has no `--`. A path from a file that the database's user may write could make root delete or run anything.
-private let findFunction = """
+/// `find` has no `--`, and GNU's `sed` has commands that run a program or write a file. So a text from the database's
+/// user could make root do anything. Other versions of `sed` have no sandbox.
+private let safePrograms = """
+  if sed --sandbox -n p /dev/null 2>/dev/null; then sed() { command sed --sandbox "$@"; }; fi
   find() {
     for _word; do case $_word in -[HLP]) ;; -delete | -exec* | -ok* | -fls | -fprint*) fail "find got $_word in place of a path" ;; *) break ;; esac; done
     command find "$@"
@@ -136,7 +138,7 @@ package func preamble(
   let own = try render(.parsedOnce(beforeRun), known, values?.forBeforeRun, programs) {
     "nothing is at ${\($0)}, which before_run needs"
   }
-  return failFunction + findFunction + own + "\n"
+  return failFunction + safePrograms + own + "\n"
 }
 
 private func render(

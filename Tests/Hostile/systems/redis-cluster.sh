@@ -1625,3 +1625,20 @@ case_replica_of_a_replica() {
   eventually 60 eval "{ $program status || true; } | grep 'it follows a replica'"
   belay 4 status
 }
+
+case_only_heir_would_migrate() {
+  start 2
+  belay 0 add-node n7 --set beside=n1 --yes
+  inventory_says n7 member
+  redis n7 config set cluster-replica-no-failover yes
+  belay 4 plan remove-node n6
+  says 'replica_stays:'
+  belay 0 add-node n8 master --yes
+  inventory_says n8 member
+  belay 4 reshard n3 n8 --set slots=20 --yes
+  says 'needs it for a failover'
+  redis n4 config set cluster-allow-replica-migration no
+  belay 0 reshard n3 n8 --set slots=20 --yes
+  sleep 10
+  redis n4 role | grep -Fx "$(address n1)"
+}
