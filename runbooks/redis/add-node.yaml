@@ -186,7 +186,9 @@ steps:
     act: Start and enable Redis and its sentinel. Until it has the data, Sentinel cannot elect it
     at: ${node}
     effect: { join: "${node}" }
-    run: systemctl enable --now ${node.service} && systemctl enable --now ${node.sentinel_service} && after_start
+    run: |                                  # only after_start bars the empty server, so nothing else may start or delay it
+      systemctl enable --now ${node.sentinel_service} || fail "its sentinel has not started. See journalctl -u" ${node.sentinel_service}
+      systemctl start ${node.service} && after_start && systemctl enable ${node.service}
     timeout: ${patience}
     idempotent: true
     rollback:

@@ -49,7 +49,26 @@ steps:
     out: { refusal: . }
     timeout: 20s
 
+  following:                                # an open link outlives a changed password. The master tries its login on itself
+    diagnose: Try the login with which each server follows its master
+    needs: []
+    at: members
+    run: |
+      is_running || exit 0
+      info=$(redis info replication) && user=$(redis config get masteruser) && secret=$(redis config get masterauth) || exit
+      master=$(field master_host "$info"):$(field master_port "$info")
+      [ "$master" != : ] || master=${here.address}:${here.port}
+      said=$(can_follow "$(echo "$user" | sed 1d)" "$(printf '%s\n' "$secret" | sed 1d)" "$master" 2>&1) ||
+        case $said in *NOAUTH* | *WRONGPASS* | *'may not replicate'*) echo "$said" ;; esac    # other findings report a master that is down
+    out: { refusal: . }
+    timeout: 20s
+
 findings:
+  stale_masterauth:
+    severity: critical
+    when: '[$steps.following.nodes[] | select(.ok and .refusal != "")]'
+    means: ${it.node} could not follow a master after a failover or a broken link. Correct its masteruser and masterauth
+    evidence: $it.refusal
   no_promotion:
     severity: critical
     when: '[$steps.promotion.nodes[] | select(.ok and .refusal != "" and (.node | IN($cluster.members[] | select(.role == "slave" and .priority != 0).name)))]'

@@ -2196,3 +2196,24 @@ case_status_right_after_a_failover() {
 
 # Redis does not list dead members, so only the inventory can tell that one was removed.
 case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart edit; }
+
+case_spare_whose_sentinel_does_not_start() {
+  start 1
+  write_data
+  on n4 'echo logfile /missing/sentinel.log >> /etc/redis/sentinel.conf'
+  belay 5 add-node n4 --yes
+  says 'its sentinel has not started'
+  redis "$(leader)" info stats | grep -x sync_full:2
+  on n4 "sed -i /missing/d /etc/redis/sentinel.conf && systemctl reset-failed"
+  belay 0 add-node n4 --yes
+  on n4 "systemctl is-enabled $service"
+  is_whole 4
+}
+
+case_outdated_masterauth_beside_an_open_link() {
+  start 0
+  belay 0 diagnose lab
+  redis "$(follower)" config set masterauth outdated
+  belay 4 diagnose lab
+  says 'Correct its masteruser and masterauth'
+}
