@@ -187,7 +187,7 @@ steps:
     at: ${node}
     effect: { join: "${node}" }
     run: |                                  # only after_start bars the empty server, so nothing else may start or delay it
-      systemctl enable --now ${node.sentinel_service} || fail "its sentinel has not started. See journalctl -u" ${node.sentinel_service}
+      systemctl enable --quiet --now ${node.sentinel_service} || fail "its sentinel has not started. See journalctl -u" ${node.sentinel_service}
       systemctl start ${node.service} && after_start && systemctl enable ${node.service}
     timeout: ${patience}
     idempotent: true
