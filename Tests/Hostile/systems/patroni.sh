@@ -2892,13 +2892,14 @@ case_expired_certificate_behind_a_valid_one() {
   says 'its certificate /etc/tls/cert has expired'
 }
 
+count_primaries() { for node in n1 n2 n3; do sql "$node" 'select pg_is_in_recovery()'; done | grep -c f; }
+
 case_second_primary_whose_patroni_hangs() {
   start 0
   local old
   old=$(leader)
   on "$old" 'systemctl kill -s STOP --kill-who=main patroni'
-  primaries() { for node in n1 n2 n3; do sql $node 'select pg_is_in_recovery()'; done | grep -c f; }
-  eventually 90 prints 2 primaries
+  eventually 90 prints 2 count_primaries
   eventually 30 on "$(nodes | grep -vx "$old" | sed -n 1p)" "! patronictl -c $config list | grep -w $old"
   belay 4,8 status
   says 'its database accepts connections'
