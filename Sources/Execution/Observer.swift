@@ -231,7 +231,8 @@ package struct Observer: Sendable {
     /// The command succeeded, but `parse` could not read its output.
     var isUnreadable = false
 
-    var problem: String? { complaint.map { "\(question): \($0)" } }
+    /// On one line, because it becomes a part of other sentences.
+    var problem: String? { complaint.map { "\(question): \($0.replacing("\n", with: " "))" } }
   }
 
   private func answer(

@@ -1,12 +1,12 @@
 runbook: common/check-keys
-summary: Check that a healthy member could read the certificates and keys of its TOML file again.
+summary: Check that a running member could read the certificates and keys of its TOML file again.
 inputs:
   node: { type: node, help: the member that restarts }
 
 steps:
   files:                                    # `unit_and_file` is a function of system.yaml. Its third word is the port for clients
     diagnose: The user of ${node} can read the files for TLS, and its key fits and is still private
-    when: $before.nodes | any(.name == $inputs.node.name and .state == "serves")
+    when: $before.nodes | any(.name == $inputs.node.name and (.state | IN("serves", "unknown")))   # belay's own questions may need these files
     at: ${node}
     run: |
       set -- $(unit_and_file)
@@ -29,9 +29,13 @@ steps:
       [ -n "$ca" ] && [ -r "$cert" ] && [ -n "$${3:-}" ] || exit 0
       case ${node.address} in *:*) check=-verify_ip ;; *[a-zA-Z]*) check=-verify_hostname ;; *) check=-verify_ip ;; esac
       for options in "" "$check "${node.address}; do
-        case $(timeout 10 openssl s_client -host ${node.address} -port "$3" -CAfile "$ca" $options </dev/null 2>/dev/null) in *'Verification: OK'*) ;; *) exit 0 ;; esac
+        case $(timeout 10 openssl s_client -host ${node.address} -port "$3" -CAfile "$ca" $options </dev/null 2>/dev/null) in
+          *'Verification: OK'*) ;;
+          # The server may have started with other CAs than these.
+          *) [ -z "$options" ] && [ -n "$(find -L "$ca" -newerct "$since")" ] || exit 0 ;;
+        esac
         said=$(openssl verify -CAfile "$ca" -untrusted "$cert" $options "$cert" 2>&1) ||
-          { echo "clients would refuse $cert ($(printf '%s\n' "$said" | sed -n 's/^error.*lookup: *//p' | head -n 1))"; exit 0; }
+          { echo "$cert fails the check with $ca ($(printf '%s\n' "$said" | sed -n 's/^error.*lookup: *//p' | head -n 1))"; exit 0; }
       done
     expect: . == ""
-    otherwise: '"It would not start again, or would refuse clients: \(split("\n")[0]). Correct that first"'
+    otherwise: '"It would not start again, or clients could not connect: \(split("\n")[0]). Correct that first"'

@@ -582,6 +582,15 @@ case_renewed_certificate_without_its_address() {
   says 'a read fails on a certificate'
 }
 
+case_other_authority_on_the_disk() {
+  STANDIN_PROFILE=actual-tls start 0
+  belay 0 plan restart-node n2
+  on n2 'cd /etc/centra-cloud/certs && openssl req -x509 -new -nodes -subj /CN=other -keyout /dev/null > ca.crt'
+  belay 4 plan restart-node n2
+  says 'unable to get local issuer certificate'
+  never_says 'u{A}'
+}
+
 case_two_stores() {
   lab 2 0
   belay 4 plan restart-node n2
