@@ -46,7 +46,7 @@ extension RunMachine {
         happened += "; tolerated: " + tolerated.map { "\($0.task): \($0.reason)" }.joined(separator: "; ")
       }
       for (turn, why) in skippedTurns.sorted(by: { $0.key < $1.key }) { happened += "; \(turn): \(why)" }
-      return RunSummary(happened: happened, todo: inventoryTodo, next: "belay show \(run)")
+      return RunSummary(happened: happened, todo: newcomers + inventoryTodo, next: "belay show \(run)")
     case .refused:
       return RunSummary(happened: "refused, nothing was changed: \(reason)", next: "belay show \(run)")
     case .rolledBack:
@@ -89,6 +89,17 @@ extension RunMachine {
       old != new
     else { return [] }
     return ["\(new) leads now, not \(old)"]
+  }
+
+  /// The members that have joined during the pause of a rolling change. The plan has no turn for them.
+  private var newcomers: [String] {
+    guard seen.newStart != nil, let before = plan.before?.membership, let now = lastMembership else {
+      return []
+    }
+    let known = Set(before.members.map(\.label) + before.missing.map(\.rawValue))
+    return now.members.map(\.label).filter { !known.contains($0) }.map {
+      "\($0) has joined during the pause, so this run has left it out. It needs a run of its own"
+    }
   }
 
   private var actCount: String {

@@ -152,6 +152,7 @@ replaced_during_a_rolling_restart() { # [edit]: the operator corrects the invent
     inventory_says "${spares[0]}" member
   fi
   belay 0 resume "$run" --skip "$node" --because replaced
+  says "${spares[0]} has joined during the pause"
   is_whole "$count"
 }
 
