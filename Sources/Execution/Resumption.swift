@@ -37,6 +37,16 @@ struct Resumption {
     }.map(\.id)
   }
 
+  /// The last approval that no act has followed, and the passed checks between it and the act before it.
+  var openApproval: (step: StepID, checks: [PlannedStep])? {
+    let sinceLastAct = machine.plan.steps.reversed().filter {
+      machine.decisions[$0.id] != false && !$0.isSkipped
+    }
+    .prefix { $0.role != .act || !$0.taskKeys.contains(where: machine.mayBeUndone) }
+    .filter { $0.role != .act && machine.isPassed($0) }.drop { $0.role != .approve }
+    return sinceLastAct.first.map { ($0.id, sinceLastAct.reversed().filter { $0.role != .approve }) }
+  }
+
   /// The checks that have allowed a spare to start or to join. The acts between them only prepare it, so they must
   /// still pass. `units`: the unit of the database on each node.
   func checksOfTheSpare(before step: PlannedStep, units: [NodeName: String]) -> [PlannedStep] {
@@ -115,6 +125,7 @@ extension Runner {
     if let reason = await reasonToEndRecovery(before: step) { return reason }
     if evidenceAge.hasWaited {
       if let reason = await reasonAgainstAnOldPlan() { return reason }
+      if let reason = await reasonAgainstAnOldApproval() { return reason }
       if let reason = await reasonAgainstAnOldSpare(step) { return reason }
       if let reason = await formerMembers?.reasonAgainst(task, of: step) { return reason }
     }
@@ -131,6 +142,20 @@ extension Runner {
     return await planReview.value {
       let now = await self.observe(purpose: "before the first act")
       return await self.survey.refusalOfANewPlan(for: self.machine, in: now.scope)
+    }
+  }
+
+  /// Why the first act after an approval must not run. The run keeps the results that the operator has seen.
+  private func reasonAgainstAnOldApproval() async -> String? {
+    guard let (step, passed) = Resumption(machine: machine, lost: world.lost).openApproval else { return nil }
+    // Before the first act, `reasonAgainstAnOldPlan` has repeated each diagnosis.
+    let checks = passed.filter { machine.hasActed || $0.role == .verify }
+    guard !checks.isEmpty, !machine.deferred.isCatchingUp else { return nil }
+    let review = approvalReviews[step] ?? SharedAnswer()
+    approvalReviews[step] = review
+    return await review.value {
+      let scope = await self.observe(purpose: "after \(step)").scope
+      return await self.survey.refusal(by: checks, in: scope, expecting: self.machine.changes)
     }
   }
 

@@ -78,6 +78,7 @@ package actor Runner {
   private(set) var evidenceAge = EvidenceAge()
   /// The first act may start on many nodes at once. All of them wait for this one answer.
   let planReview = SharedAnswer<String?>()
+  var approvalReviews: [StepID: SharedAnswer<String?>] = [:]
   var sharedObservations: [StepID: StepChecker.SharedObservations] = [:]
   /// As `resume` or `rollback` has found them, before its own acts and undos change what they answer.
   private(set) var foreignNodes: [NodeName: String] = [:]

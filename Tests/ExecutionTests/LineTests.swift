@@ -232,6 +232,17 @@ import Transport
     #expect(exit == .rolledBack && scene.bench.acts() == ["prepare", "undo-prepare"])
   }
 
+  @Test(
+    "guarantee 5: the checks before an approval must still pass after it", arguments: ["diagnose", "verify"])
+  func checksBeforeAnApproval(role: String) async throws {
+    let look = "look: { \(role): x, at: n1, run: '[ ! -e fail-look ]' }\nsure: { approve: x }\n"
+    let scene = try Scene(Self.act("first") + look + Self.act("second"), failing: "none")
+    #expect(try await scene.bench.start(scene.transport) == .interrupted)
+    try replaceFile(scene.marker("look"), with: [], mode: 0o644)
+    #expect(try await scene.bench.resume(scene.transport) { _, _ in .approved(by: "x") } == .rolledBack)
+    #expect(scene.bench.acts() == ["first", "undo-first"])
+  }
+
   @Test("rule 3: a resume does not clean up a removed node that is a member again")
   func memberAgain() async throws {
     let clean = "\nclean: { act: x, at: n3, run: touch cleaned, rollback: { run: rm -f cleaned } }"
