@@ -55,7 +55,9 @@ extension Command {
       let diagnosis = Diagnosis(
         planner: workspace.planner, transport: workspace.transport, observer: workspace.observer,
         secrets: workspace.secrets.values, atOnce: try arguments.forks())
-      return try await diagnosis.report(on: observation)
+      let runs = workspace.cluster.map(unfinishedRuns) ?? []
+      let dangers = await workspace.observer?.lostNodesThatRun(after: runs) ?? []
+      return try await diagnosis.report(on: observation, dangers: dangers)
     }
   }
 }

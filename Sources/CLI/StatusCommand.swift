@@ -62,7 +62,7 @@ extension Cluster {
 }
 
 /// The runs recorded here that left something to do, newest last. Other machines may have had this name before.
-private func unfinishedRuns(on cluster: Cluster) -> [RunLog.Replay] {
+func unfinishedRuns(on cluster: Cluster) -> [RunLog.Replay] {
   let store = RunStore()
   let addresses = Set(cluster.nodes.map(\.address))
   return store.latestEntries(RunFilter(cluster: cluster.name.rawValue, hasPendingWork: true))

@@ -43,7 +43,8 @@ package struct Diagnosis: Sendable {
     package var unchecked: [String] = []
   }
 
-  package func report(on observation: Observation?) async throws -> Report {
+  /// `dangers`: what `belay status` says about lost nodes that run again.
+  package func report(on observation: Observation?, dangers: [String] = []) async throws -> Report {
     var facts = PlanningFacts(observation: observation)
     var done: [StepID: StepReport] = [:]
     var order: [StepID] = []
@@ -66,7 +67,7 @@ package struct Diagnosis: Sendable {
     let judge = FindingJudge(planner: planner, observation: observation, steps: steps)
     return Report(
       runbook: planner.runbook.name, cluster: planner.cluster?.name, observation: observation, steps: steps,
-      findings: judge.withHealth(judge.findings()), unchecked: judge.unchecked)
+      findings: judge.withHealth(judge.findings(), dangers: dangers), unchecked: judge.unchecked)
   }
 
   private func run(_ step: PlannedStep, in scope: Scope) async -> StepReport {

@@ -66,10 +66,15 @@ struct FindingJudge {
   }
 
   /// The diagnosis of a whole cluster must not be milder than `belay status`, whatever its findings look for.
-  func withHealth(_ found: [FoundProblem]) -> [FoundProblem] {
-    guard planner.runbook.name.last == "diagnose", let observation,
-      clusterValue(observation)["healthy"] == false
-    else { return found }
+  func withHealth(_ found: [FoundProblem], dangers: [String]) -> [FoundProblem] {
+    guard planner.runbook.name.last == "diagnose", let observation else { return found }
+    guard dangers.isEmpty else {
+      let problem = FoundProblem(
+        name: "lost_node_runs", severity: .critical, means: "a recovery has not stopped each lost node",
+        evidence: dangers, mend: nil)
+      return [problem] + found
+    }
+    guard clusterValue(observation)["healthy"] == false else { return found }
     let down = observation.reports.filter { $0.state == .down && $0.isSpare != true }
     guard observation.incomplete.isEmpty || !down.isEmpty else { return found }
     let isCritical = !observation.works && observation.unchecked.isEmpty

@@ -2,7 +2,7 @@
 extension LintRule {
   package static let all: [LintRule] = [
     .rmOfRoot, .rmOfVariable, .rmOfReference, .rmAfterCd, .diskOverwrite, .emptyPath,
-    .wipeWithoutEffect, .wipeBeforeCopy, .repairBeforeCheck, .moveBeforeBackupCheck,
+    .wipeWithoutEffect, .wipeBeforeCopy, .repairBeforeCheck, .moveBeforeBackupCheck, .moveThroughLink,
     .stopWithoutEffect, .removeWithoutEffect, .addWithoutEffect, .scaleWithoutEffect,
     .memberAddKind, .evenVoters, .notAtLeader, .promoteUnchecked, .startBeforeAdd,
     .allAtOnce, .killHard, .nestedSSH, .hardCodedNode, .appendSection,

@@ -10,6 +10,8 @@ p=$2 aside=$3 since=$4
 . ./unused.sh
 refuse() { echo "$1" >&2; exit 1; }
 there() { [ -e "$1" ] || [ -L "$1" ]; }
+# The owner of the directory could put a link at the new name, or in place of the directory.
+rename() { (cd -P -- "$(dirname -- "$1")" && mv -T -- "$(basename -- "$1")" "$(basename -- "$2")"); }
 mounted() { [ -d "$p" ] && mountpoint -q "$p" 2>/dev/null; }
 
 if [ "$1" = act ]; then
@@ -23,11 +25,11 @@ if [ "$1" = act ]; then
     measured "$p" "$aside.part" cp -a -- "$p" "$aside.part" ||
       { rm -rf -- "$aside.part"; refuse "$p is a mount point, and $aside cannot hold its content"; }
     sync
-    mv -- "$aside.part" "$aside"
+    rename "$aside.part" "$aside"
     # shellcheck disable=SC2035 # `--` stands before them
     (cd -P "$p" && rm -rf -- ..?* .[!.]* *)
   else
-    mv -- "$p" "$aside"
+    rename "$p" "$aside"
   fi
 elif mounted; then
   rm -rf -- "$aside.part"
@@ -40,7 +42,7 @@ elif mounted; then
       [ "$name" = "$new" ] || ! there "$name" || mv -- "$name" "$new/"
     done
     rmdir -- "$new" 2>/dev/null || true
-    mv -- "$aside" "$aside.back"
+    rename "$aside" "$aside.back"
   fi
   there "$aside.back" || { [ "$5" = missing ] && refuse "$aside, where it was put, is no longer there"; exit 0; }
   measured "$aside.back" "$p" cp -af -- "$aside.back/." "$p/"
@@ -51,8 +53,8 @@ else
   if there "$p"; then
     unused "$p"
     ! there "$since" || refuse "$p has been made again, and so has $since: $aside stays"
-    mv -- "$p" "$since"
+    rename "$p" "$since"
   fi
-  mv -- "$aside" "$p"
+  rename "$aside" "$p"
 fi
 sync "$(dirname -- "$p")"

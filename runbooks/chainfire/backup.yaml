@@ -41,7 +41,7 @@ steps:
       echo ${steps.voters.ids} > ${node.backups}/${run.id}.tar.gz.voters || exit
       user=$(systemctl show -P User ${node.unit}) || exit    # root would follow a link to any file
       runuser -u "$${user:-root}" -- tar --exclude=lost+found -chzf - "$(basename -- ${node.data_dir})" > ${node.backups}/${run.id}.part &&
-        mv -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
+        mv -T -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz
     idempotent: true
     rollback: { run: "rm -f -- ${node.backups}/${run.id}.part ${node.backups}/${run.id}.tar.gz ${node.backups}/${run.id}.tar.gz.voters" }
 

@@ -33,7 +33,7 @@ steps:
       fi
       [ -z ${trusted} ] || cat -- ${trusted} ${out}/ca.crt > ${out}/ca-bundle.crt
     rollback:                               # this run created everything in the directory
-      run: mv -- ${out} ${out}.undone-${run.id}
+      run: mv -T -- ${out} ${out}.undone-${run.id}
 
   make:
     act: Create a key and a signed certificate for the node's name and address

@@ -21,6 +21,6 @@ steps:
       umask 077 && mkdir -p -- ${to} &&
         as_its_user --exclude=lost+found --exclude=./${without} -c $(echo ${only} | tr , ' ') > ${to}/data-${run.id}.part &&
         sync ${to}/data-${run.id}.part && as_its_user --compare < ${to}/data-${run.id}.part >&2 &&
-        mv -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar
+        mv -T -- ${to}/data-${run.id}.part ${to}/data-${run.id}.tar
     idempotent: true
     rollback: { run: "rm -f -- ${to}/data-${run.id}.part" }    # if the server does not start again, the backup matters most

@@ -40,10 +40,7 @@ ask() (                     # USER PASSWORD HOST:PORT WORDS…
   esac
 )
 at() ( secret=$(password) && ask ${here.user} "$secret" "$@" )
-beside() (                  # FILE COMMAND. The user of Redis could put a link there, so root writes only where that user cannot
-  owner=$(systemctl show -P User ${here.service}) && place=$(dirname -- "$1") && shift || exit
-  if [ -n "$owner" ] && controls "$owner" "$place"; then runuser -u "$owner" -- "$@"; else "$@"; fi
-)
+beside() (place=$(dirname -- "$1") && shift && as_owner ${here.service} "$place" "$@")    # FILE COMMAND
 is_running() {              # a server that loads or has lost its master may refuse PING
   said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }

@@ -18,3 +18,7 @@ controls() (                # USER DIRECTORY. An owner can make a directory look
   done
   exit 1
 )
+as_owner() (                # UNIT DIRECTORY COMMAND. The user of the unit could put a link there, so root works only where that user cannot
+  owner=$(systemctl show -P User "$1") && place=$2 && shift 2 || exit
+  if [ -n "$owner" ] && controls "$owner" "$place"; then runuser -u "$owner" -- "$@"; else "$@"; fi
+)

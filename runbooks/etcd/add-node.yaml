@@ -88,7 +88,7 @@ steps:
       effect: { stop: "${node}" }
       run: |
         systemctl disable --now etcd || exit
-        [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.set-aside-${run.id}
+        [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.set-aside-${run.id})
 
   caught_up:
     verify: It has caught up with the leader

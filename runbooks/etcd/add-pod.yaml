@@ -80,7 +80,7 @@ steps:
         for try in $(seq 300); do           # the kubelet may notice the change only after 20 s
           if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
           if [ "$${#closed}" -gt 20 ]; then
-            [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.set-aside-${run.id}
+            [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.set-aside-${run.id})
             exit
           fi
           sleep 1

@@ -34,11 +34,20 @@ steps:
       [ -n "$snapshot" ] || ! LC_ALL=C grep -qzE "$(printf '\010\005\020[\200-\377]{0,4}[\001-\177]\032.\010[\001-\377]')" -- "$${log:-$data/member/wal}"/*.wal ||
         fail "it may not start: its snapshots are missing in $data/member/snap. Put them back, or replace the node"
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
-      unit=$(systemctl show -p User -p Group -p SupplementaryGroups etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
+      unit=$(systemctl show -p User -p Group -p SupplementaryGroups -p DynamicUser -p LogsDirectory etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )
       [ -z "$user" ] || for file in "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}" "$${log:-$data/member/wal}"/*.wal; do
         # With DynamicUser, only the unit has a way there.
-        [ "$(stat -Lc %U -- "$file")" != root ] || as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
+        case $unit in *DynamicUser=yes*) [ "$(stat -Lc %U -- "$file")" = root ] || continue ;; esac
+        as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
+      done
+      outputs=$(one_per_line "$all" | grep -iE '^[^#]*log.outputs' | tail -n 1 | grep -oE '/[[:alnum:]_./+@-]+')
+      [ -z "$user" ] || for file in $outputs; do
+        for own in /dev $(printf '%s\n' "$unit" | sed -n 's/^LogsDirectory=//p'); do    # systemd gives it that directory
+          case $file in "$own"/* | /var/log/"$own"/*) [ "$own" != /dev ] && [ -e "$file" ] || continue 2 ;; esac
+        done
+        [ -e "$file" ] || file=$${file%/*}
+        as_server test -w "$file" || fail "it would not start: the user $user cannot write $file (log-outputs)"
       done
       for file in $(path_of '[a-z].file' "$(one_per_line "$all" | grep -iE '(key|cert|ca|crl).file')"
           path_of priv-key "$all"; path_of pub-key "$all"; path_of config.file "$(one_per_line "$all")"); do

@@ -161,8 +161,8 @@ steps:
     at: ${keep}
     run: |                                  # only a complete copy gets the name that the undo of `compact` looks for
       check_stopped
-      cp -a -- ${keep.data_dir}/member ${keep.data_dir}/member.part-${run.id} &&
-        mv -- ${keep.data_dir}/member.part-${run.id} ${keep.data_dir}/member.before-${run.id}
+      data=${keep.data_dir} part=member.part-${run.id}
+      as_owner etcd "$data" cp -aT -- "$data/member" "$data/$part" && cd -P "$data" && mv -T "$part" member.before-${run.id}
     timeout: 10m
     # belay: allow rm-of-reference because the name ends with the ID of this run
     rollback: rm -rf -- ${keep.data_dir}/member.part-${run.id}
@@ -175,7 +175,9 @@ steps:
     run: |
       data=${keep.data_dir} program=$(etcd_program) || exit
       check_stopped
-      owner=$(stat -Lc %u:%g "$data/member") && log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
+      user=$(systemctl show -P User etcd) || exit    # it could make `member` a link to a directory of root
+      if [ -n "$user" ]; then owner=$(id -u -- "$user"):$(id -g -- "$user"); else owner=$(stat -Lc %u:%g "$data/member"); fi &&
+        log=$(mktemp) && place=$(mktemp -d) && cd "$place" && touch began && chown "$owner" . || exit
       mark=$data/forced-${run.id}             # for the undo: a reboot from now on starts a cluster of one
       note() { setpriv --reuid "$${owner%:*}" --regid "$${owner#*:}" --clear-groups dd of="$mark" oflag=append conv=notrunc,fsync status=none; }   # the owner could put a link there
       [ -e "$mark" ] || note < /proc/sys/kernel/random/boot_id || exit
@@ -206,7 +208,7 @@ steps:
           fail "etcd may have served from this data since, and the old data lacks those writes. To keep them, start etcd. To give them up, delete $PWD/$mark, and roll back again"
         rm -- "$mark" || exit
       fi
-      { [ ! -e member ] || mv member member.made-during-${run.id}; } && mv member.before-${run.id} member
+      { [ ! -e member ] || mv -T member member.made-during-${run.id}; } && mv -T member.before-${run.id} member
 
   alone:                                    # for one start only: the next one would force a new cluster again
     act: Configure it to start as a new cluster of one

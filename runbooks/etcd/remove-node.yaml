@@ -66,7 +66,7 @@ steps:
       if ! grep -qsE '^ETCD_INITIAL_CLUSTER_STATE=.?existing' ${node.env_file} || ! (check_env_file) 2>/dev/null; then never_begin ${run.id} || exit
       elif [ ! -e ${node.data_dir}/member ]; then echo "not needed: there is no data in" ${node.data_dir}; fi
       [ -e ${node.data_dir}/member ] || exit 0
-      mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
+      cd -P ${node.data_dir} && mv -T member member.removed-${run.id}
     rollback: none
     because: its old data would keep it from joining again; it stays in member.removed-RUN
 

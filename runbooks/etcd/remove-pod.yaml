@@ -41,7 +41,7 @@ steps:
     run: |                                  # by then the machine may serve another cluster
       check_cluster ${steps.pods.cluster}
       [ -e ${directory}/manifests/etcd.yaml ] || { echo "not needed: there is no manifest"; exit; }
-      mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
+      mv -T ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
     idempotent: true
     rollback: none
     because: a removed member does not start again
@@ -58,7 +58,7 @@ steps:
         if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
         if [ "$${#closed}" -gt 20 ]; then
           [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
-          mv -- ${node.data_dir}/member ${node.data_dir}/member.removed-${run.id}
+          cd -P ${node.data_dir} && mv -T member member.removed-${run.id}
           exit
         fi
         sleep 1

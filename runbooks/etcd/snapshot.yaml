@@ -53,7 +53,7 @@ steps:
       restored=$(revision unix://client:0)
       kill "$trial" && wait "$trial" || true
       [ "$restored" -ge "$before" ] || { tail -n 5 log >&2; echo "the restored etcd does not have revision $before" >&2; exit 1; }
-      mv snapshot.db ../${run.id}.db
+      mv -T snapshot.db ../${run.id}.db
     timeout: 30m
     rollback: rm -rf -- ${directory}/${run.id}.trial   # a proven snapshot stays: a failed run may need it
 

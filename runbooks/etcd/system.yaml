@@ -20,7 +20,7 @@ node:                       # defaults for every node; the inventory can overrid
   cert: ""
   key: ""
 
-include: [common/network.sh]
+include: [common/network.sh, common/unit.sh]
 data_programs: [fail, no_pod, check_cluster, check_data_of, check_unit_of, authority_of, hash_at, hashes_with, end_alarm_of]
 before_run: |
   export ETCDCTL_API=3 ETCDCTL_CACERT=${here.ca} ETCDCTL_CERT=${here.cert} ETCDCTL_KEY=${here.key}

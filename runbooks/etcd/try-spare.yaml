@@ -33,7 +33,7 @@ steps:
       systemctl start etcd && for try in $(seq 20); do runs && break; sleep 0.5; done
       runs || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start on" ${node.name}; }
       systemctl stop etcd || exit
-      [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
+      [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.trial-${run.id}) || exit
       if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}
     stdin: |
@@ -53,6 +53,6 @@ steps:
       file=${node.env_file}
       [ -e "$file".trial-${run.id} ] || exit 0
       systemctl stop etcd || exit
-      [ ! -e ${node.data_dir}/member ] || mv -- ${node.data_dir}/member ${node.data_dir}/member.trial-${run.id} || exit
+      [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.trial-${run.id}) || exit
       if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}

@@ -96,10 +96,12 @@ steps:
 
   local_tables:                             # a full copy replaces them, and any start may need one
     diagnose: They have no tables that Galera does not replicate
-    when: ($inputs.nodes | length > 1) and ($inputs.discard_local | not)
+    when: $inputs.discard_local | not
     at: ${nodes}
-    run: |
-      own_rows && runs=$(if_running) || exit
+    # belay: allow text-may-run because the value holds only addresses
+    run: |                                  # a single node loses only what the restart empties
+      case ${steps.none.addresses} in *,*) own_rows || exit ;; esac
+      runs=$(if_running) || exit
       [ -z "$runs" ] || sql -NBe "set session wsrep_on = off; select concat(table_schema, '/', table_name) from information_schema.tables
         where engine = 'MEMORY' and table_type = 'BASE TABLE' and table_rows > 0"
     expect: . == ""
@@ -344,6 +346,16 @@ steps:
     rollback: none
     because: clients use it from then on
 
+  hold:                                     # the run may pause before `keep`
+    act: Disable MariaDB on the others for now, so that no reboot replaces their data
+    at: ${nodes}
+    run: |
+      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it serves"; exit; }
+      systemctl disable --quiet ${here.service}
+    idempotent: true
+    rollback: none
+    because: the run enables it again when it starts them
+
   serves:
     verify: It serves
     expect: $cluster.agreed and ($cluster.members | any(.healthy and .name == $steps.first.name))
@@ -389,10 +401,13 @@ steps:
     act: Copy the data that a full copy will replace, if the disk has room
     when: $steps.behind.names != ""
     at: ${nodes}
-    # belay: allow text-may-run because only the comparison gets the value
+    # belay: allow text-may-run because the values have only names of nodes, and numbers
     run: |
       case ,${steps.behind.names}, in *,${here.name},*) ;; *) echo "not needed: it keeps its data"; exit ;; esac
-      cd ${here.data_dir} && others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
+      is_old() { is_stopped && served=$(has_served ${steps.seen.times}) && [ "$served" = no ]; }
+      cd ${here.data_dir} || exit
+      [ -e "$(pwd -P).set-aside-"${run.id} ] || is_old || { echo "not needed: somebody has started it"; exit; }
+      others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
       places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
       for place in $places; do
         free=$(df --output=avail -k -- "$${place%/*}/") || exit
@@ -402,13 +417,18 @@ steps:
       done
       for place in $places; do
         kept=$place.set-aside-${run.id}
-        [ -e "$kept" ] || { cp -aT --reflink=auto -- "$place" "$kept.part" && mv -T -- "$kept.part" "$kept"; } || exit
+        if [ ! -e "$kept" ]; then
+          cp -aT --reflink=auto -- "$place" "$kept.part" || exit
+          is_old || fail "somebody has started MariaDB, so $kept.part may not have its old data"
+          mv -T -- "$kept.part" "$kept" || exit
+        fi
         echo "$kept"
       done
     out:
       todo: |
         if startswith("/") then "The old data of \($here.name) is in \(split("\n") | join(" and ")). Delete it when you miss no rows"
-        elif contains("no room") then "\($here.name) had no room for a copy of its old data, so belay kept none" else "" end
+        elif contains("no room") then "\($here.name) had no room for a copy of its old data, so belay kept none"
+        elif contains("has started") then "\($here.name) was started before belay could copy its old data, so belay kept none" else "" end
     timeout: ${patience}
     idempotent: true
     rollback: none

@@ -73,7 +73,7 @@ steps:
         [ -z "$left" ] || fail "process" $left "of Patroni does not end. Stop it there"
         data=${node.data_dir}
         [ -e "$data" ] && ! mountpoint -q "$data" || exit 0
-        [ -L "$${data%/}" ] || { mv -T -- "$data" "$${data%/}.set-aside-"${run.id}; exit; }
+        [ -L "$${data%/}" ] || { name=$(basename -- "$data") && cd -P -- "$(dirname -- "$data")" && mv -T -- "$name" "$name.set-aside-"${run.id}; exit; }
         # The link must stay. The user postgres may have made it, so root does not follow it.
         data=$(realpath -- "$data") && cd / && as_postgres mv -T -- "$data" "$data.set-aside-"${run.id} && as_postgres mkdir -m 700 -- "$data" ||
           fail "the user postgres cannot rename $data. Move its contents away, and settle this undo"

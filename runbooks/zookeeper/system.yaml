@@ -301,7 +301,7 @@ before_run: |
     directories
     moved='not needed: there is no data'
     # belay: allow write-in-check because only acts call this function
-    for data in "$logs" "$snapshots"; do [ ! -e "$data$1" ] || { mv -T -- "$data$1" "$data$2" && moved=; } || exit; done
+    for data in "$logs" "$snapshots"; do [ ! -e "$data$1" ] || { (cd -P -- "$${data%/*}/" && mv -T "version-2$1" "version-2$2") && moved=; } || exit; done
     echo "$moved"
   }
   client() {                  # runs each argument as a command, and sets `said`. The client always exits with 0

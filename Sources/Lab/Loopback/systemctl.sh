@@ -2,12 +2,13 @@
 # Stands in for systemctl: knows the unit etcd of one lab node and the verbs below.
 # belay fills in the node's directory, and the id by which `belay lab down` finds the processes.
 node=@NODE@
-verb='' unit='' signal=TERM now=''
+verb='' unit='' signal=TERM now='' property=''
 while [ $# -gt 0 ]; do
   case $1 in
     -s) signal=$2; shift ;;
     --signal=*) signal=${1#*=} ;;
     --now) now=1 ;;
+    -P) property=$2; shift ;;
     -*) ;;
     *) if [ -z "$verb" ]; then verb=$1; else unit=${1%.service}; fi ;;
   esac
@@ -72,6 +73,7 @@ case $verb in
   is-enabled) if [ -e "$node/enabled" ]; then echo enabled; else echo disabled; exit 1; fi ;;
   is-active | status) if running; then echo active; else echo inactive; exit 3; fi ;;
   show)
+    [ "$property" != User ] || exit 0
     echo LoadState=loaded
     echo "EnvironmentFiles=$node/etcd.env (ignore_errors=yes)"
     if running; then echo ActiveState=active; else echo ActiveState=inactive; fi

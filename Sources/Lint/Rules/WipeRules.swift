@@ -9,7 +9,7 @@ extension LintRule {
 
   static let wipeBeforeCopy = LintRule(
     "wipe-before-copy",
-    help: "move it aside instead: mv -- DIR DIR.removed-${run.id}; or archive it in a step before",
+    help: "move it aside instead: mv -T -- DIR DIR.removed-${run.id}; or archive it in a step before",
     check: .runbook(findWipeBeforeCopy))
 
   static let repairBeforeCheck = LintRule(
@@ -20,6 +20,10 @@ extension LintRule {
     "move-before-backup-check",
     help: "add a `diagnose` step before it that reads the backup: tar -tzf FILE >/dev/null",
     check: .runbook(findMoveBeforeBackupCheck))
+
+  static let moveThroughLink = LintRule(
+    "move-through-link", help: "write `cd -P DIR && mv -T -- OLD NEW`, or use a `move-aside:` act",
+    check: .command(findMoveThroughLink))
 }
 
 /// Whether the path is a data directory of the cluster's service, judged by names.
@@ -120,6 +124,15 @@ private func findMoveBeforeBackupCheck(_ runbook: LintRunbook) -> [LintFinding] 
     else { return nil }
     return script.finding("this moves the data away before the backup is checked", at: move.words.first)
   }
+}
+
+private func findMoveThroughLink(_ command: LintCommand, _ script: LintScript) -> [LintFinding] {
+  guard command.program == "mv", command.operands.count == 2, let target = command.operands.last,
+    command.option("-T", "--no-target-directory", "-t", "--target-directory") == nil,
+    !target.text.hasSuffix("/"),
+    target.references.contains(where: { $0.path.last == "data_dir" || $0.path == ["run", "id"] })
+  else { return [] }
+  return [script.finding("the user of the database could put a link at this name", at: target)]
 }
 
 /// The archive that `tar` unpacks.

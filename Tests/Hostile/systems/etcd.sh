@@ -532,6 +532,14 @@ case_files_that_etcd_cannot_use_and_an_old_spare() {
   on n3 "sed -i /ETCD_CONFIG_FILE/d /etc/default/etcd && chown root $wal/*.wal"
   belay 4 plan restart-node n3
   says "cannot write $wal/"
+  on n3 "chown nobody $wal/*.wal"
+  belay 4 plan restart-node n3
+  says "cannot write $wal/"
+  on n2 'touch /var/log/etcd.log && printf "ETCD_LOGGER=zap\nETCD_LOG_OUTPUTS=stderr,/var/log/etcd.log\n" >> /etc/default/etcd'
+  belay 4 plan restart-node n2
+  says 'cannot write /var/log/etcd.log'
+  on n2 'chown etcd /var/log/etcd.log'
+  belay 0 plan restart-node n2
   on n3 "chown etcd $wal/*.wal && systemctl stop etcd && mv $wal /srv/wal && mkdir $wal && mount -t tmpfs -o size=135m log $wal &&
     cp -a /srv/wal/. $wal/ && chown etcd $wal && systemctl start etcd && { dd if=/dev/zero of=$wal/junk bs=1M count=200 || true; }"
   belay 0,4 diagnose lab
@@ -2374,3 +2382,13 @@ case_dead_member_returns_with_the_only_right_data() {
 }
 
 case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
+
+case_link_at_the_name_of_the_old_data() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "printf '%s\\n' 'cd /var/lib/etcd/default' 'ln -s /root member.removed-\$(sed -n 2p /var/lib/belay/locks/lab/record)' > /plant"
+  drop_in "$node" plant 'ExecStopPost=-/bin/sh /plant'
+  belay 7 remove-node "$node" --yes
+  on "$node" '[ -L /var/lib/etcd/default/member.removed-2* ] && [ ! -e /root/member ]'
+}

@@ -460,6 +460,7 @@ case_event_that_a_recovery_doubles() {
   on n3 'systemctl start mariadb'
   belay 7 resume last
   says 'scheduled events may run twice'
+  never_says 'The old data of n3'
   belay 4 diagnose lab
   says events_twice
   as_root n3 'set wsrep_on = off; alter event lab.tick disable on slave'
@@ -1984,3 +1985,32 @@ case_feed_that_begins_during_a_rolling_restart() {
 }
 
 case_replaced_during_a_rolling_restart() { replaced_during_a_rolling_restart; }
+
+case_reboot_before_a_recovery_has_kept_the_old_data() {
+  start 0
+  local node
+  as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
+  for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
+  on n2 'mv /var/lib/mysql /root/'
+  on n3 'cp /var/lib/mysql/grastate.dat /root/old'
+  recover n1,n3 n2
+  belay 7 "${words[@]}" --yes
+  on n3 "printf '[mysqld]\nserver_id=3\n' >> $config"
+  fault n3 reboot-host
+  eventually 60 on n3 'systemctl is-system-running | grep -E "running|degraded"'
+  belay 0 resume last
+  says 'The old data of n3 is in'
+  on n3 'grep -xF "$(grep uuid /root/old)" /var/lib/mysql.set-aside-*/grastate.dat'
+  prints enabled on n3 'systemctl is-enabled mariadb'
+}
+
+case_recover_of_one_node_with_a_memory_table() {
+  start 0
+  as_root n1 'create table lab.cache (id int primary key) engine = memory; insert into lab.cache values (1)'
+  fault n2 stop-host
+  fault n3 stop-host
+  recover n1 n2,n3
+  eventually 90 "$program" plan "${words[@]:0:3}" --set discard_local=true
+  belay 4 "${words[@]}" --yes
+  says 'rows of its own in lab/cache'
+}

@@ -1547,6 +1547,8 @@ case_lost_member_returns_as_a_spare() {
   eventually 60 on n2 "systemctl is-active $service"
   belay 4 status
   says 'n2 runs again with its old data'
+  belay 4 diagnose lab
+  says 'n2 runs again with its old data'
 }
 
 case_reboot_after_the_recovery_has_listed_one_member() {
