@@ -31,6 +31,10 @@ if [ "$1" = act ]; then
   else
     rename "$p" "$aside"
   fi
+elif [ -L "$aside" ]; then
+  # The act moves no link, so somebody else has made it.
+  [ "$5" != missing ] || refuse "$aside, where it was put, is a symbolic link now"
+  exit 0
 elif mounted; then
   rm -rf -- "$aside.part"
   if there "$aside"; then

@@ -137,6 +137,15 @@ import Testing
     #expect(try await machine.run("ls; cat data/f").stdout.text == "data\none\n")
   }
 
+  @Test func aLinkOfSomebodyElseIsNotMovedBack() async throws {
+    let machine = try LocalShell()
+    _ = try await machine.run("echo own > f; ln -s /etc/passwd f.set-aside-r1")
+    let act = PlannedMove(path: "\(machine.home)/f", mayBeMissing: false)
+    #expect(try await !perform(act, on: machine).isSuccess)
+    _ = try await undo(act, on: machine)
+    #expect(try await machine.run("cat f").stdout.text == "own\n")
+  }
+
   @Test func movesThatAreRefused() async throws {
     let machine = try LocalShell()
     func reason(_ name: String, missing: Bool = false) async throws -> String {

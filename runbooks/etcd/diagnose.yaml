@@ -17,7 +17,7 @@ steps:
     out:
       version: .Version
       size: .DBSize | tonumber
-      quota: (.Quota | tonumber) | if . > 0 then . else 2147483648 end
+      quota: (.Quota | tonumber) | if . > 0 then . elif . < 0 then 1e15 else 2147483648 end   # a negative one switches it off
     timeout: 10s
 
   alarms:

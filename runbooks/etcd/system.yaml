@@ -190,6 +190,10 @@ before_run: |
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }
   no_start=/etc/systemd/system/etcd.service.d/belay-removed.conf
+  beside_env() {              # COMMAND that writes env_file, or a file beside it
+    as_owner etcd "$(dirname -- ${here.env_file})" "$@" ||
+      fail "belay cannot write" ${here.env_file}". If the user of etcd owns its directory, it must own the file too"
+  }
   never_begin() {             # RUN. The old line becomes a comment, because add-node refuses a file with two
     ! grep -qsx "# since $1" ${here.env_file} || return 0
     if ! (check_env_file) 2>/dev/null; then    # etcd would ignore that line, so systemd must refuse the start
@@ -198,9 +202,9 @@ before_run: |
       return
     fi
     # belay: allow write-in-check because only acts call this function
-    [ ! -e ${here.env_file} ] || sed -i --follow-symlinks "/^\\s*ETCD_INITIAL_CLUSTER_STATE=/ s/^/# until $1: /" ${here.env_file} || return
+    [ ! -e ${here.env_file} ] || beside_env sed -i --follow-symlinks "/^\\s*ETCD_INITIAL_CLUSTER_STATE=/ s/^/# until $1: /" ${here.env_file} || return
     # belay: allow write-in-check because only acts call this function
-    printf '\n# since %s\nETCD_INITIAL_CLUSTER_STATE=existing\n' "$1" >> ${here.env_file}
+    printf '\n# since %s\nETCD_INITIAL_CLUSTER_STATE=existing\n' "$1" | beside_env tee -a -- ${here.env_file} >/dev/null
   }
   check_env_file() {          # what belay writes there must have an effect
     all=$(settings) || exit

@@ -27,14 +27,14 @@ steps:
     # belay: allow stop-without-effect because the node is not a member
     run: |
       file=${node.env_file}
-      [ ! -e "$file" ] || cp -p -- "$file" "$file".before-${run.id} || exit
-      touch -- "$file".trial-${run.id} && cat >> "$file" || exit
+      [ ! -e "$file" ] || beside_env cp -pT -- "$file" "$file".before-${run.id} || exit
+      beside_env touch -- "$file".trial-${run.id} && beside_env tee -a -- "$file" >/dev/null || exit
       runs() { systemctl is-active --quiet etcd && [ -d ${node.data_dir}/member/wal ]; }
       systemctl start etcd && for try in $(seq 20); do runs && break; sleep 0.5; done
       runs || { journalctl -q -o cat -n 4 -u etcd >&2; fail "etcd does not start on" ${node.name}; }
       systemctl stop etcd || exit
       [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.trial-${run.id}) || exit
-      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
+      if [ -e "$file".before-${run.id} ]; then beside_env mv -T -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}
     stdin: |
 
@@ -54,5 +54,5 @@ steps:
       [ -e "$file".trial-${run.id} ] || exit 0
       systemctl stop etcd || exit
       [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.trial-${run.id}) || exit
-      if [ -e "$file".before-${run.id} ]; then mv -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
+      if [ -e "$file".before-${run.id} ]; then beside_env mv -T -- "$file".before-${run.id} "$file"; else rm -f -- "$file"; fi || exit
       rm -f -- "$file".trial-${run.id}

@@ -2392,3 +2392,15 @@ case_link_at_the_name_of_the_old_data() {
   belay 7 remove-node "$node" --yes
   on "$node" '[ -L /var/lib/etcd/default/member.removed-2* ] && [ ! -e /root/member ]'
 }
+
+case_link_in_place_of_the_environment_file() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" 'echo secret > /root/victim && install -d -o etcd /etc/own && install -o etcd /etc/default/etcd /etc/own/env'
+  drop_in "$node" own EnvironmentFile= EnvironmentFile=/etc/own/env 'ExecStopPost=-/bin/ln -sf /root/victim /etc/own/env'
+  sed -i "/ $node: /s,vars: {},vars: { env_file: /etc/own/env }," "$BELAY_INVENTORY"
+  belay 7 remove-node "$node" --yes
+  says 'belay cannot write /etc/own/env'
+  prints secret on "$node" 'cat /root/victim'
+}

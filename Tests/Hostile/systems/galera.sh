@@ -1992,7 +1992,7 @@ case_reboot_before_a_recovery_has_kept_the_old_data() {
   as_root n1 'create event lab.tick on schedule every 1 hour do do 1'
   for node in n3 n2 n1; do on $node 'systemctl stop mariadb'; done
   on n2 'mv /var/lib/mysql /root/'
-  on n3 'cp /var/lib/mysql/grastate.dat /root/old'
+  on n3 'grep uuid /var/lib/mysql/grastate.dat > /root/old'
   recover n1,n3 n2
   belay 7 "${words[@]}" --yes
   on n3 "printf '[mysqld]\nserver_id=3\n' >> $config"
@@ -2000,7 +2000,7 @@ case_reboot_before_a_recovery_has_kept_the_old_data() {
   eventually 60 on n3 'systemctl is-system-running | grep -E "running|degraded"'
   belay 0 resume last
   says 'The old data of n3 is in'
-  on n3 'grep -xF "$(grep uuid /root/old)" /var/lib/mysql.set-aside-*/grastate.dat'
+  on n3 'grep -xFf /root/old /var/lib/mysql.set-aside-*/grastate.dat'
   prints enabled on n3 'systemctl is-enabled mariadb'
 }
 
