@@ -32,10 +32,12 @@ steps:
       [ "$method" != skip ] || fail "with wsrep_sst_method=skip, it would not copy the data"
       printf 'method=%s\ndonors=%s\n' "$method" "$donors"
     parse: keys
-    expect: |
+    expect: |                               # Galera takes the first member whose name begins with an entry
       [$before.members[] | select(.healthy and .arbitrator != true and .closed == null)] as $writers
       | (.method | contains("backup")) or ($writers | length) != 1
-      or .donors != "" and (.donors | split(",") | all(IN("", $writers[0].id, $writers[0].node_name) | not))
+      or .donors != "" and (.donors | split(",") | all(. as $entry | $writers[0] | .id != $entry and (.node_name | startswith($entry) | not)))
     otherwise: |
-      "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup, or wsrep_sst_donor="
-      + ([$before.members[] | select(.healthy and .closed != null) | .node_name] | join(","))
+      [$before.members[] | select(.healthy and .arbitrator != true and .closed == null)][0].node_name as $writer
+      | [$before.members[] | select(.healthy and .closed != null).node_name | select(. as $name | $writer | startswith($name) | not)]
+      | "The copy could block the only member that takes writes. On \($inputs.node.name), set wsrep_sst_method=mariabackup"
+        + if . == [] then ". wsrep_sst_donor cannot help, because Galera would take the name of each reader for \($writer)" else ", or wsrep_sst_donor=\(join(","))" end

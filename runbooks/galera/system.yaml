@@ -534,7 +534,7 @@ guards:                       # `stop` includes `restart`
       | $old.position == null or ($all | any(.cached_from != null and .cached_from <= $old.position + 1) or all(.position <= $old.position))
       or ($all | all((.events // []) == [] or .server_id != $old.server_id))
         and ($old.copy_blocks != true or ($writers | length) != 1
-          or $old.donors != [] and ($old.donors | all(IN("", $writers[0].id, $writers[0].node_name) | not)))
+          or $old.donors != [] and ($old.donors | all(. as $entry | $writers[0] | .id != $entry and (.node_name | startswith($entry) | not))))
     because: ${target} needs a full copy now, which could run scheduled events twice or block the only member that takes writes. `belay add-node ${target}` says what to change
     evidence: '"its server_id is \([$before.members[]? | select(.name == $target.name)][0].server_id)"'
   replication:
@@ -557,7 +557,7 @@ guards:                       # `stop` includes `restart`
     severity: warning
     require: |
       $target.member as $own | [$cluster.members[] | select(.healthy and .arbitrator != true and .name != $target.name and .closed == null)]
-      | $own.copy_blocks != true or length != 1 or (.[0] as $writer | $own.donors | . != [] and all(IN("", $writer.id, $writer.node_name) | not))
+      | $own.copy_blocks != true or length != 1 or (.[0] as $writer | $own.donors | . != [] and all(. as $entry | $writer | .id != $entry and (.node_name | startswith($entry) | not)))
     because: if ${target} needs a full copy after its start, that can block the only other member that takes writes
     evidence: '"its wsrep_sst_method is not mariabackup"'
   only_donor:                 # for the restart of a member that is down. `add-node` asks the operator

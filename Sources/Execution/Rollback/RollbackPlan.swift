@@ -289,6 +289,11 @@ extension Membership {
         return id + member.label + (hasVotes ? member.isVoter ? " voter" : " learner" : "")
       }.sorted()
     }
-    return only(in: self, now).map { "missing: \($0)" } + only(in: now, self).map { "left over: \($0)" }
+    // A system that lists only running members has a new one when a dead member returns.
+    let returned = missing.filter { now.member(of: $0) != nil }
+    var new = now
+    new.members.removeAll { $0.node.map(returned.contains) == true }
+    return only(in: self, now).map { "missing: \($0)" } + only(in: new, self).map { "left over: \($0)" }
+      + returned.sorted().map { "\($0) was missing, and is a member again" }
   }
 }

@@ -422,6 +422,9 @@ case_copy_from_the_only_writer() {
   for node in n2 n3; do as_root $node 'set global read_only = on'; done
   belay 4 add-node n4 --yes
   says 'could block the only member'
+  on n4 "printf '[mysqld]\nwsrep_sst_donor = %.1s\n' $(sql n1 'select @@wsrep_node_name') >> $config"
+  belay 4 add-node n4 --yes
+  says 'could block the only member'
   on n4 "printf '[mysqld]\nwsrep_sst_donor = $(grep -o 'wsrep_sst_donor=[a-z0-9,]*' <<<"$said" | tail -n 1 | cut -d = -f 2)\n' >> $config"
   belay 0 add-node n4 --yes
   prints 4 member_count
@@ -2013,4 +2016,14 @@ case_recover_of_one_node_with_a_memory_table() {
   eventually 90 "$program" plan "${words[@]:0:3}" --set discard_local=true
   belay 4 "${words[@]}" --yes
   says 'rows of its own in lab/cache'
+}
+
+case_member_returns_before_a_late_rollback() {
+  start 1
+  on n1 'systemctl stop mariadb'
+  belay 0 add-node n4 --yes
+  on n1 'systemctl start mariadb'
+  belay 6 rollback last --yes
+  says 'n1 was missing, and is a member again'
+  never_says 'left over'
 }
