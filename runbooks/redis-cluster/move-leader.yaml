@@ -30,7 +30,7 @@ steps:
     effect: { transfer-leadership: "${node}", to: "${steps.heir.name}" }
     # belay: allow text-may-run because the value is an address from the observation
     run: hand_over ${steps.place.heir}
-    timeout: 10m
+    timeout: 30m
     landed: $cluster.members | any(.name == $inputs.node.name and .leads == false)
 
   follows:

@@ -97,7 +97,7 @@ before_run: |
   )
   hand_over() {               # HEIR. Without FORCE or TAKEOVER, the master holds back writes until the replica has them all
     if is_replica; then echo "not needed: it is a replica"; return; fi
-    state=$(at "$1" cluster info) && checked=$(life_of "$1") || exit
+    checked=$(life_of "$1") && let_save "$1" && state=$(at "$1" cluster info) || exit
     case $state in *auth-req_sent*)
       link=$(at "$1" client list type master) || exit
       age=$(echo "$link" | sed -n 's/.* age=\([0-9]*\) .*/\1/p')

@@ -188,7 +188,8 @@ steps:
     effect: { join: "${node}" }
     run: |                                  # only after_start bars the empty server, so nothing else may start or delay it
       systemctl enable --quiet --now ${node.sentinel_service} || fail "its sentinel has not started. See journalctl -u" ${node.sentinel_service}
-      systemctl start ${node.service} && after_start && systemctl enable ${node.service}
+      systemctl start ${node.service} && after_start && systemctl enable ${node.service} || exit
+      [ -e ${node.data_dir}/${steps.files.dump} ] || let_save ${node.address}:${node.port}    # repl-diskless-load writes no file
     timeout: ${patience}
     idempotent: true
     rollback:

@@ -44,7 +44,8 @@ steps:
       [ ${leader.name} = ${node.name} ] || { echo "not needed:" ${node.name} "is not the master"; exit; }
       watcher=${steps.places.sentinel}
       hand_over ${steps.places.heir}
-    timeout: 5m
+    out: { process: '[scan("next master: ([0-9a-f]+)")[0]][0] // ""' }
+    timeout: 30m
     landed: $cluster.leader != null and $cluster.leader != $inputs.node.name
 
   follows:
@@ -81,7 +82,7 @@ steps:
     verify: No other failover has followed, which could have lost writes
     when: $steps.history.id != ""
     at: leader
-    run: info=$(redis info replication) && field master_replid2 "$info"
-    expect: . == $steps.history.id
+    run: info=$(redis info) && field master_replid2 "$info" && field run_id "$info"
+    expect: split("\n") | .[0] == $steps.history.id and ($steps.transfer.process | IN(null, "")) or . == [$steps.history.id, $steps.transfer.process]   # a restart reads that name from a snapshot
     otherwise: '"\($here.name) is the master, but not from this failover alone: it has restarted, or the sentinels have failed over again. Writes may be lost. See the logs of the sentinels"'
     within: 5s

@@ -228,6 +228,7 @@ before_run: |
     done
     # Sentinel would try until its failover-timeout, and the writes would wait that long. `next_leader` has tried the sentinels of the other members.
     if [ -e ${here.sentinel_file} ] || has_sentinel; then can_promote "$1"; fi
+    its=$(at "$1" info server) && let_save "$1" && echo "run_id of the next master: $(field run_id "$its")" || exit
     known=$(table 'place flags slave-priority' replicas ${here.master}) && peers=$(table 'ip place flags' sentinels ${here.master}) || exit
     peers=$(running "$peers" "")
     info=$(redis info replication) || exit    # the guard `hidden_replica` sees only the nodes of the inventory

@@ -1011,7 +1011,7 @@ fail_a_recovery_and_its_rollback() {
   start 0
   write_data
   for node in n2 n3; do on $node 'systemctl stop etcd && mv /var/lib/etcd/default/member /var/lib/etcd/away'; done
-  on n1 "printf '#!/bin/sh\ncase \$2 in member.made-*) exit 1 ;; esac\nexec /bin/mv \"\$@\"\n' > /usr/local/bin/mv && chmod +x /usr/local/bin/mv"
+  on n1 "printf '#!/bin/sh\ncase \$3 in member.made-*) exit 1 ;; esac\nexec /bin/mv \"\$@\"\n' > /usr/local/bin/mv && chmod +x /usr/local/bin/mv"
   recover_all
   belay 6 "${words[@]}" --yes --rehearse-failure alone:before
   prints inactive on n1 'systemctl is-active etcd || true'

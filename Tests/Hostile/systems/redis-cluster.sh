@@ -1642,3 +1642,15 @@ case_only_heir_would_migrate() {
   sleep 10
   redis n4 role | grep -Fx "$(address n1)"
 }
+
+case_new_master_with_an_old_snapshot() {
+  start 0
+  local node
+  for node in n1 n4; do
+    redis $node config set appendonly no save "'3600 1'"
+    redis $node save
+  done
+  write_data
+  belay 0 move-leader n1 --to n4 --yes
+  prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
+}

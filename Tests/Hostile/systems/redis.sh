@@ -2217,3 +2217,30 @@ case_outdated_masterauth_beside_an_open_link() {
   belay 4 diagnose lab
   says 'Correct its masteruser and masterauth'
 }
+
+case_crash_of_a_new_master_with_an_old_snapshot() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    redis $node config set appendonly no save "'3600 1'"
+    redis $node config rewrite
+    redis $node save
+  done
+  write_data
+  drop_in n2 again Restart=always RestartSec=0
+  sed -i "s/^  follows:/  crash: { verify: It crashes, at: n2, run: 'sh \/crash' }\n&/" runbooks/redis/move-leader.yaml
+  on n2 'echo "systemctl kill -s KILL redis-server; sleep 2" > /crash'
+  belay 5,6 move-leader --to n2 --yes
+  says 'it has restarted'
+  eventually 30 data_is_whole
+}
+
+case_new_replica_that_loads_without_a_disk() {
+  start 1
+  local node
+  for node in n1 n2 n3; do redis $node config set appendonly no save "'3600 1'"; done
+  on n4 "printf 'appendonly no\nsave 3600 1\nrepl-diskless-load on-empty-db\n' >> /etc/redis/redis.conf"
+  write_data
+  belay 0 add-node n4 --yes
+  on n4 'grep -qa orders /var/lib/redis/dump.rdb'
+}
