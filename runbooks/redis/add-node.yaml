@@ -109,6 +109,11 @@ steps:
     at: ${node}
     move-aside: { path: "${node.data_dir}/${steps.files.log}", missing: ok }
 
+  hold:                                     # after a reboot, Sentinel could elect it without any data
+    act: Disable Redis on it until it has the data
+    at: ${node}
+    service: { name: "${node.service}", enabled: false }
+
   configure:
     act: Write the master into its configuration, and all watched masters into that of its sentinel
     at: ${node}

@@ -191,8 +191,9 @@ steps:
       redis replicaof no one >/dev/null || exit
       [ -z "$(follows)" ] || redis config rewrite >/dev/null    # the step `stays` checks the result
       ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
-        "$sender,$epoch,"${here.master},${here.address},${here.port}",$epoch" >/dev/null && sentinel flushconfig >/dev/null
-    timeout: 3m
+        "$sender,$epoch,"${here.master},${here.address},${here.port}",$epoch" >/dev/null && sentinel flushconfig >/dev/null || exit
+      let_save ${here.address}:${here.port} 2>/dev/null || true    # a cluster that serves matters more
+    timeout: 30m
     idempotent: true
     rollback: none
     because: clients write to it from then on
@@ -308,6 +309,15 @@ steps:
     expect: $cluster.members | any(.name == $steps.newest.name and .starts_as_master)
     otherwise: '"\($steps.newest.name) serves, but after a restart it would copy a lost node. Delete replicaof from its configuration, also from included files"'
     within: 5s
+
+  same:                                     # no failure, because the run must still stop the lost nodes
+    diagnose: Check whether the new master has restarted
+    at: leader
+    run: info=$(redis info server) && field run_id "$info"
+    out:
+      todo: |
+        if . == $steps.data.process then ""
+        else "\($here.name) has restarted since it became the master, and may have lost keys. Check them before you add a lost node again: its files may be the last copy" end
 
   forget_again:                             # its sentinel starts with the machine, and counts in every vote from then on
     act: When a lost node is back and stopped, tell the sentinels to forget it again

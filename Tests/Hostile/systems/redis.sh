@@ -2244,3 +2244,34 @@ case_new_replica_that_loads_without_a_disk() {
   belay 0 add-node n4 --yes
   on n4 'grep -qa orders /var/lib/redis/dump.rdb'
 }
+
+case_enabled_spare_during_its_copy() {
+  start 1
+  on n4 "systemctl enable $service"
+  redis n1 config set repl-diskless-sync-delay 20
+  "$program" add-node n4 --yes &
+  eventually 120 on n4 "systemctl is-active $service"
+  prints disabled on n4 "systemctl is-enabled $service || true"
+  wait $!
+  prints enabled on n4 "systemctl is-enabled $service"
+}
+
+case_crash_of_the_master_of_a_recovery() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    redis $node config set appendonly no save "'3600 1'"
+    redis $node config rewrite
+    redis $node save
+  done
+  write_data
+  drop_in n3 again Restart=always RestartSec=0
+  on n3 'echo "systemctl kill -s KILL redis-server; sleep 2" > /crash'
+  sed -i "s/^  healthy:/  crash: { verify: It crashes, at: n3, run: 'sh \/crash' }\n&/" runbooks/redis/recover.yaml
+  lose_quorum
+  recover_all
+  eventually 60 "$program" plan "${words[@]:0:3}"
+  belay 0 "${words[@]}" --yes
+  says 'n3 has restarted since it became the master'
+  data_is_whole
+}
