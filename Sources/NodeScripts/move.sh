@@ -32,7 +32,7 @@ if [ "$1" = act ]; then
     rename "$p" "$aside"
   fi
 elif [ -L "$aside" ]; then
-  # The act moves no link, so somebody else has made it.
+  # The act moves no link, so this one is not its work.
   [ "$5" != missing ] || refuse "$aside, where it was put, is a symbolic link now"
   exit 0
 elif mounted; then

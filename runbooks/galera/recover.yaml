@@ -404,9 +404,14 @@ steps:
     # belay: allow text-may-run because the values have only names of nodes, and numbers
     run: |
       case ,${steps.behind.names}, in *,${here.name},*) ;; *) echo "not needed: it keeps its data"; exit ;; esac
-      is_old() { is_stopped && served=$(has_served ${steps.seen.times}) && [ "$served" = no ]; }
+      is_old() {
+        state=$(systemctl show -P ActiveState ${here.service}) || exit
+        case $state in inactive | failed) is_stopped || return ;; *) return 1 ;; esac
+        served=$([ ! -e grastate.dat ] || has_served ${steps.seen.times}) || exit
+        [ "$served" != yes ]
+      }
       cd ${here.data_dir} || exit
-      [ -e "$(pwd -P).set-aside-"${run.id} ] || is_old || { echo "not needed: somebody has started it"; exit; }
+      [ -e "$(pwd -P).set-aside-"${run.id} ] || is_old || { echo "not needed: MariaDB has started there meanwhile"; exit; }
       others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
       places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
       for place in $places; do
@@ -419,7 +424,7 @@ steps:
         kept=$place.set-aside-${run.id}
         if [ ! -e "$kept" ]; then
           cp -aT --reflink=auto -- "$place" "$kept.part" || exit
-          is_old || fail "somebody has started MariaDB, so $kept.part may not have its old data"
+          is_old || fail "MariaDB has started there meanwhile, so $kept.part may not have its old data"
           mv -T -- "$kept.part" "$kept" || exit
         fi
         echo "$kept"

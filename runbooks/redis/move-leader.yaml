@@ -83,6 +83,7 @@ steps:
     when: $steps.history.id != ""
     at: leader
     run: info=$(redis info) && field master_replid2 "$info" && field run_id "$info"
-    expect: split("\n") | .[0] == $steps.history.id and ($steps.transfer.process | IN(null, "")) or . == [$steps.history.id, $steps.transfer.process]   # a restart reads that name from a snapshot
+    expect: |                               # a restart reads that name from a snapshot. After a lost connection, the process may be unknown
+      split("\n") as [$history, $process] | $history == $steps.history.id and ($steps.transfer.process | IN(null, "", $process))
     otherwise: '"\($here.name) is the master, but not from this failover alone: it has restarted, or the sentinels have failed over again. Writes may be lost. See the logs of the sentinels"'
     within: 5s
