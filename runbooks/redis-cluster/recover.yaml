@@ -273,6 +273,19 @@ steps:
     rollback: none
     because: clients write to these slots from then on
 
+  save:                                     # no failure, because the run must still finish the half-moved slots
+    act: Let the masters save their data, if they have no append-only file
+    at: ${left}
+    run: |
+      if is_replica; then echo "not needed: it is a replica"; exit; fi
+      if [ "$(redis info persistence | grep -c '^aof_enabled:1')" = 1 ]; then echo "not needed: it has an append-only file"; exit; fi
+      said=$(let_save ${here.address}:${here.port} 2>&1) || echo "not saved: $said"
+    out: { todo: 'if startswith("not saved: ") then ltrimstr("not saved: ") else "" end' }
+    timeout: 30m
+    idempotent: true
+    rollback: none
+    because: a newer snapshot does no harm
+
   healthy:
     verify: The remaining nodes are a healthy cluster
     expect: $cluster.agreed and ($cluster.members | all(.healthy)) and ([$cluster.members[].name] | sort) == ([$inputs.left[].name] | sort)

@@ -1654,3 +1654,18 @@ case_new_master_with_an_old_snapshot() {
   belay 0 move-leader n1 --to n4 --yes
   prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
 }
+
+case_master_of_a_recovery_with_an_old_snapshot() {
+  start 0
+  local node
+  for node in n1 n4; do
+    redis $node config set appendonly no save "'3600 1'"
+    redis $node save
+  done
+  write_data
+  sleep 1
+  for node in n1 n2; do on "$node" "systemctl stop $service" & done
+  wait
+  belay 0 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
+}
