@@ -61,7 +61,11 @@ extension RunMachine {
     }
     if rollingPause != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
     guard restoration != nil else { return [.compare] }
-    return [.end(exit: hasUndoneAll && irreversible.isEmpty ? 5 : 6)]
+    return [.end(exit: hasUndoneAll && irreversible.isEmpty && !mayHaveLostData ? 5 : 6)]
+  }
+
+  private var mayHaveLostData: Bool {
+    plan.steps.contains { $0.findsLoss == true && $0.taskKeys.contains { failure(of: $0) != nil } }
   }
 
   /// Whether all undos have succeeded, and the members are as before.

@@ -18,6 +18,8 @@ package struct Step: Sendable {
   package var expect: ScalarText?
   /// A query for the sentence that belay shows if `expect` is not true.
   package var otherwise: ScalarText?
+  /// `finds_loss:`. If this check fails, data may be lost, which no comparison of the members shows.
+  package var findsLoss = false
   package var out: [OutValue] = []
   package var effect: Effect?
   package var rollback: Rollback?

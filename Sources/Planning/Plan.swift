@@ -121,6 +121,8 @@ package struct PlannedStep: Codable, Hashable, Sendable {
   package var expect: String?
   /// A query for the sentence that belay shows if `expect` is not true.
   package var otherwise: String?
+  /// True if data may be lost when this check fails; nil means false.
+  package var findsLoss: Bool?
   package var out: [String: String]
   package var poll: PlannedPoll?
   package var timeoutSeconds: Double

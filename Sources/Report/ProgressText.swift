@@ -135,8 +135,8 @@ package struct ProgressText: Sendable {
   private func compared(_ restoration: Restoration) -> String {
     switch restoration {
     case .restored where plan.before == nil: "the rollback has ended; this run has no cluster to compare"
-    // An irreversible act may have changed what the comparison does not see.
-    case .restored where !plan.irreversibleActs.isEmpty:
+    // The comparison sees neither the work of an irreversible act nor lost data.
+    case .restored where !plan.irreversibleActs.isEmpty || plan.steps.contains { $0.findsLoss == true }:
       "verified: the members are as they were before the run"
     case .restored: "verified: \(restoration.text)"
     case .differs, .unknown: paint("not verified: ", .error) + lines(restoration.text)

@@ -1,6 +1,7 @@
 import Execution
 import Model
 import Planning
+import Platform
 import Testing
 
 /// The meaning of "restored".
@@ -33,6 +34,20 @@ import Testing
           }
         return NodeReport(node: NodeName(name), answer: answer)
       })
+  }
+
+  @Test(
+    "guarantee 6: a run that may have lost data is not rolled back, though all undos succeed",
+    arguments: [("false", "true", ExitCode.needsOperator), ("true", "false", .rolledBack)])
+  func lostData(whole: String, last: String, end: ExitCode) async throws {
+    let bench = try Bench(
+      """
+      write: { act: Write, at: n1, run: 'echo x >> ${here.home}/acts', rollback: { run: 'echo undo >> ${here.home}/acts' } }
+      whole: { verify: Nothing is lost, at: n1, run: '\(whole)', finds_loss: true }
+      last: { verify: It serves, at: n1, run: '\(last)' }
+      """)
+    #expect(try await bench.start(bench.transport()) == end)
+    #expect(bench.acts() == ["x", "undo"])
   }
 
   @Test(

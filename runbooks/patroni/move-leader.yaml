@@ -109,6 +109,7 @@ steps:
     at: ${node}
     run: last_copy
     expect: . == $steps.copied.time
+    finds_loss: true
     otherwise: |
       "The connection broke during the switchover, and Patroni has discarded the end of this log. "
       + "Sessions may have lost their last writes if they have cancelled a commit, for example at a timeout, or have synchronous_commit = off or local. Check them"

@@ -86,4 +86,5 @@ steps:
     expect: |                               # a restart reads that name from a snapshot. After a lost connection, the process may be unknown
       split("\n") as [$history, $process] | $history == $steps.history.id and ($steps.transfer.process | IN(null, "", $process))
     otherwise: '"\($here.name) is the master, but not from this failover alone: it has restarted, or the sentinels have failed over again. Writes may be lost. See the logs of the sentinels"'
+    finds_loss: true
     within: 5s

@@ -30,6 +30,7 @@ struct StepReader {
     step.expect = keys.optional("expect", .text)
     step.otherwise = keys.optional("otherwise", .text)
     if !keys.has("expect") { keys.forbid("otherwise", "belongs to \"expect\"") }
+    step.findsLoss = keys.optional("finds_loss", .flag) ?? false
     step.out = keys.entries(of: "out").compactMap(readOutput)
     step.effect = keys.optional("effect", .effect)
     step.rollback = readRollback(&keys) ?? impliedRollback(of: step.kind)

@@ -42,6 +42,9 @@ extension RunbookRules {
     refuseKeys(
       [("unreachable", step.unreachable == .skip && step.role != .diagnose)], in: step,
       "only a diagnose step can skip a node; an act waits for it with \"unreachable: later\"")
+    refuseKeys(
+      [("finds_loss", step.findsLoss && step.role != .verify)], in: step,
+      "only a verify step can find that data was lost")
     switch step.role {
     case .act:
       refuseKeys([("within", step.poll != nil)], in: step, "an act runs once; poll in a verify step after it")

@@ -29,6 +29,7 @@ struct StepPlanner {
     // A skipped step may name nodes that do not exist.
     if result.isSkipped { return result }
     result.unreachable = step.unreachable
+    result.findsLoss = step.findsLoss ? true : nil
     result.tasks = tasks(&forecast)
     if result.tasks.isEmpty, step.mayBeEmpty {
       result.condition = .skipped(because: "no node is selected")

@@ -1317,7 +1317,7 @@ case_more_failovers_after_a_move() {
   # Its own history ends, as if the sentinels had promoted another server and then this one again.
   redis n2 replicaof "$(address n3)" 6379
   redis n2 replicaof no one
-  belay 5,6 resume last
+  belay 6 resume last
   says 'Writes may be lost'
 }
 
@@ -2230,7 +2230,8 @@ case_crash_of_a_new_master_with_an_old_snapshot() {
   drop_in n2 again Restart=always RestartSec=0
   sed -i "s/^  follows:/  crash: { verify: It crashes, at: n2, run: 'sh \/crash' }\n&/" runbooks/redis/move-leader.yaml
   on n2 'echo "systemctl kill -s KILL redis-server; sleep 2" > /crash'
-  belay 5,6 move-leader --to n2 --yes
+  belay 6 move-leader --to n2 --yes
+  never_says 'the cluster is as it was'
   says 'it has restarted'
   eventually 30 data_is_whole
 }
