@@ -28,5 +28,5 @@ steps:
     expect: |
       $steps.newer.names == [] or (($steps.newer.names | length) + ([$before.voters[] | select(.healthy | not)] | length)) * 2 <= ($before.voters | length)
     otherwise: |
-      "By the age of their data, \($steps.newer.names | join(" and ")) began without data after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
+      "By the age of their data, \($steps.newer.names | join(" and ")) began without data or from a backup after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
       + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard"

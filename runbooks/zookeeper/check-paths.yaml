@@ -39,6 +39,8 @@ steps:
       case $found in
         expired) fail "its certificate has expired, so the members could not elect a leader. Replace each one, and restart all members together" ;;
         only_server) fail "its certificate lacks the key usage clientAuth, so the others would reject it in an election. Replace it" ;;
+        only_client) fail "its certificate lacks the key usage serverAuth, so the others would reject it in an election. Replace it" ;;
+        early) fail "its certificate is not valid yet, so the others would reject it in an election. Check the clocks" ;;
         valid) ;;
         *) fail "it has sslQuorum=true, but shows no certificate at its election port. ZooKeeper needs portUnification=true before TLS" ;;
       esac

@@ -23,6 +23,9 @@ steps:
     run: |
       data=$(setting dataDir) && logs=$(setting dataLogDir) || exit
       snapshots=$data/version-2 logs=$${logs:-$data}/version-2 remedy="Remove this member, and add it again"
+      for file in "$snapshots/currentEpoch" "$snapshots/acceptedEpoch"; do
+        [ ! -e "$file" ] || as_server head -n 1 -- "$file" | grep -qxE '[0-9]+' || fail "it cannot read a number from $file, so it would not start. $remedy"
+      done
       check_snapshot "$remedy"
       [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] ||
         fail "it has logs and no snapshot, so it would not start, or lack its older data. $remedy"

@@ -9,23 +9,34 @@ steps:
     at: ${node}
     run: |
       lines=$(java_properties && properties) || exit
-      chain() {
-        as_server sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$file" | grep . ||
-          printf '%s\n' "$secret" | as_server keytool -J-Duser.language=en -list -rfc -keystore "$file" 2>/dev/null | sed -n '/PrivateKeyEntry/,/^Alias name/p'
+      check_own() {
+        chain_of "$store" | is_for_servers || fail "TLS would fail, because its certificate in $file lacks the key usage serverAuth"
+        begin=$(chain_of "$store" | openssl x509 -noout -startdate) && seconds=$(date -d "$${begin#*=}" +%s) || exit
+        [ "$seconds" -le "$(date +%s)" ] || fail "TLS would fail, because its certificate in $file is not valid before $${begin#*=}"
       }
-      names() {                             # subject or issuer, of each certificate
-        all=$(openssl crl2pkcs7 -nocrl -certfile /dev/stdin | openssl pkcs7 -print_certs -noout) && printf '%s\n' "$all" | sed -n "s/^$1=//p"
-      }
-      check_chain() {                       # belay does not know what the clients trust, except the chain that it shows now
-        issuers=$(chain | names issuer) && trusted=$({ trusted_by ssl.trustStore; cat /etc/ssl/certs/ca-certificates.crt; } 2>/dev/null | names subject) || exit
-        ! printf '%s\n' "$trusted" | grep -qxF -- "$issuers" || return 0
+      check_clients() {                     # belay does not know its clients, only the chain that it shows now and the CAs that it asks for
         port=$(tls_setting secureClientPort)
+        if [ -n "$port" ] || is_on client.portUnification; then
+          check_own
+          chain_of ssl.keyStore | openssl x509 -noout -checkend 0 >/dev/null || fail "TLS would fail, because its certificate in $file has expired"
+        fi
         [ -n "$port" ] || port=${node.port}
-        shown=$(handshake "$port" "$(tls_setting secureClientPortAddress)") || exit
+        issuers=$(chain_of ssl.keyStore | names issuer) && trusted=$(known_names) && shown=$(handshake "$port" "$(tls_setting secureClientPortAddress)") || exit
         case $shown in *'BEGIN CERTIFICATE'*) ;; *) return 0 ;; esac    # it has no TLS clients to lose
-        printf '%s\n' "$shown" | names issuer | tail -n 1 | grep -qxF -- "$issuers" ||
+        { printf '%s\n' "$trusted"; printf '%s\n' "$shown" | names issuer | tail -n 1; } | grep -qxF -- "$issuers" ||
           fail "its clients may reject the certificate in $file: it comes from $(echo "$issuers" | tail -n 1), which is not in ssl.trustStore. Add the missing certificates of its chain"
+        case ${node.may_differ} in *ssl.trustStore*) return 0 ;; esac
+        asked=$(printf '%s\n' "$shown" | sed -n '/^Acceptable client certificate CA names/,/^\(Client Certificate Types\|Requested Signature\|---\)/p' | sed '1d; $d')
+        next=$(trusted_by ssl.trustStore | names subject) || exit
+        # The CAs of the machine change with each update.
+        [ -n "$(tls_setting ssl.trustStore.location)" ] || ! printf '%s\n' "$asked" | grep -qxF -- "$next" || return 0
+        gone=$(printf '%s\n' "$asked" | grep -vxF -- "$next" | head -n 1)
+        [ -z "$gone" ] || fail "it would reject the clients with a certificate from $gone. Add that CA to its ssl.trustStore, or name ssl.trustStore in the variable may_differ of the inventory"
       }
+      port=$( (ask conf) 2>/dev/null | sed -n 's/^secureClientPort=\([1-9]\)/\1/p')
+      [ -z "$port" ] || [ "$port" = "$(tls_setting secureClientPort)" ] || case ${node.may_differ} in *secureClientPort*) ;;
+        *) fail "its files would close port $port for TLS clients. Correct secureClientPort, or name it in the variable may_differ of the inventory" ;;
+      esac
       for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do
         file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit
         [ -n "$file" ] || continue
@@ -41,8 +52,8 @@ steps:
           *) printf '%s\n' "$secret" | as_server keytool -list -keystore "$file" >/dev/null 2>&1 ;;
         esac || fail "TLS would fail, because $file is damaged or has another password"
         case $store,$(tls_setting sslQuorum) in
-          ssl.keyStore,*) check_chain ;;
-          ssl.quorum.keyStore,[Tt]*) chain | is_for_clients || fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth" ;;
+          ssl.keyStore,*) check_clients ;;
+          ssl.quorum.keyStore,[Tt]*) check_own && chain_of $store | is_for_clients || fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth" ;;
         esac
       done
     timeout: 2m

@@ -2,6 +2,7 @@ runbook: zookeeper/diagnose
 summary: Find problems and early warnings in a ZooKeeper ensemble.
 inputs:
   disk_limit: { type: percent, default: 85%, max: 100%, help: the highest acceptable usage of the data disk }
+  idle_limit: { type: int, default: 3600, min: 1, help: how many seconds a connection for elections may be silent }
   latency_limit: { type: int, default: 100, min: 1, help: how many milliseconds a request may take on average }
 
 steps:
@@ -27,7 +28,19 @@ steps:
       waiting: from_entries | .outstanding_requests | if . then tonumber else null end
     timeout: 10s
 
+  links:                                    # they carry data only in an election
+    diagnose: Measure how long the connections for elections have been silent
+    needs: []
+    at: members
+    run: ss -HOtnio state established "( sport = :${here.election_port} or dport = :${here.election_port} )"
+    out: { seconds: 'split("\n") | [.[] | select(contains("timer:(keepalive") | not) | scan(" lastack:([0-9]+)")[0] | tonumber / 1000 | floor] | max' }
+    timeout: 10s
+
 findings:
+  idle_links:
+    when: '[$steps.links.nodes[] | select(.ok and .seconds >= $inputs.idle_limit)]'
+    means: a firewall may have forgotten a connection of ${it.node}, and the next election would then stall. Set tcpKeepAlive=true on all members
+    evidence: '"silent for \($it.seconds) s"'
   different_ports:
     severity: critical
     when: '[$cluster.members[].ports[]?] | unique | group_by(.id) | map(select(length > 1) | {id: .[0].id, numbers: map(.numbers)})'

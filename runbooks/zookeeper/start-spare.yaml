@@ -68,6 +68,7 @@ steps:
       is_on reconfigEnabled || fail ${node.config_file} "needs reconfigEnabled=true"
       check_files && check_no_link && lines=$(java_properties && properties) && check_id || exit
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
+      ! would_expose || fail "ZooKeeper would write" ${node.config_file} "anew, and each user could then read the passwords in it. Run chmod o-rx on its directory"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
@@ -76,29 +77,7 @@ steps:
 
   settings: { use: zookeeper/check-settings, when: $before.agreed, with: { node: "${node}" } }
 
-  authorities:
-    diagnose: Read which CAs each server trusts for its clients
-    when: $inputs.node.may_differ | contains("ssl.trustStore") | not
-    at: ["${node}", healthy]
-    run: |
-      lines=$(java_properties && properties) || exit
-      [ -n "$(tls_setting ssl.trustStore.location)" ] || exit 0
-      text=$(trusted_by ssl.trustStore) && authorities_in "$text"
-    out: { all: 'split("\n") | unique' }
-    timeout: 2m
-
-  lacking:
-    diagnose: Compare them
-    out:
-      names: |
-        [$steps.authorities.nodes[]? | select(.node != $inputs.node.name).all] as $members
-        | [$members[0][]? | select(. as $one | $members | all(any(. == $one)))] - [$steps.authorities.nodes[]? | select(.node == $inputs.node.name).all[]] | map(.[17:])
-
-  trusts:
-    diagnose: It trusts each CA that all members trust
-    expect: $steps.lacking.names == []
-    otherwise: |
-      "\($inputs.node.name) would reject the clients with a certificate from \($steps.lacking.names[:3] | join("; ")). Add that CA to its ssl.trustStore, or name ssl.trustStore in the variable may_differ of the inventory"
+  tls: { use: zookeeper/check-clients, with: { node: "${node}" } }
 
   ttl: { use: zookeeper/check-ttl, when: $before.leader != null, with: { node: "${node}" } }
 

@@ -66,6 +66,16 @@ before_run: |
     sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$${file:-/etc/ssl/certs/ca-certificates.crt}" | grep . ||
       printf '%s\n' "$secret" | keytool -list -rfc -keystore "$file" 2>/dev/null || fail "keytool cannot read its trust store $file"
   )
+  chain_of() (                # STORE, such as ssl.keyStore. Prints the certificates of its key
+    file=$(tls_file "$1.location") && secret=$(tls_setting "$1.password") && secret_file=$(tls_file "$1.passwordPath") || exit
+    [ -z "$secret_file" ] || secret=$(as_server head -n 1 -- "$secret_file") || exit
+    as_server sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' -- "$file" | grep . ||
+      printf '%s\n' "$secret" | as_server keytool -J-Duser.language=en -list -rfc -keystore "$file" 2>/dev/null | sed -n '/PrivateKeyEntry/,/^Alias name/p'
+  )
+  names() {                   # subject or issuer, of each certificate
+    all=$(openssl crl2pkcs7 -nocrl -certfile /dev/stdin | openssl pkcs7 -print_certs -noout) && printf '%s\n' "$all" | sed -n "s/^$1=//p"
+  }
+  known_names() { { trusted_by ssl.trustStore; cat /etc/ssl/certs/ca-certificates.crt; } 2>/dev/null | names subject; }   # of the CAs that clients probably trust
   check_old_epoch() {         # RUN: before an undo of this recovery. A reboot may have started the node
     directories && old=$snapshots/acceptedEpoch.before-$1 || exit
     [ ! -e "$old" ] || [ "$(cat "$snapshots/currentEpoch")" -le "$(cat "$old")" ] ||
@@ -96,14 +106,20 @@ before_run: |
     free=$(stat -f -c '%a %S %c %d' -- "$1") && set -- $free "$2" && [ $(($1 * $2)) -ge "$5" ] && { [ "$3" = 0 ] || [ "$4" -ge 4 ]; }
   }
   find_server() {             # sets `process` (0 if it is stopped) and `user`. systemd knows neither for Debian's init script
-    process=$(systemctl show -P MainPID ${here.service}) && user=$(systemctl show -P User ${here.service}) &&
+    process=$(systemctl show -P MainPID ${here.service}) && user=$(systemctl show -P User ${here.service}) && unit_group=$(systemctl show -P ControlGroup ${here.service}) &&
       script=$(systemctl show -P SourcePath ${here.service}) && sockets=$(ss -Hltnp "sport = :${here.election_port}") || return
-    case $sockets in *pid=*) process=$${sockets#*pid=} && process=$${process%%,*} ;; esac
+    keeper=$(stat -Lc %U -- ${here.data_dir} 2>/dev/null) || keeper=root
+    # Any user can listen at this port on another address, and give its process a name such as `pid=1,`.
+    for listener in $(printf '%s\n' "$sockets" | grep -oE 'pid=[0-9]+' | cut -c 5-); do
+      if cut -d : -f 3- "/proc/$listener/cgroup" 2>/dev/null | grep -qxF -- "$unit_group" ||
+        { [ "$keeper" != root ] && [ "$(stat -c %U "/proc/$listener" 2>/dev/null)" = "$keeper" ]; }; then process=$listener; fi
+    done
     owner=$(stat -c %U "/proc/$process" 2>/dev/null) || {                # it may have crashed just now
       [ ! -e "/proc/$process" ] || fail "belay could not read the user of its process $process"
       process=0
     }
-    if [ "$process" != 0 ]; then user=$owner; elif [ -n "$script" ]; then user=zookeeper; else user=$${user:-root}; fi
+    # A process of root may be a wrapper, or a program such as sudo that ZooKeeper's user has started.
+    [ -n "$user" ] || case $process,$owner,$script in 0,,?*) user=zookeeper ;; 0,* | *,root,*) user=$keeper ;; *) user=$owner ;; esac
   }
   is_newer_than_server() {    # FILE [m]. With `m`, only a change of its contents counts
     began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" "-newer$${2:-c}t" "$began") || exit
@@ -180,6 +196,7 @@ before_run: |
       printf '%s\n' standaloneEnabled=false dynamicConfigFile=${here.members_file}; } | save ${here.config_file}
   }
   is_for_clients() { openssl x509 -noout -purpose 2>/dev/null | grep -q '^SSL client : Yes' || [ "$(setting ssl.quorum.clientAuth)" = none ]; }
+  is_for_servers() { openssl x509 -noout -purpose 2>/dev/null | grep -q '^SSL server : Yes'; }
   handshake() {               # PORT [ADDRESS]. Prints what openssl says, also if the port is closed
     type openssl >/dev/null 2>&1 || fail "belay needs openssl there, to check TLS"
     case $2 in '' | 0.0.0.0 | ::) host=${here.address} ;; *) host=$2 ;; esac
@@ -189,16 +206,24 @@ before_run: |
     esac
     printf '%s\n' "$shown"
   }
-  certificate_at() {          # PORT [ADDRESS]. Prints valid, only_server, expired or none
+  certificate_at() {          # PORT [ADDRESS]. Prints valid, only_server, only_client, expired, early or none
     shown=$(handshake "$@") || exit
     case $shown in
       *'certificate has expired'*) echo expired ;;
+      *'certificate is not yet valid'*) echo early ;;
       *'bad signature'* | *'wrong signature'*) echo none ;;    # it signs with the key of another certificate
-      *'BEGIN CERTIFICATE'*) if printf '%s\n' "$shown" | is_for_clients; then echo valid; else echo only_server; fi ;;
+      *'BEGIN CERTIFICATE'*)
+        if ! printf '%s\n' "$shown" | is_for_servers; then echo only_client
+        elif printf '%s\n' "$shown" | is_for_clients; then echo valid; else echo only_server; fi ;;
       *) echo none ;;
     esac
   }
   can_save() { can_write "$(dirname -- ${here.config_file})"; }   # ZooKeeper only logs that it cannot save a new list of members, and goes on
+  would_expose() {            # ZooKeeper writes zoo.cfg anew with each list of members, with the mode that its umask gives
+    [ -z "$(find -H ${here.config_file} -perm -o=r)" ] && grep -qiE '^[^#=]*(password|superDigest)\s*[=: ]' ${here.config_file} && find_server || return
+    mask=$(sed -n 's/^Umask:\s*//p' "/proc/$process/status" 2>/dev/null) || mask=$(systemctl show -P UMask ${here.service})
+    case $mask in *[4-7]) false ;; *) setpriv --reuid 65534 --regid 65534 --clear-groups test -e ${here.config_file} ;; esac
+  }
   check_id() {                # with `lines` as for tls_setting. Only a leader checks its ID, and the highest one wins again and again
     case $(tls_setting extendedTypesEnabled) in [Tt][Rr][Uu][Ee]) [ ${here.server_id} -le 254 ] ||
       fail "it could not lead, because extendedTypesEnabled needs a server ID below 255. Use a node with a lower one" ;;
@@ -295,6 +320,11 @@ before_run: |
       first=$({ echo "$snapshot"; echo "$${log:-$snapshot}"; find_snapshot && znode_times "$snapshots/$newest"; } | sort -n | head -n 1)
       [ "$first" -le "$born" ] || born=$first
     fi
+    # If even its oldest log is younger than its first change, the files may come from a backup.
+    for file in "$logs"/log.*; do
+      [ "$${log:-0}" -gt "$born" ] && [ "$(stat -Lc %W -- "$file")" = "$log" ] || continue
+      perl -e 'read(STDIN, $head, 56) == 56 and $time = unpack("x48 q>", $head) and exit($time / 1000 + 5 < $ARGV[0])' "$log" < "$file" || born=$log
+    done
     echo "$born" $(format=%Y; time_of "$logs"/log.*)
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
@@ -360,7 +390,7 @@ observe:
         before=$(ask srvr) || exit
         case $before in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*) ;; *) exit 0 ;; esac
         # With each change, a server compares the digest of its data with the leader's.
-        mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.//p'; }
+        mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.\([0-9]*\).*/\1/p'; }    # with Prometheus, it is 0.0
         seen=$(mismatches) || exit
         since=$(date +%s.%N -d '-0.02 seconds')
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
@@ -394,6 +424,7 @@ observe:
         ! is_edited || echo edited=yes
         sockets=$(ss -Hltn "sport = :${here.election_port}") || exit
         [ -z "$sockets" ] || echo "$sockets" | grep -qvE '[ :]127[.]' || echo loopback=yes
+        ! would_expose || echo exposes=yes
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
@@ -420,6 +451,8 @@ observe:
                  elif $members | any(.name == "0.0.0.0" and .id != $conf.serverId) then "it knows another member only as 0.0.0.0, so an election can fail. Correct that address with reconfig"
                  elif $file.loopback == "yes" and ($node.address | startswith("127.") | not) then "its election port is open only on loopback. Correct its /etc/hosts, and restart it"
                  elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
+                 elif .tls == "early" then "clients cannot connect over TLS: its certificate is not valid yet"
+                 elif .tls == "only_client" then "clients cannot connect over TLS: its certificate lacks the key usage serverAuth"
                  elif .tls == "expired" then "clients cannot connect over TLS: its certificate has expired" else null end),
                followers: (.synced // "" | if . == "" then null else tonumber end),
                weighted: ($conf | keys | any(test("^(group|weight)\\."))),
@@ -428,7 +461,7 @@ observe:
                unseen: (.links // "" | split("\n") | sort),
                ports: [$members[] | {id, numbers: [.line | scan(":([0-9]+:[0-9]+):(?:participant|observer)")[0]][0]}],
                buffer: ($file.buffer // "0" | tonumber),
-               cannot_save: ($file.can_save == "no"), edited: ($file.edited == "yes"),
+               cannot_save: ($file.can_save == "no"), exposes: ($file.exposes == "yes"), edited: ($file.edited == "yes"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
                unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[] | "\(.id)=\(.name)"] | unique) as $now
                  # Its own address may be written as 0.0.0.0.
@@ -505,6 +538,11 @@ guards:
     require: $cluster.members | all(.cannot_save != true or .name == $target.name)
     because: ZooKeeper cannot write to the directory of `config_file`, so it would forget the new members at its next start. Give this directory to its user, or make room there
     evidence: '[$cluster.members[] | select(.cannot_save == true) | .name] | join(", ")'
+  passwords:
+    on: [join, add-learner, remove]
+    require: $cluster.members | all(.exposes != true)
+    because: ZooKeeper would write `config_file` anew, and each user could then read the passwords in it. Run chmod o-rx on its directory
+    evidence: '[$cluster.members[] | select(.exposes == true) | .name] | join(", ")'
   saved:
     on: stop
     require: $target.member.unsaved != true

@@ -1132,6 +1132,9 @@ case_spare_that_does_not_trust_the_clients() {
   belay 4 plan add-node n4
   says 'would reject the clients with a certificate from CN = apps'
   on n4 'cat >> /etc/clients.pem' <apps.pem
+  belay 4 plan add-node n4
+  says 'Only n4 would accept clients'
+  on n4 'cat > /etc/clients.pem' <apps.pem
   belay 0 plan add-node n4
 }
 
@@ -1567,4 +1570,106 @@ case_reboot_after_the_recovery_has_listed_one_member() {
   says 'the recovery is done'
   on n1 "systemctl start $service"
   eventually 60 takes_writes
+}
+
+case_strangers_at_the_election_port() {
+  start 0
+  local node listen="import socket, time; open('/proc/self/comm', 'w').write('pid=1,fd=3')
+s = socket.create_server(('127.0.0.2', 3888)); time.sleep(600)"
+  for node in n1 n2; do
+    on $node 'cat > /listen.py && chmod 644 /listen.py' <<<"$listen"
+    on $node "echo 'id -un >> /tmp/users' >> /etc/zookeeper/conf/environment && install -m 666 /dev/null /tmp/users"
+  done
+  on n1 'systemd-run --uid zookeeper python3 /listen.py'
+  on n2 'sed -i "s/pid=1,fd=3/java/" /listen.py && systemd-run --uid nobody python3 /listen.py'
+  for node in n1 n2; do
+    eventually 10 on $node 'ss -Hltn | grep 127.0.0.2:3888'
+    belay 0 plan restart-node $node
+    prints zookeeper on $node 'sort -u /tmp/users'
+  done
+}
+
+case_certificates_that_clients_would_reject() {
+  start 1
+  local node name
+  issue() { openssl req -x509 -newkey rsa:2048 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.pem" ${2:+-CA "$2.pem" -CAkey "$2.key"} "${@:3}"; }
+  give() { cat "$2.key" "$2.pem" | on "$1" 'cat > /etc/server.pem'; }
+  for name in root other apps; do issue $name; done
+  issue good root
+  issue strange other
+  issue client root -addext extendedKeyUsage=clientAuth
+  LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=+1d issue early root
+  for node in n1 n2 n3 n4; do
+    give $node good
+    on $node 'cat > /etc/clients.pem' <apps.pem
+    use_tls $node
+    on $node "sed -i /^ssl/d $config && printf '%s\n' secureClientPort=2281 secureClientPortAddress=$(address $node) ssl.keyStore.location=/etc/server.pem \\
+      ssl.trustStore.location=/etc/clients.pem serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory >> $config"
+  done
+  reboot_with true
+  belay 0 plan add-node n4
+  belay 0 plan restart-node n3
+  give n4 strange
+  belay 4 plan add-node n4
+  says 'it comes from CN = other'
+  give n4 good
+  on n4 "sed -i /^secureClientPortAddress/d $config"
+  belay 4 plan add-node n4
+  says 'Set secureClientPortAddress on n4'
+  on n3 'cat > /etc/clients.pem' <other.pem
+  belay 4 plan restart-node n3
+  says 'reject the clients with a certificate from CN = apps'
+  on n1 "sed -i /^secureClientPort=/d $config"
+  belay 4 plan restart-node n1
+  says 'would close port 2281'
+  give n2 early
+  belay 4 plan restart-node n2
+  says 'is not valid before'
+  give n2 client
+  belay 4 plan restart-node n2
+  says 'lacks the key usage serverAuth'
+  restart_with n2 true
+  belay 4,10 status
+  says 'lacks the key usage serverAuth'
+}
+
+case_silent_links_for_elections() {
+  start 0
+  sleep 5
+  belay 4 diagnose lab --set idle_limit=3
+  says tcpKeepAlive
+  reboot_with "echo tcpKeepAlive=true >> $config"
+  sleep 5
+  belay 0 diagnose lab --set idle_limit=3 --set latency_limit=10000
+  never_says tcpKeepAlive
+}
+
+case_majority_from_a_backup() {
+  start 0
+  local node data=/var/lib/zookeeper/version-2
+  reboot_with "echo snapCount=40 >> $config"
+  write_data
+  for node in n1 n2; do on $node "cp -a $data /backup && rm -f /backup/snapshot.0"; done
+  eventually 60 takes_writes
+  on n3 "systemctl stop $service"
+  sleep 6
+  belay 0 plan restart-node n3
+  for node in n1 n2; do on $node "systemctl stop $service && rm $data/* && cp -a /backup/* $data"; done
+  for node in n1 n2; do on $node "systemctl start $service"; done
+  eventually 60 takes_writes
+  belay 4 restart-node n3 --yes
+  says 'from a backup'
+}
+
+case_private_file_and_an_empty_epoch() {
+  start 0
+  reboot_with "echo ssl.keyStore.password=secret >> $config && chown zookeeper $config && chmod 600 $config"
+  belay 4 plan remove-node n3
+  says 'each user could then read the passwords'
+  local node
+  for node in n1 n2 n3; do on $node "chmod o-rx ${config%/*}/"; done
+  belay 0 plan remove-node n3
+  on n2 ': > /var/lib/zookeeper/version-2/currentEpoch'
+  belay 4 plan restart-node n2
+  says 'cannot read a number from'
 }
