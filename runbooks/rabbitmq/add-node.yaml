@@ -40,17 +40,26 @@ steps:
 
   tls: { use: rabbitmq/check-tls, with: { node: "${node}" } }
 
-  cookie:
+  names:                                    # the join would hang
+    diagnose: It and the members know each other's names
+    at: ["${node}", healthy]
+    each: { peer: ["${node}", healthy] }
+    run: |
+      [ ${here.name} != ${peer.name} ] && { [ ${here.name} = ${node.name} ] || [ ${peer.name} = ${node.name} ]; } || exit 0
+      name=${peer.rabbit_name}
+      getent ahosts "$${name#*@}" >/dev/null || fail "it cannot resolve $${name#*@}. Add that name to DNS or to its /etc/hosts"
+
+  cookie:                                   # the journal keeps the output, so the digest is too short to confirm a guess
     diagnose: Read the Erlang cookie of the members
     needs: []
     at: any(members)
-    run: sha256sum < ${here.data_dir}/.erlang.cookie
+    run: digest=$(sha256sum < ${here.data_dir}/.erlang.cookie) && echo "$digest" | cut -c 1-6
     out: { digest: . }
 
   same:                                     # nodes with different cookies refuse each other
     diagnose: The new node has the same cookie
     at: ${node}
-    run: sha256sum < ${node.data_dir}/.erlang.cookie
+    run: digest=$(sha256sum < ${node.data_dir}/.erlang.cookie) && echo "$digest" | cut -c 1-6
     expect: . == $steps.cookie.digest
     otherwise: '"\($inputs.node.name) has another .erlang.cookie than the members"'
 
@@ -58,14 +67,14 @@ steps:
     diagnose: List the plugins of the members
     needs: []
     at: any(members)
-    run: rabbitmq-plugins -q list -e -m
+    run: plugins
     out: { names: '[splits("\\s+") | select(test("^[a-z0-9_]+$"))]' }
 
   same_plugins:                             # without one, an exchange or a protocol would not work on this node
     diagnose: The new node has them too
-    needs: [tls, plugins]
+    needs: [names, plugins]
     at: ${node}
-    run: rabbitmq-plugins -q list -e -m
+    run: plugins
     expect: ($steps.plugins.names | sort) == ([splits("\\s+") | select(test("^[a-z0-9_]+$"))] | sort)
     otherwise: |
       ([splits("\\s+") | select(test("^[a-z0-9_]+$"))] - $steps.plugins.names) as $more
@@ -79,7 +88,7 @@ steps:
       all=$(settings) && all=$(printf '%s\n' "$all" | sed -E '/^cluster_formation[.]peer_discovery_backend *= *(rabbit_peer_discovery_)?classic_config/d') || exit
       printf '%s\n' "$all" | sed -nE 's/ *#.*//; s/^([a-z][[:alnum:]_.]*) *= */\1=/p' |
         sed -E '/^(log|cluster_formation[.](classic_config|consul[.]svc_addr)|disk_free|vm_memory|total_memory|node_tags)[._=]|^default_(user|pass|perm)|^[^=]*(listener|definitions|[.](ip|port|advertised_host)=)/d
-          s/^([^=]*(pass|secret|token|uri|url)[^=]*|[^=]*(file|dir|key))=.*/\1=(set)/'
+          s/^([^=]*(pass|secret|token|uri|url)[^=]*|[^=]*(file|dir|key))=.*/\1=(set)/; s,://.*@,://(login)@,; s,(://[^?]*[?]).*,\1(set),'
       erlang=$(printf '%s\n' "$all" | sed -n 's/^erlang: //p' | tr -d ' \n')
       [ "$${erlang:-[].}" = '[].' ] || echo "advanced.config=digest $(printf %s "$erlang" | sha256sum | cut -c 1-6)"
     parse: keys
@@ -182,6 +191,8 @@ steps:
           leave ${node.rabbit_name} 0 && close_gap ${node.rabbit_name} || exit
         case $down in *'"'${node.rabbit_name}'"'*) make_odd any >/dev/null ;; esac
       timeout: ${patience}
+
+  streams: { use: rabbitmq/check-streams, with: { node: "${node}", effect: join } }
 
   grow:
     act: Give it copies of the queues

@@ -5,7 +5,7 @@ inputs:
 
 steps:
   same:
-    verify: Clients find ${node} on the usual ports
+    verify: ${node} listens on the usual ports
     expect: |
       ([$cluster.members[] | select(.name == $inputs.node.name).ports[]? | tostring] + ("\($inputs.node.may_close)" | [splits("[, ]")])) as $own
       | [$before.members[] | select(.ports[0] != null and .closed == null)] | (map(select(.name == $inputs.node.name)) | select(. != [])) // .
@@ -16,7 +16,7 @@ steps:
     within: 10s
 
   addresses:
-    verify: Clients find it at the usual addresses
+    verify: It listens at the usual addresses
     expect: |
       def sockets: [.members[] | select(.name == $inputs.node.name).sockets[]?];
       ($cluster | sockets) as $now | $before | sockets | all(. as $old | (.port | tostring | IN("\($inputs.node.may_close)" | splits("[, ]")))
@@ -25,6 +25,19 @@ steps:
       [$cluster.members[] | select(.name == $inputs.node.name).sockets[]? | "\(.address) port \(.port)"]
       | "\($inputs.node.name) now listens only on \(join(", ")). If you want that, name the port in the variable may_close of the inventory"
     within: 10s
+
+  open:                                     # a firewall may keep the members from all ports for clients
+    verify: If it is new, the members reach each port on it that it reaches on them
+    when: $before.members | all(.name != $inputs.node.name)
+    at: ${node}
+    run: |
+      rabbit 'Opens = fun(From, To, Port) -> [_, Host] = string:split(atom_to_list(To), "@"),
+          case rpc:call(From, gen_tcp, connect, [Host, Port, [], 2000], 4000) of {ok, Socket} -> catch gen_tcp:close(Socket), true; _ -> false end end,
+        Ports = lists:usort([P || {listener, _, Protocol, _, _, P, _} <- rabbit_networking:node_listeners(node()), Protocol /= clustering]),
+        [throw(["no member can connect to its port ", integer_to_list(P), ", so clients may not either. Check the firewall, or name the port in the variable may_close of the inventory"])
+          || P <- Ports, not lists:member(integer_to_binary(P), string:lexemes(_1, ", ")),
+            not lists:any(fun(N) -> Opens(N, node(), P) end, nodes()), lists:any(fun(N) -> Opens(node(), N, P) end, nodes())], ok' ,${node.may_close}
+    timeout: 5m
 
   handshakes:                               # it also listens with ciphers that do not fit its key. The certificate comes before any login
     verify: It shows a certificate on each port for TLS

@@ -30,15 +30,19 @@ steps:
         echo "$parts" | tail -n 20 | while read -r _ part; do zcat -f -- "$part"; done
       }
       # Debian's script writes the console into a file. The patterns fit plain text and JSON.
+      # A client can put any text into a message, also a new line, which repeats the time. So only the beginning of a message counts.
       { rotated "$log" || is_quiet console || rotated /var/log/rabbitmq/rabbitmq-server.log || journalctl --namespace='*' --quiet --no-pager --output=cat --lines=50000 --unit=${node.service}; } |
-        awk 'function says(pattern) { return match($0, pattern) && split(substr($0, RSTART, RLENGTH), word, " ") }
-          NR == 1 && /^unknown: / { found = $0; exit } { gsub(/\033[^m]*m|\047/, "") }
-          /running_partitioned_network/ { found = "partition" }
-          /Starting RabbitMQ [0-9]/ { paused = 0; alone = 1 } /Server startup complete/ && alone { found = "partition" }
-          /Cluster minority/ { split("", lost); paused = 1 }
+        awk 'function says(pattern) { return match(text, start pattern) && split(substr(text, RSTART, RLENGTH), word, " ") }
+          NR == 1 && /^unknown: / { found = $0; exit } { gsub(/\033[^m]*m|\047/, ""); text = $0; start = /^[{]/ ? "\":\"(\\\\n| )*" : "^ *" }
+          /[["](info|notice|warning)[]"]/ && found == "" { found = "no" }
+          !/^[{]/ && match($0, /<[0-9.]+> /) { head = substr($0, 1, RSTART + RLENGTH - 1); text = substr($0, RSTART + RLENGTH)
+            if (head == last && head ~ /[0-9][0-9][0-9][0-9][0-9][0-9][+Z-]/) next; if (text ~ /[^ ]/) last = head }
+          says("Mnesia[(][^\"]*running_partitioned_network") { found = "partition" }
+          says("Starting RabbitMQ [0-9]") { paused = 0; alone = 1 } says("Server startup complete") && alone { found = "partition" }
+          says("Cluster minority") { split("", lost); paused = 1 }
           says("rabbit on node [^ ]+ up") { found = "no"; alone = 0; delete lost[word[4]] }
-          says("rabbit on node [^ ]+ down") && !paused { lost[word[4]] = 1 } says("Node [^ ]+ not responding") && !paused { lost[word[2]] = 1 }
-          /[["](info|notice|warning)[]"]/ && found == "" { found = "no" } END { for (name in lost) found = found " " name; print found }'
+          says("rabbit on node [^ ]+ down") && !paused { lost[word[4]] = 1 } says("[*][*] Node [^ ]+ not responding") && !paused { lost[word[3]] = 1 }
+          END { for (name in lost) found = found " " name; print found }'
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
       startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [])
     otherwise: |

@@ -1,15 +1,15 @@
 runbook: rabbitmq/check-streams
 summary: Check that the copies of streams could connect again when their writer moves. A new rule of a firewall spares the connections that are open.
 inputs:
-  node: { type: node, help: the member that restarts or leaves }
+  node: { type: node, help: "the member that restarts or leaves, or has just joined" }
   effect: { type: string, default: restart, help: what happens to it }
   served: { type: bool, default: true, help: whether it was a healthy member before the run }
 
 steps:
   ports:
     diagnose: The members could connect to each other's copies of streams
-    when: $inputs.served and ($before.members | any(.name == $inputs.node.name and .healthy and (.kinds | index("stream"))))
-    at: healthy
+    when: $inputs.served and ($before.members | any((.name == $inputs.node.name or $inputs.effect == "join") and .healthy and (.kinds | index("stream"))))
+    at: [healthy, "${node}"]
     # belay: allow text-may-run because the value is the name of an effect
     run: |
       systemctl is-active --quiet ${here.service} || exit 0

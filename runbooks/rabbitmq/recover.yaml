@@ -53,7 +53,7 @@ steps:
       esac
       ask '
         Found = Queues(Raft()),
-        #{self => node(), members => Members(), directory => Directory(), khepri => true == (catch rabbit_khepri:is_enabled()),
+        #{self => node(), members => Members(), directory => Directory(), mqtt => is_pid(whereis(mqtt_node)), khepri => true == (catch rabbit_khepri:is_enabled()),
           ram => ram == (catch rabbit_db_cluster:node_type()) orelse ram == (catch rabbit_mnesia:node_type()),
           can_shrink => lists:member({force_shrink_member_to_current_member, 2}, rabbit_quorum_queue:module_info(exports)),
           shared => [Name(Q) || {Q, quorum, Nodes = [_, _ | _], _} <- Found, lists:member(node(), Nodes)],
@@ -193,6 +193,20 @@ steps:
     idempotent: true
     rollback: none
     because: a node that was forgotten has to join again with `belay add-node`
+
+  mqtt:                                     # it holds only the names of the clients that are connected
+    act: Begin the Raft cluster of the MQTT plugin anew
+    when: $steps.survey.found.mqtt
+    at: ${keep}
+    run: |
+      rabbit 'Id = {mqtt_node, node()}, IsAlone = fun() -> {ok, [Id], Id} == ra:members(Id, 2000) end,
+        IsAlone() orelse begin ok = ra:force_delete_server(coordination, Id), mqtt_node:start() end,
+        Until(30, fun() -> ["the MQTT plugin takes no clients" || not IsAlone()] end), ok'
+    timeout: 5m
+    idempotent: true
+    retries: 2
+    rollback: none
+    because: its other members are lost
 
   serves:
     verify: It is a cluster of one, and every quorum queue runs

@@ -180,6 +180,11 @@ before_run: |
     echo "$said" | grep -vx -e failed -e '' | head -n 3 >&2
     return 1
   }
+  plugins() (                 # Debian's wrapper leaves only this tool to root, and it runs the server's rabbitmq-env.conf
+    user=$(systemctl show -P User ${here.service}) && tool=$(command -v rabbitmq-plugins) && cd / || fail "belay needs rabbitmq-plugins there"
+    [ -n "$user" ] || user=$(stat -Lc %U -- ${here.data_dir}) || exit
+    runuser -u "$user" -- "$tool" -q list -e -m
+  )
   is_member() {               # also if its data is not where the inventory says
     file=/etc/rabbitmq/rabbitmq-env.conf other= found=
     [ ! -e $file ] || other=$(sed -nE 's,^[^#]*MNESIA_(BASE|DIR)=[^/]?(/[[:alnum:]_./@-]+).*,\2,p' -- $file) || exit

@@ -1386,3 +1386,62 @@ case_leaving_node_dies_after_the_plan() {
   belay 0 remove-node n3 --yes
   prints 'n1 n2 n4' copies three
 }
+
+case_spare_behind_a_firewall() {
+  start 1
+  client n1 "c.queue_declare('single', durable=True, arguments={'x-queue-type': 'stream', 'x-initial-cluster-size': 1})"
+  on n4 'iptables -A INPUT -p tcp --dport 6000:6500 -j DROP'
+  belay 5 add-node n4 --yes --set patience=1m
+  says 'its copies of streams would stop'
+  client n1 "publish('single', 1)"
+  on n4 'iptables -R INPUT 1 -p tcp --dport 5672 -j DROP'
+  belay 5 replace-node n3 --with n4 --yes
+  says 'no member can connect to its port 5672'
+  prints 3 member_count
+}
+
+case_hostile_files_and_an_unknown_name() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do on $node "echo 'touch /root/taken 2>/dev/null || true' >> /etc/rabbitmq/rabbitmq-env.conf"; done
+  belay 0 plan add-node n4
+  for node in n1 n2 n3 n4; do on $node 'test ! -e /root/taken'; done
+  on n4 'echo auth_http.user_path = https://svc:S3cret@auth.example/user >> /etc/rabbitmq/rabbitmq.conf'
+  belay 4 plan add-node n4
+  says auth_http.user_path
+  never_says S3cret
+  on n4 'grep -vw n3 /etc/hosts > /tmp/hosts && cat /tmp/hosts > /etc/hosts'
+  belay 4 plan add-node n4
+  says 'it cannot resolve n3'
+}
+
+case_client_that_writes_into_the_log() {
+  start 0
+  log_in_as() { on n3 'python3 - 2>/dev/null' <<<"import pika; pika.BlockingConnection(pika.ConnectionParameters(credentials=pika.PlainCredentials('$1', 'x')))" || true; }
+  log_in_as 'running_partitioned_network\nMnesia(n3): running_partitioned_network\n'
+  on n3 "systemctl stop $service && grep running_partitioned_network /var/log/rabbitmq/*.log"
+  belay 0 restart-node n3 --yes
+  fault n3 drop-from n1
+  fault n3 drop-from n2
+  eventually 200 on n3 'grep "rabbit on node .* down" /var/log/rabbitmq/rabbit@*.log | sed 1d | grep .'
+  log_in_as 'rabbit on node rabbit@n1 up\nrabbit on node rabbit@n2 up\n'
+  on n3 "systemctl kill -s KILL $service; systemctl stop $service; grep 'n2 up' /var/log/rabbitmq/*.log"
+  fault n3 accept-all
+  belay 4 restart-node n3 --yes
+  says 'has stopped during a partition'
+}
+
+mqtt_connects() { prints 20020000 on n1 "printf '\\020\\033\\0\\4MQTT\\4\\302\\0\\074\\0\\1a\\0\\5guest\\0\\5guest' | timeout 8 nc -w 6 127.0.0.1 1883 | od -An -tx1 | tr -d ' '"; }
+
+case_recovery_with_mqtt() {
+  lab 3 0
+  local node
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_mqtt'; done
+  eventually 60 mqtt_connects
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  eventually 120 prints 1 member_count
+  belay 7 "${words[@]}" --yes
+  eventually 20 mqtt_connects
+}
