@@ -74,7 +74,7 @@ steps:
       [ -z "$file" ] || fail "it has not archived $file within 30 s, so the switchover could leave a gap in the archive. Repair archive_command, or let it catch up"
       await_replica ${steps.heir.next.api_url}
       await_consumers                       # only now do they have something new to confirm
-      make_synchronous ${steps.heir.next.id} || exit
+      end_long_queries && make_synchronous ${steps.heir.next.id} || exit
       await_replica ${steps.heir.next.api_url}    # the writes in between did not wait for it
       release_consumers </dev/null >/dev/null 2>&1 &
       said=$(rest ${leader.api}/switchover --data '{"leader": "'${leader.member_name}'", "candidate": "'${steps.heir.next.id}'"}' 2>&1) && echo "$said" && exit

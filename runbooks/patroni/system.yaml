@@ -123,6 +123,15 @@ before_run: |
     listed=$(rest --max-time 4 ${here.api}/cluster 2>/dev/null)
     like_the_unit
     export PGHOST="$2" PGPORT="$3"
+    hint= process=$(systemctl show -P MainPID ${here.service}) || exit
+    if [ "$4" = false ] && [ "$process" != 0 ]; then    # a reload does not read the variables of the unit again
+      running=$(tr '\0' '\n' < "/proc/$process/environ") || exit
+      for name in $({ printf '%s\n' "$running"; env; } | sed -nE 's/^(PATRONI_REPLICATION_[A-Z_]+)=.*/\1/p' | sort -u); do
+        value=$(printf '%s\n' "$running" | sed -n "s/^$name=//p")
+        [ "$value" = "$(printenv "$name")" ] || hint=". Patroni runs with an older $name than its unit has. Restart it"
+        if [ -n "$value" ]; then export "$name=$value"; else unset "$name"; fi
+      done
+    fi
     said=$(with_patroni -c 'if True:
       import json, os, re, subprocess, sys
       from patroni.config import Config
@@ -146,7 +155,7 @@ before_run: |
                               env={**os.environ, **names}, stderr=subprocess.PIPE, universal_newlines=True)
       # A cascading replica may have no way to the leader. But all members have the same passwords.
       if result.returncode and (role == "copy" or "password" in result.stderr or not cascades):
-          sys.exit(result.stderr)' ${here.config_file} "$4" "$5" "$reloaded" ${here.member_name} "$1" "$listed" 2>&1 </dev/null) || fail "it could not follow $1: $said"
+          sys.exit(result.stderr)' ${here.config_file} "$4" "$5" "$reloaded" ${here.member_name} "$1" "$listed" 2>&1 </dev/null) || fail "it could not follow $1: $said$hint"
   )
   next_transaction() {        # TIMELINE POSITION: prints whether the log on the disk has one after it: "found", "none" or "no file"
     dump() { cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1; }
@@ -254,6 +263,18 @@ before_run: |
       first=$(printf '%s\n' "$now" | grep -xF -- "$first")
     done
     [ -z "$first" ] || fail "the session with the process ID $${first%% *} waits outside of PostgreSQL, such as for a foreign server. It could hold up the switchover, and all writes. End it first"
+  )
+  end_long_queries() (        # on the leader. Its stop ends them anyway, but takes no writes while one of them computes and ignores that
+    pids=$(sql -c "select string_agg(pid::text, ',') from pg_stat_activity where backend_type = 'client backend' and state = 'active' and wait_event is null
+      and query_start < now() - interval '2 s'") && check_numbers "a process of PostgreSQL" $(echo "$pids" | tr , ' ') || exit
+    [ -n "$pids" ] || exit 0
+    sql -c "select pg_terminate_backend(pid) from pg_stat_activity where pid in ($pids)" >/dev/null || exit
+    for _ in $(seq 50); do
+      left=$(sql -c "select pid from pg_stat_activity where pid in ($pids) limit 1") || exit
+      [ -n "$left" ] || exit 0
+      sleep 0.2
+    done
+    fail "belay has told the long query with the process ID $left to end, but it goes on. It would hold up the switchover, and all writes. Wait until it has ended"
   )
   release_consumers() {       # in the background. A logical client may never confirm the end of the log. It gets the rest from the next leader
     waited=0 senders=

@@ -2905,3 +2905,27 @@ case_second_primary_whose_patroni_hangs() {
   says 'its database accepts connections'
   never_says 'may be dead'
 }
+
+case_query_that_computes_and_ignores_the_stop() {
+  start 0
+  local old
+  old=$(leader)
+  sql "$old" "select xpath('count(//a[count(//a)>0])', ('<r>' || repeat('<a/>', 300000) || '</r>')::xml)" || true &
+  sleep 3
+  belay 5 move-leader --yes
+  says 'but it goes on'
+  prints "$old" leader
+  takes_writes
+}
+
+case_new_password_in_the_variables_of_the_unit() {
+  start 0
+  local old node one
+  old=$(leader) node=$(follower)
+  for one in n1 n2 n3; do on $one 'echo PATRONI_REPLICATION_PASSWORD=new > /etc/patroni_env.conf'; done
+  belay 0 plan move-leader --to "$node"
+  sql "$old" "alter role replicator password 'new'"
+  belay 4 move-leader --to "$node" --yes
+  says 'runs with an older PATRONI_REPLICATION_PASSWORD'
+  prints "$old" leader
+}

@@ -1360,7 +1360,7 @@ case_member_that_lost_only_its_logs() {
   eventually 60 on n3 "systemctl stop $service"
   let_go n3
   belay 4 restart-node n3 --yes
-  says 'n2 began without data after n3 had stopped'
+  says 'n2 began without data or from a backup after n3 had stopped'
 }
 
 case_lines_without_a_port_for_clients() {
