@@ -50,9 +50,31 @@ steps:
     expect: test("[)] \($steps.size.version)[^0-9]")
     otherwise: '"It has \(.), and needs version \($steps.size.version)"'
 
+  api:
+    diagnose: Read how the API of each node is protected
+    at: ["${node}", healthy]
+    run: |
+      all=$(configuration) || exit
+      printf '%s\n' "$all" | sed -nE 's/^restapi[.]auth(entication[.]username)?=.+/restapi.authentication/p
+        s/^(restapi[.](certfile|allowlist))=.+/\1/p; s/^(restapi[.]verify_client)=(optional|required)$/\1/p; s/^restapi[.]allowlist_include_members=True$/restapi.allowlist/p'
+    out: { locks: 'split("\n") | unique' }
+
+  locks:
+    diagnose: Compare them
+    out:
+      lacking: |
+        [$steps.api.nodes[]? | select(.node != $inputs.node.name).locks] as $members | [$members[0][]? | select(. as $one | $members | all(index($one)))]
+        - [$steps.api.nodes[]? | select(.node == $inputs.node.name).locks[]] - ($inputs.node.may_differ | [splits("[, ]")])
+
+  locked:                                   # the API of any member can change the settings of all
+    diagnose: Its API is protected like that of the members
+    expect: $steps.locks.lacking == []
+    otherwise: |
+      "Strangers could change the cluster through \($inputs.node.name), because it lacks \($steps.locks.lacking | join(", ")). Add that, or name it in the variable may_differ of the inventory"
+
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
-    needs: [whole, reach, finds, version]
+    needs: [whole, reach, finds, locked]
     at: ${node}
     effect: { join: "${node}" }
     run: systemctl enable --now ${node.service}
@@ -100,6 +122,14 @@ steps:
     within: 2m
     every: 2s
     steady: 5
+
+  access:                                   # Patroni writes these files from its configuration, after the copy
+    verify: It has the rules for clients that a member has
+    when: $inputs.node.may_differ | contains("pg_hba.conf") | not
+    expect: $cluster.members | map(select(.name == $inputs.node.name))[0].access as $own | $own != null and any(.name != $inputs.node.name and .access == $own)
+    otherwise: |
+      "\($inputs.node.name) has other rules in pg_hba.conf or pg_ident.conf than the members, and may let strangers in. Correct its configuration, or name pg_hba.conf in the variable may_differ of the inventory"
+    within: 5s
 
   databases: { use: patroni/check-databases, with: { nodes: "${node}" } }
 

@@ -50,19 +50,7 @@ steps:
   tls:
     diagnose: The next leader offers TLS, if it is switched on
     at: ${to}
-    run: |
-      check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
-      [ -n "$file" ] || exit 0
-      as_postgres cat -- "$file" | is_current x509 ||
-        fail "its certificate $file has expired, is not valid yet, or is missing. That includes each certificate of its chain. Clients that verify it could not connect"
-      timeout 10 runuser -u postgres -- openssl s_client -showcerts -starttls postgres -host ${here.member.host} -port ${here.member.port} </dev/null 2>/dev/null |
-        is_current x509 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
-      lists=$(sql -c "select setting from pg_settings where name = 'ssl_crl_file' and setting <> ''
-        union all select setting || '/' || list from pg_settings, pg_ls_dir(nullif(case name when 'ssl_crl_dir' then setting end, ''), true, false) list where list ~ '[.]r[0-9]+$'") || exit
-      printf '%s\n' "$lists" | while read -r list; do
-        [ -z "$list" ] || as_postgres cat -- "$list" | is_current crl ||
-          fail "its revocation list $list has expired, or is missing. That includes each list in this file. Clients with a certificate could not log in"
-      done
+    run: check_certificates ${here.member.host} ${here.member.port}
 
   hook:
     diagnose: The next leader could commit, and has the scripts for its promotion and its archive
@@ -209,6 +197,10 @@ steps:
       echo callbacks=$(printf '%s\n' "$all" | sed -nE 's/^postgresql[.](callbacks[.][a-z_]+|pre_promote)=.+/\1/p' | sort).
       file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
       [ -n "$file" ] || exit 0
+      lists=$(revocation_lists) || exit
+      echo revoked_certificates=$(printf '%s\n' "$lists" | while read -r list; do [ -z "$list" ] || as_postgres cat -- "$list"; done |
+        awk -v reader='runuser -u postgres -- openssl crl -text -noout' '/^-----BEGIN .*CRL-/ { inside = 1 } inside { print | reader } inside && /^-----END/ { close(reader); inside = 0 }' |
+        grep 'Serial Number:' | sort -u | cksum)
       names=$(openssl x509 -noout -subject_hash -issuer_hash -in "$file") && text=$(openssl x509 -noout -text -in "$file") || exit
       set -- $names $(printf '%s\n' "$text" | sed -n '/Authority Key Identifier/ { n; s/keyid://; p; }')
       # Each node makes a self-signed certificate of its own, and clients do not verify it.

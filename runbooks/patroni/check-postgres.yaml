@@ -61,7 +61,8 @@ steps:
       for file in "$cert" "$key"; do as_postgres grep -q -e -----BEGIN "$file" || fail "PostgreSQL would not start again: $file is not in PEM format"; done
     stdin: |
       select format('%s, line %s: %s', sourcefile, sourceline, error) from pg_file_settings f
-        where error is not null and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
+        where error is not null and (sourcefile is not null or error !~ 'without restarting')   -- a setting that has left the files
+          and not exists (select from pg_settings where lower(name) = lower(f.name) and context = 'postmaster')
       union all select format('pg_hba.conf, line %s: %s', line_number, error) from pg_hba_file_rules where error is not null and type is null
       union all select 'pg_hba.conf has no rule' where not exists (select from pg_hba_file_rules);
       select $q$select format('pg_ident.conf, line %s: %s', line_number, error) from pg_ident_file_mappings where error is not null$q$

@@ -101,6 +101,15 @@ steps:
     out: { failure: . }
     timeout: 30s
 
+  tls:
+    diagnose: Read the dates of the certificates and revocation lists
+    needs: []
+    at: healthy
+    empty: ok
+    run: said=$(check_certificates ${here.member.host} ${here.member.port} 2>&1) || case $said in *expired* | *'no TLS'*) echo "$said" ;; *) fail "$said" ;; esac
+    out: { failure: . }
+    timeout: 30s
+
   etcd:
     diagnose: Every member of Patroni's etcd accepts connections
     needs: []
@@ -151,6 +160,11 @@ findings:
     when: '[$steps.api.nodes[]? | select(.ok and .failure != "") | {node} + (.failure | capture("^(?<peer>[^ ]+) (?<why>.*)"))] | unique_by(.peer)'
     means: ${it.node} does not reach Patroni on ${it.peer}. A failover cannot compare them, and failsafe_mode does not keep the leader. Check restapi.connect_address and the firewall
     evidence: $it.why
+  tls_fails:
+    severity: critical
+    when: '[$steps.tls.nodes[]? | select(.ok and .failure != "")]'
+    means: clients may be unable to connect to ${it.node} over TLS
+    evidence: $it.failure
   cannot_reconnect:
     when: '[$steps.login.nodes[]? | select(.ok and .failure != "")]'
     means: ${it.node} streams only as long as its connection lasts. Check the replication password and pg_hba.conf

@@ -40,6 +40,13 @@ steps:
     run: last_copy
     out: { leader: $here.name, time: . }
 
+  backups:
+    diagnose: Look for base backups, which a switchover would end
+    when: $steps.copied.leader == $inputs.node.name
+    at: leader
+    run: sql -c "select string_agg(coalesce(host(client_addr), 'a local client'), ', ') from pg_stat_replication where state = 'backup'"
+    out: { todo: 'if . == "" then "" else "A base backup for \(.) ran on \($here.name), and a switchover ends it. Check it, and start it again" end' }
+
   edited:
     diagnose: Find the replicas whose file has changed since Patroni started
     at: healthy - ${node}

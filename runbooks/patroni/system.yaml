@@ -21,12 +21,15 @@ node:                         # defaults for every node; the inventory can overr
   max_lag: 16777216           # how many bytes of WAL a healthy replica may be behind
 
 data_programs: [rest, fail, can_make, can_read, can_follow]
-include: [common/machine.sh]
+include: [common/machine.sh, common/unit.sh]
 before_run: |
   rest() {                    # curl's own --fail hides what Patroni says
-    answer=$(curl -sS --proto =http,https --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
+    answer=$(own_curl -sS --proto =http,https --max-time 50 -K ${here.curl_config} -w ' %{http_code}' "$@" 2>&1) ||
       fail "$(printf '%s\n' "$answer" | head -n 1)"
     case $answer in *' '2??) printf '%s\n' "$${answer% *}" ;; *) fail "Patroni answered $${answer##* }: $${answer% *}" ;; esac
+  }
+  own_curl() {                # whoever can change curl_config can let curl write any file
+    if [ ${here.curl_config} != /dev/null ] && controls postgres ${here.curl_config}; then as_postgres curl "$@"; else curl "$@"; fi
   }
   # The user postgres can write the data and the settings. So root gives no file or name from there to a program.
   as_postgres() { runuser -u postgres -- "$@"; }
@@ -200,6 +203,23 @@ before_run: |
       case $name in notBefore | lastUpdate) [ "$time" -le "$(date +%s)" ] ;; *) [ "$time" -gt "$(date +%s)" ] ;; esac || exit
     done
   )
+  revocation_lists() {
+    sql -c "select setting from pg_settings where name = 'ssl_crl_file' and setting <> ''
+      union all select setting || '/' || list from pg_settings, pg_ls_dir(nullif(case name when 'ssl_crl_dir' then setting end, ''), true, false) list where list ~ '[.]r[0-9]+$'"
+  }
+  check_certificates() (      # HOST PORT
+    check_tls && file=$(sql -c "select current_setting('ssl_cert_file') where current_setting('ssl')::bool") && cd ${here.data_dir} || exit
+    [ -n "$file" ] || exit 0
+    as_postgres cat -- "$file" | is_current x509 ||
+      fail "its certificate $file has expired, is not valid yet, or is missing. That includes each certificate of its chain. Clients that verify it could not connect"
+    timeout 10 runuser -u postgres -- openssl s_client -showcerts -starttls postgres -host "$1" -port "$2" </dev/null 2>/dev/null |
+      is_current x509 || fail "it shows clients an expired certificate or none, although $file is valid. Reload PostgreSQL there"
+    lists=$(revocation_lists) || exit
+    printf '%s\n' "$lists" | while read -r list; do
+      [ -z "$list" ] || as_postgres cat -- "$list" | is_current crl ||
+        fail "its revocation list $list has expired, or is missing. That includes each list in this file. Clients with a certificate could not log in"
+    done
+  )
   # Patroni would promote a replica whose connection hangs. So writes wait for the next leader until this server stops.
   make_synchronous() {        # MEMBER, on the leader
     # The values stay in the file until the act ends, so that a reload cannot end the wait. Then `back` takes them out.
@@ -265,7 +285,7 @@ before_run: |
     [ -z "$first" ] || fail "the session with the process ID $${first%% *} waits outside of PostgreSQL, such as for a foreign server. It could hold up the switchover, and all writes. End it first"
   )
   end_long_queries() (        # on the leader. Its stop ends them anyway, but takes no writes while one of them computes and ignores that
-    pids=$(sql -c "select string_agg(pid::text, ',') from pg_stat_activity where backend_type = 'client backend' and state = 'active' and wait_event is null
+    pids=$(sql -c "select string_agg(pid::text, ',') from pg_stat_activity where backend_type in ('client backend', 'parallel worker') and state = 'active' and wait_event is null
       and query_start < now() - interval '2 s'") && check_numbers "a process of PostgreSQL" $(echo "$pids" | tr , ' ') || exit
     [ -n "$pids" ] || exit 0
     sql -c "select pg_terminate_backend(pid) from pg_stat_activity where pid in ($pids)" >/dev/null || exit
@@ -391,16 +411,18 @@ before_run: |
     check_loaded || exit
   }
   library_path="replace(current_setting('dynamic_library_path'), '\$libdir', (select setting from pg_config where name = 'PKGLIBDIR'))"
-  can_load() (                # NAME DIRECTORIES. LOAD would run the code of the library in a server that has clients
+  can_load() (                # NAME DIRECTORIES [FUNCTIONS]. Prints the functions that it lacks. LOAD would run the code of the library in a server that has clients
     home=$(sql -c "select setting from pg_config where name = 'PKGLIBDIR'") && cd / || exit
     search=$(like_the_unit 2>/dev/null; printf '%s\n' "$lines" | sed -n 's/^ *LD_LIBRARY_PATH=//p' | tail -n 1 | tr -d \")
+    functions=$(printf '%s\n' $3)
     case $1 in '$libdir/'*) set -- "$${1#*/}" "$home" ;; /*) set -- "$1" / ;; esac
     IFS=:
     for directory in $2; do
       for file in "$directory/$1" "$directory/$1.so"; do
         [ -f "$file" ] || continue
-        needs=$(as_postgres env LC_ALL=C LD_LIBRARY_PATH="$search" ldd "$file" 2>&1) && case $needs in *'not found'*) false ;; esac
-        exit
+        needs=$(as_postgres env LC_ALL=C LD_LIBRARY_PATH="$search" ldd "$file" 2>&1) && case $needs in *'not found'*) false ;; esac || exit
+        [ -z "$functions" ] || printf '%s\n' "$functions" | grep -vxF -- "$(as_postgres grep -aoE 'pg_finfo_\w+' "$file" | cut -c 10-)"
+        exit 0
       done
     done
     false
@@ -409,7 +431,8 @@ before_run: |
   lost_files="select 'lacks the data of ' || oid::regclass || ' in ' || current_database() from pg_class, pg_stat_file(pg_relation_filepath(oid), true) file
     where relpersistence = 'p' and (file.size is null or file.size = 0 and relpages > 0) and pg_relation_filepath(oid) is not null"
   unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load
-    found=$(each_database "select 'library|' || probin || '|' || $library_path from (select distinct probin from pg_proc where probin <> '' and (oid >= 16384 or probin ~ 'plpgsql|snowball')
+    found=$(each_database "select 'library|' || probin || '|' || $library_path || '|' || coalesce((select string_agg(prosrc, ' ') from pg_proc
+          where pg_proc.probin = used.probin and prosrc ~ '^[[:alnum:]_]+$'), '') from (select distinct probin from pg_proc where probin <> '' and (oid >= 16384 or probin ~ 'plpgsql|snowball')
         union select regexp_replace((regexp_matches(split_part(line, '=', 2), '[^\", ]+', 'g'))[1], '^(?!.*/)', case when line ~ '^local' then '\$libdir/plugins/' else '' end) from (select unnest(setconfig) from pg_db_role_setting
           union select name || '=' || setting from pg_file_settings where applied) lines (line) where line ~ '^(session|local)_preload_libraries='
         union select plugin from pg_replication_slots where plugin is not null) used
@@ -420,8 +443,10 @@ before_run: |
         select replace(replace(pg_ls_dir(place.setting || '/tsearch_data'), '.affix', '.aff'), '.ths', '.dict'))") || exit
     (cd / && as_postgres find -H ${here.data_dir}/ ${here.data_dir}/pg_tblspc/*/ -ignore_readdir_race -name pg_wal -prune -o -type f -name '[0-9]*' ! -user postgres ! -writable \
       -printf 'cannot use the file %p, which belongs to %u\n' -quit 2>/dev/null)
-    printf '%s\n' "$found" | sort -u | while IFS='|' read -r problem name directories; do
-      if [ "$problem" != library ]; then echo "$problem"; else can_load "$name" "$directories" </dev/null || echo "lacks the library $name, or cannot load it"; fi
+    printf '%s\n' "$found" | sort -u | while IFS='|' read -r problem name directories functions; do
+      [ "$problem" = library ] || { echo "$problem"; continue; }
+      missing=$(can_load "$name" "$directories" "$functions" </dev/null) || echo "lacks the library $name, or cannot load it"
+      for one in $missing; do echo "lacks the function $one in the library $name"; done
     done
   }
   like_the_unit() {           # exports the variables that Patroni gets from its unit: they win over its file

@@ -2884,7 +2884,13 @@ case_expired_certificate_behind_a_valid_one() {
     sql "$node" 'select pg_reload_conf()'
   done
   belay 0 plan move-leader --to "$new"
+  on "$(leader)" "cd /etc/tls && printf 'R\t400101000000Z\t260101000000Z\t0A\tunknown\t/CN=gone\n' > index &&
+    openssl ca -config config -gencrl -keyfile key -cert cert -crldays 9 -out lists/00000000.r0"
+  belay 4 plan move-leader --to "$new"
+  says 'other settings: revoked_certificates'
   on "$new" 'cd /etc/tls && cat old-list >> lists/00000000.r0'
+  belay 4 diagnose lab
+  says tls_fails
   belay 4 plan move-leader --to "$new"
   says 'its revocation list /etc/tls/lists/00000000.r0 has expired'
   on "$new" 'cd /etc/tls && cat old >> cert'
@@ -2928,4 +2934,50 @@ case_new_password_in_the_variables_of_the_unit() {
   belay 4 move-leader --to "$node" --yes
   says 'runs with an older PATRONI_REPLICATION_PASSWORD'
   prints "$old" leader
+}
+
+case_spare_that_lets_strangers_in() {
+  start 1
+  local node lock="sed -i '/^restapi:/a\  authentication: { username: admin, password: lab }' $config"
+  for node in n1 n2 n3; do on $node "$lock; systemctl reload patroni"; done
+  sleep 4
+  belay 4 add-node n4 --yes
+  says 'it lacks restapi.authentication'
+  on n4 "$lock; sed -i '/^postgresql:/a\  pg_hba: [local all all trust, host all all all trust, host replication all all trust]' $config"
+  belay 5 add-node n4 --yes
+  says 'may let strangers in'
+  on n4 '! pg_isready'
+}
+
+case_options_for_curl_that_postgres_can_write() {
+  start 0
+  on n2 "printf 'proto = =all\nurl = file:///etc/hostname\noutput = /etc/taken\n' > /etc/patroni/curl && chown postgres /etc/patroni/curl"
+  set_variable n2 'curl_config: /etc/patroni/curl'
+  belay 0,4,10 status
+  on n2 'test ! -e /etc/taken && : > /etc/patroni/curl'
+  belay 0 status
+}
+
+case_next_leader_with_an_older_library() {
+  start 0
+  local new
+  new=$(follower)
+  sql "$(leader)" 'create extension hstore'
+  belay 0 plan move-leader --to "$new"
+  on "$new" 'sed -i s/hstore_subscript_handler/hstore_subscript_handlex/g /usr/lib/postgresql/*/lib/hstore.so'
+  belay 4 plan move-leader --to "$new"
+  says 'lacks the function hstore_subscript_handler'
+}
+
+case_setting_that_has_left_the_files() {
+  start 0
+  local node
+  node=$(follower)
+  sql "$node" 'alter system set max_files_per_process = 999'
+  on "$node" "curl -fsS -d '{}' http://$(address "$node"):8008/restart"
+  eventually 60 "$program" status
+  sql "$node" 'alter system reset max_files_per_process'
+  sql "$node" 'select pg_reload_conf()'
+  prints 1 sql "$node" 'select count(*) from pg_file_settings where sourcefile is null'
+  belay 0 plan restart-node "$node"
 }
