@@ -199,8 +199,7 @@ steps:
       [ -n "$file" ] || exit 0
       lists=$(revocation_lists) || exit
       echo revoked_certificates=$(printf '%s\n' "$lists" | while read -r list; do [ -z "$list" ] || as_postgres cat -- "$list"; done |
-        awk -v reader='runuser -u postgres -- openssl crl -text -noout' '/^-----BEGIN .*CRL-/ { inside = 1 } inside { print | reader } inside && /^-----END/ { close(reader); inside = 0 }' |
-        grep 'Serial Number:' | sort -u | cksum)
+        each_pem crl -text | grep 'Serial Number:' | sort -u | cksum)
       names=$(openssl x509 -noout -subject_hash -issuer_hash -in "$file") && text=$(openssl x509 -noout -text -in "$file") || exit
       set -- $names $(printf '%s\n' "$text" | sed -n '/Authority Key Identifier/ { n; s/keyid://; p; }')
       # Each node makes a self-signed certificate of its own, and clients do not verify it.

@@ -28,7 +28,7 @@ before_run: |
       fail "$(printf '%s\n' "$answer" | head -n 1)"
     case $answer in *' '2??) printf '%s\n' "$${answer% *}" ;; *) fail "Patroni answered $${answer##* }: $${answer% *}" ;; esac
   }
-  own_curl() {                # whoever can change curl_config can let curl write any file
+  own_curl() {                # if the user postgres can change curl_config, it can make curl write any file
     if [ ${here.curl_config} != /dev/null ] && controls postgres ${here.curl_config}; then as_postgres curl "$@"; else curl "$@"; fi
   }
   # The user postgres can write the data and the settings. So root gives no file or name from there to a program.
@@ -193,10 +193,13 @@ before_run: |
     ${here.bin_dir}/pg_isready -q -h "$host" -p ${here.port} -d sslmode=require ||
       fail "it has ssl = on, but offers no TLS. Correct its key and certificate, and reload PostgreSQL"
   }
-  is_current() (              # x509|crl, with PEM on its input. openssl reads only the first object, and clients check each
+  each_pem() (                # ARGUMENTS of openssl, with PEM on its input. openssl reads only the first object, and clients check each
+    cd / && awk -v reader="runuser -u postgres -- openssl $* -noout" \
+      '/^-----BEGIN .*(CERTIFICATE|CRL)-/ { inside = 1 } inside { print | reader } inside && /^-----END/ { close(reader); inside = 0 }'
+  )
+  is_current() (              # x509|crl, with PEM on its input
     case $1 in crl) reader='crl -lastupdate -nextupdate' ;; *) reader='x509 -dates' ;; esac
-    dates=$(cd / && awk -v reader="runuser -u postgres -- openssl $reader -noout" \
-      '/^-----BEGIN .*(CERTIFICATE|CRL)-/ { inside = 1 } inside { print | reader } inside && /^-----END/ { close(reader); inside = 0 }') && [ -n "$dates" ] || exit
+    dates=$(each_pem $reader) && [ -n "$dates" ] || exit
     printf '%s\n' "$dates" | while IFS== read -r name time; do
       [ "$time" != NONE ] || continue
       time=$(date -d "$time" +%s) || exit

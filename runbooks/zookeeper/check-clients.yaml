@@ -37,14 +37,20 @@ steps:
     expect: $steps.compare | .own.listens != "everywhere" or any(.members[]; .listens != "here")
     otherwise: '"Each member accepts TLS on one address only. Set secureClientPortAddress on \($inputs.node.name)"'
 
+  authorities:
+    diagnose: Find the CAs in which it differs
+    out:
+      lacking: $steps.compare | (reduce .members[].trusts as $one (.members[0].trusts // []; . - (. - $one))) - (.own.trusts // [])
+      extra: $steps.compare | (.own.trusts // []) - [.members[].trusts[]]
+
   trusts:
     diagnose: It trusts each CA that all members trust, and none that they lack
     when: $inputs.node.may_differ | contains("ssl.trustStore") | not
-    expect: $steps.compare | [.members[].trusts] as $all | (reduce $all[] as $one ($all[0] // []; . - (. - $one))) - .own.trusts + (.own.trusts - [$all[][]]) == []
+    expect: $steps.authorities | .lacking + .extra == []
     otherwise: |
-      $steps.compare | [.members[].trusts] as $all | ((reduce $all[] as $one ($all[0] // []; . - (. - $one))) - .own.trusts) as $lacking
-      | if $lacking != [] then "\($inputs.node.name) would reject the clients with a certificate from \($lacking[0][17:]). Add that CA to its ssl.trustStore"
-        else "Only \($inputs.node.name) would accept clients with a certificate from \((.own.trusts - [$all[][]])[0][17:]). Take that CA out of its ssl.trustStore" end
+      $steps.authorities
+      | if .lacking != [] then "\($inputs.node.name) would reject the clients with a certificate from \(.lacking[0][17:]). Add that CA to its ssl.trustStore"
+        else "Only \($inputs.node.name) would accept clients with a certificate from \(.extra[0][17:]). Take that CA out of its ssl.trustStore" end
       + ", or name ssl.trustStore in the variable may_differ of the inventory"
 
   trusted:                                  # belay does not know what the clients trust

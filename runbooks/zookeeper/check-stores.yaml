@@ -9,19 +9,20 @@ steps:
     at: ${node}
     run: |
       lines=$(java_properties && properties) || exit
+      chain() { printf '%s\n' "$certificates"; }
       check_own() {
-        chain_of "$store" | is_for_servers || fail "TLS would fail, because its certificate in $file lacks the key usage serverAuth"
-        begin=$(chain_of "$store" | openssl x509 -noout -startdate) && seconds=$(date -d "$${begin#*=}" +%s) || exit
+        chain | is_for_servers || fail "TLS would fail, because its certificate in $file lacks the key usage serverAuth"
+        begin=$(chain | openssl x509 -noout -startdate) && seconds=$(date -d "$${begin#*=}" +%s) || exit
         [ "$seconds" -le "$(date +%s)" ] || fail "TLS would fail, because its certificate in $file is not valid before $${begin#*=}"
       }
       check_clients() {                     # belay does not know its clients, only the chain that it shows now and the CAs that it asks for
         port=$(tls_setting secureClientPort)
         if [ -n "$port" ] || is_on client.portUnification; then
           check_own
-          chain_of ssl.keyStore | openssl x509 -noout -checkend 0 >/dev/null || fail "TLS would fail, because its certificate in $file has expired"
+          chain | openssl x509 -noout -checkend 0 >/dev/null || fail "TLS would fail, because its certificate in $file has expired"
         fi
         [ -n "$port" ] || port=${node.port}
-        issuers=$(chain_of ssl.keyStore | names issuer) && trusted=$(known_names) && shown=$(handshake "$port" "$(tls_setting secureClientPortAddress)") || exit
+        issuers=$(chain | names issuer) && trusted=$(known_names) && shown=$(handshake "$port" "$(tls_setting secureClientPortAddress)") || exit
         case $shown in *'BEGIN CERTIFICATE'*) ;; *) return 0 ;; esac    # it has no TLS clients to lose
         { printf '%s\n' "$trusted"; printf '%s\n' "$shown" | names issuer | tail -n 1; } | grep -qxF -- "$issuers" ||
           fail "its clients may reject the certificate in $file: it comes from $(echo "$issuers" | tail -n 1), which is not in ssl.trustStore. Add the missing certificates of its chain"
@@ -52,8 +53,10 @@ steps:
           *) printf '%s\n' "$secret" | as_server keytool -list -keystore "$file" >/dev/null 2>&1 ;;
         esac || fail "TLS would fail, because $file is damaged or has another password"
         case $store,$(tls_setting sslQuorum) in
-          ssl.keyStore,*) check_clients ;;
-          ssl.quorum.keyStore,[Tt]*) check_own && chain_of $store | is_for_clients || fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth" ;;
+          ssl.keyStore,*) certificates=$(chain_of $store) || exit; check_clients ;;
+          ssl.quorum.keyStore,[Tt]*)
+            certificates=$(chain_of $store) || exit
+            check_own && chain | is_for_clients || fail "the others would reject it, because its certificate in $file lacks the key usage clientAuth" ;;
         esac
       done
     timeout: 2m

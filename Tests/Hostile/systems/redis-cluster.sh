@@ -1643,26 +1643,26 @@ case_only_heir_would_migrate() {
   redis n4 role | grep -Fx "$(address n1)"
 }
 
-case_new_master_with_an_old_snapshot() {
-  start 0
+write_after_the_snapshots() {
   local node
   for node in n1 n4; do
     redis $node config set appendonly no save "'3600 1'"
     redis $node save
   done
   write_data
+}
+
+case_new_master_with_an_old_snapshot() {
+  start 0
+  write_after_the_snapshots
   belay 0 move-leader n1 --to n4 --yes
   prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
 }
 
 case_master_of_a_recovery_with_an_old_snapshot() {
   start 0
+  write_after_the_snapshots
   local node
-  for node in n1 n4; do
-    redis $node config set appendonly no save "'3600 1'"
-    redis $node save
-  done
-  write_data
   sleep 1
   for node in n1 n2; do on "$node" "systemctl stop $service" & done
   wait

@@ -2218,8 +2218,7 @@ case_outdated_masterauth_beside_an_open_link() {
   says 'Correct its masteruser and masterauth'
 }
 
-case_crash_of_a_new_master_with_an_old_snapshot() {
-  start 0
+write_after_the_snapshots() {
   local node
   for node in n1 n2 n3; do
     redis $node config set appendonly no save "'3600 1'"
@@ -2227,6 +2226,11 @@ case_crash_of_a_new_master_with_an_old_snapshot() {
     redis $node save
   done
   write_data
+}
+
+case_crash_of_a_new_master_with_an_old_snapshot() {
+  start 0
+  write_after_the_snapshots
   drop_in n2 again Restart=always RestartSec=0
   sed -i "s/^  follows:/  crash: { verify: It crashes, at: n2, run: 'sh \/crash' }\n&/" runbooks/redis/move-leader.yaml
   on n2 'echo "systemctl kill -s KILL redis-server; sleep 2" > /crash'
@@ -2259,13 +2263,7 @@ case_enabled_spare_during_its_copy() {
 
 case_crash_of_the_master_of_a_recovery() {
   start 0
-  local node
-  for node in n1 n2 n3; do
-    redis $node config set appendonly no save "'3600 1'"
-    redis $node config rewrite
-    redis $node save
-  done
-  write_data
+  write_after_the_snapshots
   drop_in n3 again Restart=always RestartSec=0
   on n3 'echo "systemctl kill -s KILL redis-server; sleep 2" > /crash'
   sed -i "s/^  healthy:/  crash: { verify: It crashes, at: n3, run: 'sh \/crash' }\n&/" runbooks/redis/recover.yaml
