@@ -64,8 +64,19 @@ extension RunMachine {
     return [.end(exit: hasUndoneAll && irreversible.isEmpty && !mayHaveLostData ? 5 : 6)]
   }
 
-  private var mayHaveLostData: Bool {
-    plan.steps.contains { $0.findsLoss == true && $0.taskKeys.contains { failure(of: $0) != nil } }
+  /// Whether a check with `finds_loss` has failed, or could not run because a check between it and its act has.
+  var mayHaveLostData: Bool {
+    func hasFailed(_ step: PlannedStep) -> Bool { step.taskKeys.contains { failure(of: $0) != nil } }
+    return plan.steps.indices.contains { place in
+      let check = plan.steps[place]
+      guard check.findsLoss == true, decisions[check.id] != false else { return false }
+      if hasFailed(check) { return true }
+      guard !check.taskKeys.allSatisfy(isDone),
+        let act = plan.steps[..<place].lastIndex(where: { $0.role == .act && decisions[$0.id] != false })
+      else { return false }
+      return plan.steps[act].taskKeys.contains { tasks[$0] == .done && withoutWork[$0] == nil }
+        && plan.steps[act + 1..<place].contains(where: hasFailed)
+    }
   }
 
   /// Whether all undos have succeeded, and the members are as before.

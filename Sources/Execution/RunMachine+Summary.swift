@@ -62,7 +62,8 @@ extension RunMachine {
       let members = plan.before == nil ? "" : "; the members are as they were before the run"
       let compared = restoration.map { $0 == .restored ? members : "; \($0.text)" }
       return RunSummary(
-        happened: "\(start): \(reason)" + (compared ?? ""), undone: backwards,
+        happened: "\(start): \(reason)" + (compared ?? "") + (mayHaveLostData ? "; data may be lost" : ""),
+        undone: backwards,
         stillToUndo: pendingWork.map(\.text),
         next: hasUndoneAll
           ? "belay show \(run); all that can be undone is undone"

@@ -38,16 +38,25 @@ import Testing
 
   @Test(
     "guarantee 6: a run that may have lost data is not rolled back, though all undos succeed",
-    arguments: [("false", "true", ExitCode.needsOperator), ("true", "false", .rolledBack)])
-  func lostData(whole: String, last: String, end: ExitCode) async throws {
+    arguments: [
+      ("early", ExitCode.rolledBack), ("between", .needsOperator), ("whole", .needsOperator),
+      ("last", .rolledBack),
+    ])
+  func lostData(failing: String, end: ExitCode) async throws {
+    func check(_ name: String) -> String { "verify: Check, at: n1, run: '\(name != failing)'" }
     let bench = try Bench(
       """
       write: { act: Write, at: n1, run: 'echo x >> ${here.home}/acts', rollback: { run: 'echo undo >> ${here.home}/acts' } }
-      whole: { verify: Nothing is lost, at: n1, run: '\(whole)', finds_loss: true }
-      last: { verify: It serves, at: n1, run: '\(last)' }
+      early: { \(check("early")) }
+      move: { act: Move, at: n1, run: 'true', rollback: { run: 'true' } }
+      between: { \(check("between")) }
+      whole: { \(check("whole")), finds_loss: true }
+      last: { \(check("last")) }
       """)
     #expect(try await bench.start(bench.transport()) == end)
     #expect(bench.acts() == ["x", "undo"])
+    let summary = try bench.replay().machine.summary(exit: end, run: bench.run)
+    #expect(summary.happened.hasSuffix("data may be lost") == (end == .needsOperator))
   }
 
   @Test(

@@ -192,7 +192,8 @@ steps:
       [ -z "$(follows)" ] || redis config rewrite >/dev/null    # the step `stays` checks the result
       ask "$sentinel_user" "$sentinel_secret" "$watcher" publish __sentinel__:hello \
         "$sender,$epoch,"${here.master},${here.address},${here.port}",$epoch" >/dev/null && sentinel flushconfig >/dev/null || exit
-      let_save ${here.address}:${here.port} 2>/dev/null || true    # a cluster that serves matters more
+      said=$(let_save ${here.address}:${here.port} 2>&1) || echo "not saved: $said"    # a cluster that serves matters more
+    out: { todo: '[scan("not saved: (.+)")[0]][0] // ""' }
     timeout: 30m
     idempotent: true
     rollback: none

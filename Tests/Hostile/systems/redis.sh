@@ -2274,3 +2274,14 @@ case_crash_of_the_master_of_a_recovery() {
   says 'n3 has restarted since it became the master'
   data_is_whole
 }
+
+case_master_of_a_recovery_that_may_not_save() {
+  start 0
+  write_after_the_snapshots
+  redis n3 acl setuser default -bgsave
+  lose_quorum
+  recover_all
+  eventually 60 "$program" plan "${words[@]:0:3}"
+  belay 0 "${words[@]}" --yes
+  says 'belay needs BGSAVE'
+}
