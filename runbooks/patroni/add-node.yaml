@@ -72,9 +72,24 @@ steps:
     otherwise: |
       "Strangers could change the cluster through \($inputs.node.name), because it lacks \($steps.locks.lacking | join(", ")). Add that, or name it in the variable may_differ of the inventory"
 
+  passwords:                                # the step `access` compares all rules, but only when it serves
+    diagnose: Read which nodes let clients in from other machines without a password
+    when: $inputs.node.may_differ | contains("pg_hba.conf") | not
+    at: ["${node}", healthy]
+    run: |
+      if [ ${here.name} = ${node.name} ]; then all=$(configuration) && configured postgresql.pg_hba "$all" | tr , '\n'
+      else sql -c "select concat_ws(' ', type, address, auth_method) from pg_hba_file_rules"; fi
+    out: { is_open: 'split("\n") | any(test("^\\s*host.*\\strust\\b") and (test("\\s(127[.]|::1|localhost|samehost)") | not))' }
+
+  closed:
+    diagnose: It would not be the first one
+    expect: '[$steps.passwords.nodes[]? | select(.is_open).node] != [$inputs.node.name]'
+    otherwise: |
+      "\($inputs.node.name) would let strangers in: its postgresql.pg_hba has a rule with trust, and no member has one. Correct it, or name pg_hba.conf in the variable may_differ of the inventory"
+
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
-    needs: [whole, reach, finds, locked]
+    needs: [whole, reach, finds, closed]
     at: ${node}
     effect: { join: "${node}" }
     run: systemctl enable --now ${node.service}

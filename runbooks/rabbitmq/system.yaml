@@ -374,6 +374,7 @@ observe:
               {ok, App} -> App /= rabbit andalso not lists:keymember(App, 1, application:which_applications()); _ -> true end end,
               case Backend of {Login, Rights} -> lists:flatten([Login, Rights]); _ -> [Backend] end) end, application:get_env(rabbit, auth_backends, [])),
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
+            mqtt_stalled => is_pid(whereis(mqtt_node)) andalso case catch ra:members({mqtt_node, node()}, 3000) of {ok, _, _} -> false; _ -> true end,
             crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
               true /= (catch is_process_alive(amqqueue:get_pid(Q)))], 1),
             hangs => [Name(Q) || {value, Q} <- [lists:search(fun(Q) -> true == (catch rabbit_amqqueue:is_unresponsive(Q, 5000)) end,
@@ -425,6 +426,7 @@ observe:
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
                  elif (.closed_hosts | length) == .hosts then "clients cannot connect: each virtual host has max-connections 0"
+                 elif .mqtt_stalled then "MQTT clients cannot connect: the Raft cluster of that plugin has no leader"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"
                  elif .hangs[0] != null then "its \(.hangs[0]) does not answer"
                  elif .partitions != [] then "it is partitioned from \(.partitions | join(", ")), and each side takes its own messages"

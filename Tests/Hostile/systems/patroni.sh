@@ -2944,6 +2944,9 @@ case_spare_that_lets_strangers_in() {
   belay 4 add-node n4 --yes
   says 'it lacks restapi.authentication'
   on n4 "$lock; sed -i '/^postgresql:/a\  pg_hba: [local all all trust, host all all all trust, host replication all all trust]' $config"
+  belay 4 add-node n4 --yes
+  says 'has a rule with trust'
+  on n4 "sed -i '/^  pg_hba:/s/all all all trust/all all all md5/; /^  pg_hba:/s/replication all all trust/replication all all md5/' $config"
   belay 5 add-node n4 --yes
   says 'may let strangers in'
   on n4 '! pg_isready'

@@ -1438,6 +1438,11 @@ case_recovery_with_mqtt() {
   local node
   for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_mqtt'; done
   eventually 60 mqtt_connects
+  belay 0 restart-node n3 --yes
+  for node in n2 n3; do on $node "$ctl eval 'ra:stop_server(coordination, {mqtt_node, node()}).'"; done
+  on n1 "$ctl eval 'ra:stop_server(coordination, {mqtt_node, node()}), ra:restart_server(coordination, {mqtt_node, node()}).'"
+  belay 4,10 status
+  says 'MQTT clients cannot connect'
   fault n2 stop-host
   fault n3 stop-host
   recover_all
