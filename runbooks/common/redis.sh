@@ -159,12 +159,15 @@ needs_snapshots() {         # to take writes
   case $stops,$saves in *yes,*[0-9]) ;; *) false ;; esac
 }
 let_save() (                # PLACE. After a crash, a master gives its last snapshot to all replicas. That of a replica may be old, or missing
-  info=$(at "$1" info persistence) && saves=$(at "$1" config get save) && stops=$(at "$1" config get stop-writes-on-bgsave-error) || exit
+  info=$(at "$1" info persistence) && saves=$(at "$1" config get save) || exit
   case $(field aof_enabled "$info"),$saves in 0,*[0-9]) ;; *) exit 0 ;; esac
   begun=
   for _ in $(seq 6000); do
     if [ "$(field rdb_bgsave_in_progress "$info")" = 0 ]; then
-      [ -z "$begun" ] || case $(field rdb_last_bgsave_status "$info"),$stops in ok,* | *no) exit 0 ;; *) fail "$1 cannot save its data. Check its disk and its log" ;; esac
+      [ -z "$begun" ] || case $(field rdb_last_bgsave_status "$info") in
+        ok) echo "$1 has saved its data"; exit ;;
+        *) fail "$1 cannot save its data, so its crash would bring back old keys. Repair its disk, or give up its snapshots with CONFIG SET save ''" ;;
+      esac
       if said=$(at "$1" bgsave 2>&1); then begun=1; else
         case $said in *'in progress'* | *'child process'*) ;; *) fail "belay needs BGSAVE on $1, or a crash of that master could lose all keys: $said" ;; esac
       fi
@@ -174,6 +177,11 @@ let_save() (                # PLACE. After a crash, a master gives its last snap
   done
   fail "$1 has not saved its data within 20 minutes. Check its disk"
 )
+try_to_save() {             # PLACES, in this order. For an act that must not fail: the step shows the line "not saved" as a task
+  saved=
+  for place; do said=$(let_save "$place" 2>&1) && saved=$saved$said || { echo "not saved: $said"; return; }; done
+  echo "$${saved:-not needed: it has an append-only file, or no save points}"
+}
 check_still_newest() {      # RUN_IDS of the servers that `recover` has compared. A resumed run may promote one days later
   info=$(redis info) || exit
   master=$(field master_host "$info"):$(field master_port "$info")

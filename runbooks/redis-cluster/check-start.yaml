@@ -34,6 +34,16 @@ steps:
         remedy="But it may also have missed writes, so do not promote it unseen. To keep the files here, stop Redis there and try again"
       fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
 
+  old_keys:                                 # it has no master that would replace them
+    diagnose: If it is a master without slots, it would load no old keys
+    when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .role == "master" and .claims == 0))
+    at: ${node}
+    run: |
+      info=$(redis info persistence) && saves=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
+      directory=$(setting ${node.config_file} dir) && snapshot=$(setting ${node.config_file} dbfilename) || exit
+      [ "$(field aof_enabled "$info")" = 0 ] && [ -e "$${directory:-.}/$${snapshot:-dump.rdb}" ] && [ "$(field rdb_changes_since_last_save "$info")" != 0 ] || exit 0
+      case $shutdown,$saves in *nosave* | *[!0-9]) fail "it saves nothing when it stops, so it would start with the keys of an old snapshot. Run SAVE there first" ;; esac
+
   login: { use: common/check-redis-login, with: { node: "${node}" } }
 
   copy:

@@ -8,6 +8,15 @@ steps:
     run: redis config get appendonly save
     out: { persistent: 'test("yes|[0-9]")' }
 
+  last_save:
+    diagnose: Read the result of the last snapshot
+    needs: []
+    at: members
+    run: redis info persistence
+    parse: keys
+    out: { failed: .rdb_last_bgsave_status != "ok" }
+    timeout: 10s
+
   users:                                    # Redis does not replicate them
     diagnose: Read the ACL users of each node
     needs: []
@@ -78,7 +87,7 @@ findings:
     evidence: '[$cluster.members[] | select(.as_master != null) | "\(.name): \(.as_master.timeout)"] | join(", ")'
   slot_half_moved:
     when: '[$cluster.members[] | select(.moving == true)]'
-    means: a slot of ${it.name} is half moved
+    means: a slot of ${it.name} is half moved. If it has just restarted from an old snapshot, its keys in that slot may be old instead. Check them before you mend it
     evidence: $it.slots
     mend: redis-cli --cluster fix ADDRESS:PORT
   keys_hidden:
@@ -90,6 +99,9 @@ findings:
     when: '[$steps.saved.nodes[] | select(.ok and (.persistent | not))]'
     means: ${it.node} saves nothing. If it restarts as a master, its replicas delete their data too
     mend: redis-cli config set appendonly yes && redis-cli config rewrite
+  save_fails:
+    when: '[$steps.last_save.nodes[] | select(.ok and .failed)]'
+    means: ${it.node} could not save its last snapshot, so a crash could bring back old keys. Check its disk and its log
   missing_users:
     when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
     means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER

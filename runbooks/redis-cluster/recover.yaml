@@ -26,6 +26,12 @@ steps:
     expect: contains("cluster_state:ok") or endswith("\nyes") | not
     otherwise: '"\($here.name) still serves reads. Repair the network, or stop Redis there"'
 
+  memory:                                   # belay stops them
+    diagnose: No lost node has keys only in its memory
+    at: ${lost}
+    unreachable: skip
+    run: if is_running; then info=$(redis info) && check_keeps_keys "$info"; fi
+
   listed:                                   # a member has no address (:0) once an empty server has started in its place
     diagnose: Read the member list of each remaining node
     at: ${left}
@@ -278,9 +284,8 @@ steps:
     at: ${left}
     run: |
       if is_replica; then echo "not needed: it is a replica"; exit; fi
-      if [ "$(redis info persistence | grep -c '^aof_enabled:1')" = 1 ]; then echo "not needed: it has an append-only file"; exit; fi
-      said=$(let_save ${here.address}:${here.port} 2>&1) || echo "not saved: $said"
-    out: { todo: 'if startswith("not saved: ") then ltrimstr("not saved: ") else "" end' }
+      try_to_save ${here.address}:${here.port}
+    out: { todo: '[scan("not saved: (.+)")[0]][0] // ""' }
     timeout: 30m
     idempotent: true
     rollback: none

@@ -374,6 +374,17 @@ steps:
     progress: '[$cluster.members[] | select(.shard == $steps.shards.to) | $steps.position.offset - (.offset // 0)] | max'
     stalled: 5m
 
+  save:                                     # the second one first: until then, only the old snapshot of the first one has the keys
+    act: Let both masters save their data, if they have no append-only file
+    at: ${to}
+    # belay: allow text-may-run because the values are addresses from the observation
+    run: try_to_save ${steps.masters.to} ${steps.masters.from}
+    out: { todo: '[scan("not saved: (.+)")[0]][0] // ""' }
+    timeout: 1h
+    idempotent: true
+    rollback: none
+    because: a newer snapshot does no harm
+
   same_master:
     verify: The master of the second shard has run all the time
     expect: '[$before, $cluster | [.members[] | select(.id == $steps.shards.to)][0]] | .[1].healthy and .[1].leads and .[0].run_id == .[1].run_id'

@@ -23,6 +23,15 @@ steps:
     timeout: 10s
     out: { state: 'split("\n") | unique | join(", ")' }
 
+  last_save:
+    diagnose: Read the result of the last snapshot
+    needs: []
+    at: members
+    run: redis info persistence
+    parse: keys
+    out: { failed: .rdb_last_bgsave_status != "ok" }
+    timeout: 10s
+
   users:                                    # Redis does not replicate them
     diagnose: Read the ACL users of each node
     needs: []
@@ -144,6 +153,9 @@ findings:
     means: Redis or its sentinel does not start when ${it.node} boots
     evidence: $it.state
     mend: ssh ${it.node} systemctl enable redis-server redis-sentinel
+  save_fails:
+    when: '[$steps.last_save.nodes[] | select(.ok and .failed)]'
+    means: ${it.node} could not save its last snapshot, so a crash could bring back old keys. Check its disk and its log
   missing_users:
     when: '[$steps.users.nodes[] | select(.ok)] | ([.[].names[]] | unique) as $all | map({node, names: ($all - .names)} | select(.names != []))'
     means: ${it.node} lacks ACL users that other nodes have, so they cannot log in there. Create them with ACL SETUSER

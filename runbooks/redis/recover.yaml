@@ -28,6 +28,12 @@ steps:
     use: common/check-spares
     with: { left: "${left}", lost: "${lost}" }
 
+  memory:                                   # belay stops them
+    diagnose: No lost node has keys only in its memory
+    at: ${lost}
+    unreachable: skip
+    run: if is_running; then info=$(redis info) && check_keeps_keys "$info"; fi
+
   replicas:
     diagnose: List the replicas that the sentinels reach
     at: ${left}

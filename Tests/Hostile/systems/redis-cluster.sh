@@ -1656,7 +1656,7 @@ case_new_master_with_an_old_snapshot() {
   start 0
   write_after_the_snapshots
   belay 0 move-leader n1 --to n4 --yes
-  prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
+  prints 1 saved_keys n4
 }
 
 case_master_of_a_recovery_with_an_old_snapshot() {
@@ -1667,5 +1667,48 @@ case_master_of_a_recovery_with_an_old_snapshot() {
   for node in n1 n2; do on "$node" "systemctl stop $service" & done
   wait
   belay 0 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
-  prints 1 on n4 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'
+  prints 1 saved_keys n4
+}
+
+saved_keys() { on "$1" 'redis-check-rdb /var/lib/redis/dump.rdb | sed -n "s/.* \([0-9]*\) keys read/\1/p"'; }
+
+case_reshard_without_an_append_only_file() {
+  lab 3 0
+  local node
+  for node in n1 n2 n3; do redis $node config set appendonly no save "'3600 1'" cluster-allow-replica-migration no; done
+  write_data
+  for node in n1 n2; do redis $node save; done
+  redis n1 config set save "''"
+  belay 0 reshard n1 n2 --set slots=5461 --yes
+  prints 2 saved_keys n2
+  redis n1 config rewrite
+  belay 4 restart-node n1 --yes
+  says 'would start with the keys of an old snapshot'
+  redis n1 save
+  belay 0 restart-node n1 --yes
+  prints 0 redis n1 dbsize
+}
+
+case_next_master_that_cannot_save_and_a_lost_one_that_does_not() {
+  start 0
+  local node
+  for node in n1 n4; do redis $node config set appendonly no save "'3600 1'" stop-writes-on-bgsave-error no; done
+  write_data
+  on n4 'rm -f /var/lib/redis/dump.rdb && mkdir /var/lib/redis/dump.rdb'
+  belay 4,5 move-leader n1 --to n4 --yes
+  says 'cannot save its data'
+  prints master role n1
+  belay 4 diagnose lab
+  says save_fails
+  redis n1 config set save "''"
+  for node in n2 n3 n5 n6; do
+    fault n1 drop-from $node
+    fault n4 drop-from $node
+  done
+  eventually 60 eval 'redis n1 cluster info | grep cluster_state:fail'
+  eventually 60 eval 'redis n4 cluster info | grep cluster_state:fail'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'saves nothing when it stops'
+  prints 1 redis n1 dbsize
 }
