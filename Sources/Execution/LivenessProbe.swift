@@ -71,11 +71,13 @@ struct LivenessProbe: Sendable {
       guard unchecked.contains(report.node), let target = endpoint(of: report.node) else { return report }
       let witnesses = Array(
         (healthy.isEmpty ? reached : healthy).filter { $0 != report.node }.prefix(Self.witnessLimit))
+      // Without a healthy member, the witnesses may be the ones that are cut off.
+      async let isSeenFromHere = healthy.isEmpty && !witnesses.isEmpty ? controllerReaches(target) : false
       let answers = await inParallel(witnesses) {
         await ask($0, ["reach"] + target + (endpoint(of: $0) ?? []))
       }
       var report = report
-      if answers.contains(where: { $0.first == "open" }) {
+      if await isSeenFromHere || answers.contains(where: { $0.first == "open" }) {
         report.listens = true
       } else if !answers.isEmpty, answers.allSatisfy({ $0.first == "closed" }) {
         report.listens = false
@@ -87,6 +89,11 @@ struct LivenessProbe: Sendable {
       }
       return report
     }
+  }
+
+  /// A proxy may accept connections to any port, so port 1 must be closed.
+  private func controllerReaches(_ target: [String]) async -> Bool {
+    await ask(.controller, ["reach"] + target + [target[0], "1"]) == ["open", "closed"]
   }
 
   private func endpoint(of node: NodeName) -> [String]? {

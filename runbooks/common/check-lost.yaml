@@ -18,7 +18,7 @@ steps:
       | "name \(join(", ")) too, as left or as lost"
 
   gone:
-    diagnose: Each lost node is stopped, or no other node can reach it
+    diagnose: Each lost node is stopped, or neither another node nor the controller can reach it
     expect: '[$cluster.nodes[] | select(.name | IN($inputs.lost[]?.name))] | all(.state == "down" or .state == "unreachable" and .listens == false)'
     otherwise: |
       [$cluster.nodes[] | select(.name | IN($inputs.lost[]?.name)) | select(.state == "down" or .state == "unreachable" and .listens == false | not)

@@ -74,19 +74,9 @@ steps:
       effect: { stop: "${node}" }
       timeout: 6m
       run: |
-        type nc >/dev/null || exit
         [ ! -e ${directory}/manifests/etcd.yaml ] || mv ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.new || exit
-        closed=
-        for try in $(seq 300); do           # the kubelet may notice the change only after 20 s
-          if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
-          if [ "$${#closed}" -gt 20 ]; then
-            [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.set-aside-${run.id})
-            exit
-          fi
-          sleep 1
-        done
-        echo "the pod still runs" >&2
-        exit 1
+        await_end_of_pod
+        [ ! -e ${node.data_dir}/member ] || (cd -P ${node.data_dir} && mv -T member member.set-aside-${run.id})
 
   caught_up:
     verify: It has caught up with the leader

@@ -30,12 +30,20 @@ steps:
         fail "belay cannot read its database, which may have more data than the cluster. If it is broken, replace the node. $(printf '%s\n' "$said" | head -n 1)"
     timeout: 5m
 
+  origin:
+    diagnose: Read which cluster its data belongs to
+    when: ($steps.own.revision // 0) > 0
+    at: ${node}
+    run: cluster_of_log ${node.data_dir}/member/wal
+    out: { is_foreign: 'IN("", $before.id) | not' }
+
   behind:
     diagnose: The cluster has reached that revision
     when: ($steps.own.revision // 0) > ([$before.members[] | select(.healthy).revision // 0] | max // 0)
     expect: $cluster.members | any(.healthy and (.revision // 0) >= $steps.own.revision)
     otherwise: |
+      if $steps.origin.is_foreign then "\($inputs.node.name) has newer data with the ID of another cluster. Find out whose it is, before you override this guard" else
       "\($inputs.node.name) has revision \($steps.own.revision), and the others have at most \([$cluster.members[] | select(.healthy).revision] | max), so it may have the only copy of some changes. "
-      + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard"
+      + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard" end
     within: 5s
     every: 1s

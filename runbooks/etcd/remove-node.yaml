@@ -20,6 +20,7 @@ steps:
       id: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .id'
       name: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | min_by(.name) | .name'
       cluster: $before.id // ""
+      member: $inputs.node.member.id // ""
     expect: '[$before.voters[] | select(.healthy and .name != $inputs.node.name)] | length > 0'
     otherwise: '"no other voter than \($inputs.node.name) is healthy"'
 
@@ -49,7 +50,7 @@ steps:
     unreachable: later                      # a machine that is off must not start etcd when it is switched on
     run: |                                  # by then the machine may serve another cluster
       check_cluster ${steps.heir.cluster}
-      check_data_of ${steps.heir.cluster}
+      check_data_of ${steps.heir.cluster} ${steps.heir.member}
       check_unit_of ${steps.heir.cluster}
       no_pod
       systemctl disable --now etcd
@@ -63,7 +64,7 @@ steps:
     run: |
       check_stopped
       # Another unit may start etcd again. Without their data, the first members would begin a new cluster.
-      if ! grep -qsE '^ETCD_INITIAL_CLUSTER_STATE=.?existing' ${node.env_file} || ! (check_env_file) 2>/dev/null; then never_begin ${run.id} || exit
+      if ! grep -sE '^\s*ETCD_INITIAL_CLUSTER_STATE\s*=' ${node.env_file} | tail -n 1 | grep -qE '=.?existing' || ! (check_env_file) 2>/dev/null; then never_begin ${run.id} || exit
       elif [ ! -e ${node.data_dir}/member ]; then echo "not needed: there is no data in" ${node.data_dir}; fi
       [ -e ${node.data_dir}/member ] || exit 0
       cd -P ${node.data_dir} && mv -T member member.removed-${run.id}

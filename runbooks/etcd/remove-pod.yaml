@@ -11,7 +11,9 @@ steps:
     run: cat ${directory}/manifests/etcd.yaml
     expect: contains("- --data-dir=\($inputs.node.data_dir)\n")
     otherwise: '"the manifest has another --data-dir than \($inputs.node.data_dir): correct data_dir in the inventory"'
-    out: { cluster: $before.id // "" }
+    out:
+      cluster: $before.id // ""
+      member: $inputs.node.member.id // ""
 
   single:
     diagnose: No other file on ${node} starts etcd
@@ -40,6 +42,7 @@ steps:
     unreachable: later
     run: |                                  # by then the machine may serve another cluster
       check_cluster ${steps.pods.cluster}
+      check_data_of ${steps.pods.cluster} ${steps.pods.member}
       [ -e ${directory}/manifests/etcd.yaml ] || { echo "not needed: there is no manifest"; exit; }
       mv -T ${directory}/manifests/etcd.yaml ${directory}/etcd.yaml.removed-${run.id}
     idempotent: true
@@ -51,20 +54,10 @@ steps:
     at: ${node}
     unreachable: later
     run: |
-      type nc >/dev/null || exit
       one_manifest ${directory}/manifests
-      closed=
-      for try in $(seq 300); do             # the kubelet may notice the change only after 20 s
-        if nc -z -w 3 ${node.address} ${node.peer_port}; then closed=; else closed=x$closed; fi
-        if [ "$${#closed}" -gt 20 ]; then
-          [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
-          cd -P ${node.data_dir} && mv -T member member.removed-${run.id}
-          exit
-        fi
-        sleep 1
-      done
-      echo "the pod still runs" >&2
-      exit 1
+      await_end_of_pod
+      [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
+      cd -P ${node.data_dir} && mv -T member member.removed-${run.id}
     timeout: 6m
     idempotent: true
     rollback: none

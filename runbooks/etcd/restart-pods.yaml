@@ -13,6 +13,11 @@ steps:
       one_manifest ${directory}/manifests
       check_start ${directory}/manifests/etcd.yaml
 
+  seen:                                     # otherwise it would seem to have stopped
+    diagnose: belay sees the pod of each healthy member
+    at: healthy
+    run: pod_runs || fail "belay finds no etcd there. Correct address and data_dir in the inventory"
+
 rolling:
   within: ${patience}
   steps:
@@ -27,7 +32,7 @@ rolling:
         within: ${patience}
     stopped:
       verify: The pod has stopped
-      run: type nc >/dev/null && ! nc -z -w 3 ${member.address} ${member.peer_port}
+      run: '! pod_runs'
       within: ${patience}
     start:
       act: Give the manifest back to the kubelet

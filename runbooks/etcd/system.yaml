@@ -180,6 +180,21 @@ before_run: |
       case $text in *--initial-cluster=* | *--listen-peer-urls=*) fail "the kubelet can also start etcd from $file. Move that out of $1" ;; esac
     done
   }
+  pod_runs() {                # etcd may listen on another address than SSH
+    type nc >/dev/null || fail "belay needs nc there"
+    nc -z -w 3 ${here.address} ${here.peer_port} && return
+    for file in $(find /proc/[0-9]*/fd -lname '*/member/snap/db' 2>/dev/null); do [ ! "$file" -ef ${here.data_dir}/member/snap/db ] || return 0; done
+    false
+  }
+  await_end_of_pod() {        # the kubelet may notice a change only after 20 s
+    closed=0
+    for _ in $(seq 300); do
+      if pod_runs; then closed=0; else closed=$((closed + 1)); fi
+      [ "$closed" -le 20 ] || return 0
+      sleep 1
+    done
+    fail "the pod still runs"
+  }
   no_pod() {                  # without its data, the first pod of kubeadm would begin a new cluster
     [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || fail "the kubelet runs etcd there, so belay could not stop it. Use etcd/remove-pod, etcd/replace-pod or etcd/restart-pods"
   }
@@ -252,9 +267,12 @@ before_run: |
     done
     [ "$id" = 0 ] || printf '%u\n' "$id"
   )
-  check_data_of() {           # ID
+  check_data_of() {           # ID [MEMBER, in hexadecimal]
     own=$(cluster_of_log ${here.data_dir}/member/wal) || exit
     [ "$${own:-$1}" = "$1" ] || fail ${here.data_dir} "has the data of another cluster. If nobody needs it, move it away. Otherwise settle all acts on this node"
+    [ -n "$own" ] && [ -n "$2" ] || return 0
+    own=$(cluster_of_log ${here.data_dir}/member/wal 3) || exit
+    [ "$(printf %x "$own")" = "$2" ] || fail ${here.data_dir} "has the data of another member, which may be running. Check address and peer_url in the inventory. If nobody needs that data, move it away"
   }
   check_unit_of() {           # ID. A machine may run two clusters, and belay knows only the unit etcd
     find_log
@@ -408,6 +426,7 @@ needs_effect:
 
 guard_runbooks:
   no_pod: { on: [start, remove], use: etcd/check-pod, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
+  same_machine: { on: [stop, remove], use: etcd/check-member }
   next_start: { on: start, use: etcd/check-start }
   links: { on: start, use: common/check-links }
   history: { on: [start, remove], use: common/check-history, except: [etcd/add-pod, etcd/remove-pod, etcd/replace-pod, etcd/restart-pods] }
@@ -429,6 +448,10 @@ guards:
     on: add-learner
     require: $cluster.members | all(.http_port != true)
     because: a member has listen-client-http-urls, so belay cannot compare a new node with it. Add the node with etcdctl
+  peer_tls:
+    on: [add-learner, add-voter]
+    require: '($target | .peer_url + .listen_peer_url | contains("http://") | not) or ($before.members | any(.peer_url // "" | contains("http://")))'
+    because: the members use TLS among each other, and ${target} would take writes from any machine. Write https into its peer_url and listen_peer_url in the inventory
   alarm:                      # a new member that has raised it can still leave, and a restart can apply a larger quota
     on: [add-learner, add-voter, promote, remove]
     require: |

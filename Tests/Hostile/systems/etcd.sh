@@ -2404,3 +2404,80 @@ case_link_in_place_of_the_environment_file() {
   says 'belay cannot write /etc/own/env'
   prints secret on "$node" 'cat /root/victim'
 }
+
+own_variables() { sed -i -E "/^ +$1: /s|vars: [{]|&$2, |" "$BELAY_INVENTORY"; }
+
+case_exchanged_urls_and_a_spare_without_tls() {
+  start 1
+  local kept
+  kept=$(cat "$BELAY_INVENTORY")
+  own_variables n2 "client_url: 'https://$(address n3):2379', peer_url: 'https://$(address n3):2380'"
+  own_variables n3 "client_url: 'https://$(address n2):2379', peer_url: 'https://$(address n2):2380'"
+  belay 4 remove-node n3 --yes
+  says 'belay could stop the wrong member'
+  belay 4 restart-node n3 --yes
+  prints 3 member_count
+  echo "$kept" >"$BELAY_INVENTORY"
+  own_variables n4 "peer_url: 'http://$(address n4):2380'"
+  belay 4 add-node n4 --yes
+  says 'the members use TLS among each other'
+}
+
+case_last_line_that_begins_a_cluster() {
+  start 0
+  on n3 "printf '%s\\n' ETCD_INITIAL_CLUSTER=n3=https://$(address n3):2380 ETCD_INITIAL_CLUSTER_STATE=existing ETCD_INITIAL_CLUSTER_STATE=new >> /etc/default/etcd"
+  belay 0 remove-node n3 --yes
+  on n3 'timeout 10 systemctl start etcd' || true
+  prints 2 member_count
+}
+
+use_pods() {
+  local node place=/etc/kubernetes/pki/etcd
+  for node in n1 n2 n3; do on $node 'standin kubeadm'; done
+  sed -i -E "s|/etc/etcd/pki/client|$place/healthcheck-client|g; s|/etc/etcd/pki|$place|g" "$BELAY_INVENTORY"
+  set_variable data_dir /var/lib/etcd
+  eventually 60 "$program" status
+}
+
+case_pods_at_another_address_than_ssh() {
+  start 0
+  use_pods
+  local node own
+  for node in n1 n2 n3; do
+    own=$(address $node)
+    on $node "ip address add ${own%.*}.2${node#n}/24 dev \$(ip -o -4 address show scope global | cut -d ' ' -f 2)"
+    own_variables $node "client_url: 'https://$own:2379', peer_url: 'https://$own:2380'"
+    sed -i "s/address: $own,/address: ${own%.*}.2${node#n},/" "$BELAY_INVENTORY"
+    sed -i "s/^$own /$own,${own%.*}.2${node#n} /" "$scratch/cluster/known_hosts"
+  done
+  belay 0 run etcd/restart-pods --yes
+  for node in n1 n2 n3; do prints 2 on $node 'wc -l < /run/pod-starts'; done
+}
+
+case_pod_of_another_cluster() {
+  start 0
+  write_data
+  use_pods
+  on n3 "systemctl stop kubelet && rm -r /var/lib/etcd/member && cd /etc/kubernetes/manifests &&
+    sed -i -E 's/(--initial-cluster=).*/\\1n3=https:\\/\\/$(address n3):2380/; s/^( *- )--name=.*/&\\n\\1--initial-cluster-token=other/; /initial-cluster-state/d' etcd.yaml && systemctl start kubelet"
+  eventually 30 on n3 'ls /var/lib/etcd/member/wal/*.wal'
+  on n3 'systemctl stop kubelet'
+  belay 4,7 run etcd/remove-pod n3 --yes
+  says 'has the data of another cluster'
+  on n3 'test -e /etc/kubernetes/manifests/etcd.yaml -a -d /var/lib/etcd/member'
+}
+
+case_recover_on_the_wrong_side_of_a_partition() {
+  start 0
+  local node
+  for node in n2 n3; do
+    fault $node drop-from n1
+    on $node 'iptables -A INPUT -p tcp --dport 22 -j REJECT --reject-with tcp-reset'
+  done
+  eventually 30 etcd n2 put majority 1
+  eventually 30 eval '! etcd n1 get majority'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'accepts connections'
+  prints 3 voters
+}
