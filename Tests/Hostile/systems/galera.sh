@@ -1216,6 +1216,10 @@ case_lost_nodes_that_still_serve_and_return() {
   local node
   for node in n2 n3; do fault n1 drop-from $node; on $node 'systemctl stop ssh'; done
   eventually 90 prints non-Primary wsrep n1 cluster_status
+  belay 4 plan recover n1 n2,n3
+  says 'its database accepts connections'
+  # The controller has the first address of the lab's network.
+  for node in n2 n3; do on $node "iptables -A INPUT -s $(address n1 | sed 's/[0-9]*$/1/') -p tcp --dport 4567 -j REJECT"; done
   sed -i 's/^  # Lost nodes that return together/  wait: { verify: x, at: controller, run: "touch waiting; test -e go", within: 3m }\n&/' runbooks/galera/recover.yaml
   {
     eventually 180 test -e waiting
