@@ -12,13 +12,23 @@ steps:
       full=$(setting 'wsrep[_-]sst[_-]receive[_-]address') && missed=$(provider_option ist.recv_addr) && taken=$(ss -Hltn) || exit
       printf 'full=%s\nmissed=%s\n' "$full" "$${missed#*//}"
       echo taken=$(printf '%s\n' "$taken" | awk '{ sub(/.*:/, "", $4); print $4 }')
+      [ "$(systemctl show -P ActiveState ${node.service})" = activating ] ||
+        echo busy=$(printf '%s\n' "$taken" | awk '{ print $4 }' | grep -F -e '*:' -e 0.0.0.0: -e '[::]:' -e ${node.address}: | sed 's/.*://')
     parse: keys
     out:
+      busy: |
+        (.busy // "" | split(" ")) as $busy
+        | [[.full, "4444"], [.missed, "\($here.group_port | tonumber + 1)"] | . as [$place, $usual] | $place | capture(":(?<number>[0-9]+)$").number // $usual | select(IN($busy[]))]
       list: |
         (.taken | split(" ")) as $taken
         | [["", "\($here.group_port)"], [.full, "4444"], [.missed, "\($here.group_port | tonumber + 1)"] | . as [$place, $usual] | $place
           | (capture(":(?<number>[0-9]+)$").number // $usual | select(IN($taken[]) | not)) as $port
           | "\((capture("^(?<host>[0-9.]+)(:|$)").host | select(. != "0.0.0.0")) // $here.address):\($port)"] | join(",")
+
+  free:
+    diagnose: No other program has these ports
+    expect: ($steps.places.busy // []) == []
+    otherwise: '"A program on \($inputs.node.name) listens at port \($steps.places.busy | join(" and ")), so MariaDB could not fetch the writes that it misses. See ss -ltnp there"'
 
   firewall:
     diagnose: Try these ports from each member

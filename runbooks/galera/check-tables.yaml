@@ -52,3 +52,30 @@ steps:
     otherwise: |
       "\($steps.compare.damage | join("; ")), and " + if $inputs.effect == "remove" then "\($inputs.node.name) has a good copy"
       else "a full copy could bring that damage to \($inputs.node.name)" end + ". Repair or remove the damaged member first"
+
+  sizes:                                    # these are estimates. A table that once had another engine or a filter keeps different rows for ever
+    diagnose: Estimate the rows of each table
+    when: $inputs.effect == "remove" and $steps.risk.gives_up
+    at: ["${node}", "healthy - ${node}"]
+    unreachable: skip
+    run: |
+      if [ ${here.name} = ${node.name} ]; then most=2000; else most=10000; fi
+      sql -NBe "set session wsrep_on = off; select sum(table_rows) as total, concat(table_schema, '.', table_name) from information_schema.partitions
+        where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') group by 2 having total > 0 order by 1 desc limit $most"
+    parse: { lines: '^(?<value>\d+)\t(?<key>.+)$' }
+    out: { rows: from_entries | map_values(tonumber) }
+    timeout: 10m
+
+  only:
+    diagnose: Find the tables in which it has ten times the rows of each other member
+    out:
+      tables: |
+        [$steps.sizes.nodes[]? | select(.node != $inputs.node.name).rows | values] as $others
+        | [$steps.sizes.nodes[]? | select(.node == $inputs.node.name and $others != []).rows // {} | to_entries[] | .key as $name
+          | select(.value >= 20 and .value > 10 * ([$others[][$name] // 0] | max)).key]
+
+  shared:
+    diagnose: It has no such table
+    expect: $steps.only.tables == []
+    otherwise: |
+      "By the statistics, only \($inputs.node.name) has the rows of \($steps.only.tables[:5] | join(", ")). Count them on each member. Copy them to a new table, or run ANALYZE TABLE if the counts are equal"

@@ -103,7 +103,7 @@ steps:
       case ${steps.none.addresses} in *,*) own_rows || exit ;; esac
       runs=$(if_running) || exit
       [ -z "$runs" ] || sql -NBe "set session wsrep_on = off; select concat(table_schema, '/', table_name) from information_schema.tables
-        where engine = 'MEMORY' and table_type = 'BASE TABLE' and table_rows > 0"
+        where engine = 'MEMORY' and table_type = 'BASE TABLE' and (table_schema, table_name) in (select table_schema, table_name from information_schema.partitions where table_schema <> 'performance_schema' and table_rows > 0)"
     expect: . == ""
     otherwise: |
       "\($here.name) may have rows of its own in \(split("\n")[:5] | join(", ")). Copy these tables to a safe place, then add --set discard_local=true"
@@ -451,17 +451,12 @@ steps:
         [ "$served" != yes ] || fail "MariaDB has served there meanwhile, and may have rows of its own. Move its data away, keep it, and resume"
         check_next_start
       fi
-      check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') && log=$(outside_logs) || exit
-      # Clients write by now, so any node may need a full copy, which deletes these files. A second name needs no room.
-      kept=$${log%/*}/set-aside-${run.id}
-      as_mysql() { runuser -u mysql -- "$@"; }
-      case ,${steps.behind.names}, in *,${here.name},*) log= ;; esac
-      [ -z "$log" ] || [ -e "$kept" ] || { as_mysql mkdir -p -- "$kept.part" && as_mysql ln -ft "$kept.part" -- "$log".[0-9]* && as_mysql mv -T -- "$kept.part" "$kept"; } || exit
+      check_joins && donors=$(setting 'wsrep[_-]sst[_-]donor') || exit
+      # Clients write by now, so any node may need a full copy, which deletes its binary logs. belay has copied those of the nodes that are behind.
+      case ,${steps.behind.names}, in *,${here.name},*) ;; *) link_logs ${run.id} || exit ;; esac
       systemctl enable --now ${here.service} || case $donors in '' | *,) exit 1 ;;
         *) fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor" ;; esac
-      [ -n "$log" ] || exit 0
-      for file in "$kept"/*; do [ "$file" -ef "$${log%/*}/$${file##*/}" ] || { echo "kept: $kept"; exit; }; done
-      as_mysql rm -f -- "$kept/$${log##*/}".[0-9]* && as_mysql rmdir -- "$kept"
+      unlink_logs ${run.id}
     out:
       todo: '[scan("kept: (.*)")[0] | "\($here.name) has deleted binary logs during its start. They are in \(.). Delete them when nobody needs them"][0] // ""'
     timeout: ${patience}

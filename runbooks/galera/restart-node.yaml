@@ -6,6 +6,8 @@ inputs:
   patience: { type: duration, default: 30m, help: how long it may take to be synced again }
 
 steps:
+  keep: { use: galera/keep-logs, with: { node: "${node}" } }
+
   restart:
     act: Restart MariaDB on ${node}
     at: ${node}
@@ -23,3 +25,5 @@ steps:
     steady: 3
 
   started: { use: galera/check-started, with: { node: "${node}" } }
+
+  release: { use: galera/release-logs, with: { node: "${node}" } }

@@ -17,8 +17,10 @@ rolling:
   nodes: members - ${skip}
   within: ${patience}
   steps:
+    keep: { use: galera/keep-logs, with: { node: "${member}" } }
     upgrade:
       use: common/install-package
       with: { node: "${member}", irreversible: "${irreversible}" }
   after:
     started: { use: galera/check-started, with: { node: "${member}" } }
+    release: { use: galera/release-logs, with: { node: "${member}" } }

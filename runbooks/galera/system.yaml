@@ -57,27 +57,32 @@ before_run: |
   }
   ask_stopped() (             # SELECT, for a server that is stopped
     place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
-    echo "$1 into outfile '$place/list';" |
+    printf '%s\n' "$1 into outfile '$place/list';" "select 1 into outfile '$place/done';" |    # a crash leaves an empty list
       runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" 2>&1 | sed 's/^/log: /' >&2
-    runuser -u mysql -- cat "$place/list" 2>/dev/null || echo unknown
+    [ -e "$place/done" ] && runuser -u mysql -- cat "$place/list" 2>/dev/null || echo unknown
   )
   last_members() {            # COLUMN. A clean stop deletes gvwstate.dat, but the data has the same list
     rows=$(ask_stopped "select $1 from mysql.wsrep_cluster_members") && printf '%s\n' "$rows" | cut -d : -f 1
   }
-  damaged_tables="select concat(table_schema, '.', table_name) from information_schema.tables
-    where table_schema <> 'performance_schema' and table_type not like '%VIEW' and table_rows is null order by 1 limit 1000"
+  # table_rows of information_schema.tables opens each view too, which can run a client's function as root. `partitions` opens only tables.
+  # Its rows for performance_schema crash a server that runs with --bootstrap.
+  all_tables="select 'opens', concat(table_schema, '.', table_name) from information_schema.partitions where table_schema <> 'performance_schema' and table_rows is not null
+    union all select 'exists', concat(table_schema, '.', table_name) from information_schema.tables where table_schema <> 'performance_schema' and table_type not like '%VIEW'"
+  damaged_in() {              # ALL_TABLES
+    printf '%s\n' "$1" | awk -F '\t' '$1 == "unknown" { print } $1 == "opens" { opens[$2] } $1 == "exists" && !($2 in opens) { print $2 }' | sort | head -n 1000
+  }
   known_tables="select name from information_schema.innodb_sys_tables where name not rlike '^SYS_|/(FTS_|#sql)'"
   without_files() (           # DATADIR KNOWN_TABLES. MariaDB does not list a table whose definition it cannot find, but InnoDB does
     cd "$1" && printf '%s\n' "$2" | cut -d '#' -f 1 | sort -u |
       runuser -u mysql -- sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
   )
   unreadable() {              # the tables that it cannot open
-    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && sql -NBe "$damaged_tables"
+    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && all=$(sql -NBe "$all_tables") && damaged_in "$all"
   }
   unreadable_if_stopped() {   # the same for a server that is stopped, or "unknown"
     known=$(ask_stopped "$known_tables") || return
     [ "$known" != unknown ] || { echo unknown; return; }
-    without_files ${here.data_dir} "$known" && ask_stopped "$damaged_tables"
+    without_files ${here.data_dir} "$known" && all=$(ask_stopped "$all_tables") && damaged_in "$all"
   }
   voted_out() {               # prints the evidence for it. A change of the schema writes zeros too, but keeps the view
     answer=$(if_running) || return
@@ -223,6 +228,11 @@ before_run: |
     options=$(my_print_defaults --mysqld) || exit
     repair=$(printf '%s\n' "$options" | tr A-Z_ a-z- | sed -nE 's/^--(loose-)?(skip-grant-tables|innodb-read-only|innodb-force-recovery)(=([1-9]|on|true))?$/\2/p')
     [ -z "$repair" ] || fail "its files still have an option for a repair:" $repair". A member must not start with it. Remove it"
+    file=$(setting init.file) || exit
+    case ${here.may_differ},$file in *init_file*,* | *,) ;; *)
+      ! (cd ${here.data_dir} 2>/dev/null; as_mysql grep -qiE 'identified|password|grant|global_priv|mysql.{1,3}user' -- "$file" 2>/dev/null) ||
+        fail "its init_file $file changes logins at each start, and may be left from a repair. Remove that setting, or name init_file in the variable may_differ of the inventory" ;;
+    esac
     provider() { provider_option "socket[.]$1"; }
     check_files || exit
     check_pair ssl "$(tls_certificate)" "$(setting 'ssl[_-]key')" "$(setting 'ssl[_-]ca')" "$(setting 'ssl[_-]passphrase')" || exit
@@ -300,6 +310,17 @@ before_run: |
       ! ls -d -- "$log".[0-9]* >/dev/null 2>&1 || echo "$log" ;;
     esac
   }
+  as_mysql() { runuser -u mysql -- "$@"; }
+  link_logs() {               # RUN: gives those logs a second name, which needs no room
+    log=$(outside_logs) && kept=$${log%/*}/set-aside-$1 || exit
+    [ -z "$log" ] || [ -e "$kept" ] || { as_mysql mkdir -p -- "$kept.part" && as_mysql ln -ft "$kept.part" -- "$log".[0-9]* && as_mysql mv -T -- "$kept.part" "$kept"; }
+  }
+  unlink_logs() {             # RUN: deletes the second names, unless a log has lost its first one
+    log=$(setting log.bin) && kept=$(dirname -- "$log")/set-aside-$1 || exit
+    [ -e "$kept" ] || return 0
+    for file in "$kept"/*; do [ "$file" -ef "$${kept%/*}/$${file##*/}" ] || { echo "kept: $kept"; return; }; done
+    (cd / && as_mysql find "$kept" -maxdepth 1 -delete)
+  }
   next_source() (             # for a server that is stopped: the hosts outside the cluster from which its next start replicates
     options=$(my_print_defaults --mysqld) && name=$(setting master.info.file) && cd ${here.data_dir} || exit
     ! printf '%s\n' "$options" | grep -qiE '^--(loose.)?skip.slave.start(=(1|on|true))?$' || exit 0
@@ -315,6 +336,15 @@ before_run: |
       show global variables where variable_name rlike '^(wsrep_(on|provider|sst_method|sst_donor|node_name|reject_queries|provider_options)|(tx_)?read_only|event_scheduler|datadir|server_id|port|bind_address|skip_networking|have_ssl|require_secure_transport|max_connections|(replicate|binlog)_(wild_)?(do|ignore|rewrite)_(db|table))$'") || return
     printf '%s\n' "$rows" | awk -F '\t' '$1 != "wsrep_provider_options" { print toupper($1) "=" $2; next }
       { count = split($2, options, "; "); for (i = 1; i <= count; i++) if (options[i] ~ /^pc[.]/) print options[i] }'
+  }
+  login_error() {             # STATEMENT of init_connect, which root skips. PREPARE can run a client's function, also through a view, so it gets only a plain SET
+    table=$(printf '%s\n' "$1" | tr -d '`' | sed -nE 's/^(insert|replace)( +[a-z_]+)* +(\w+)[.](\w+)[ (].*/\3.\4/Ip')
+    if [ -n "$table" ]; then
+      sql -NBe "set session wsrep_on = off; select concat('Table ', quote('$table'), ' doesn''t exist') from information_schema.tables
+        where table_schema = '$${table%.*}' and table_name = '$${table#*.}' having count(*) = 0" 2>/dev/null
+    elif printf '%s\n' "$1" | grep -ixE "set [-[:alnum:]_@.=,:+' ]+" | grep -qviE 'statement|value|val\b'; then
+      echo "set session wsrep_on = off; set @one = x'$(printf %s "$1" | od -An -v -tx1 | tr -d ' \n')'; prepare one from @one" | sql 2>&1 | sed -nE 's/^ERROR (1193|1115) [^:]*: //p'
+    fi
   }
   is_stopped() {
     substate=$(systemctl show -P SubState ${here.service}) || exit
@@ -348,6 +378,7 @@ observe:
         # The links may use another network, and an arbitrator has no address, so they are counted.
         lacks=$(($(value WSREP_CLUSTER_SIZE | tr -dc 0-9) - 1 - $(printf '%s\n' "$links" | grep -c .)))
         echo LACKS=$lacks
+        echo HOSTS=$(hostname -I) $(printf '%s\n' "$links" | awk '{ sub(/:[0-9]+$/, "", $4); gsub(/[][]|::ffff:/, "", $4); print $4 }')
         echo UNSEEN=$(for host in $(value WSREP_INCOMING_ADDRESSES | sed 's/:[0-9]*//g; s/,/ /g'); do
           case " $host $links" in " "${here.address}" "* | " $host "*[\ :]"$host"[]:]*) ;;
             *) [ $lacks -le 0 ] && connects "$host" ${here.group_port} 2>/dev/null || echo "$host" & ;;
@@ -370,13 +401,12 @@ observe:
           [ "$(sql -NBe "set session wsrep_on = off; show global status like 'Slaves_running'" | cut -f 2)" = 0 ] || fail "$feeds"
         echo "FEEDS=$${feeds:+yes}"
         echo "FEED_THREADS=$(printf '%s\n' "$feeds" | grep -c '_Running: Yes')"
-        # root skips init_connect. PREPARE runs nothing, and finds a missing table, variable or character set.
         first=$(sql -NBre 'set session wsrep_on = off; select @@init_connect') || exit
-        echo "LOGIN=$(printf '%s\n' "$first" | tr '\n;' ' \n' | grep '[^ ]' | while read -r one; do
-          echo "set session wsrep_on = off; set @one = x'$(printf %s "$one" | od -An -v -tx1 | tr -d ' \n')'; prepare one from @one" | sql 2>&1
-        done | sed -nE 's/^ERROR (1146|1193|1115) [^:]*: //p' | head -n 1)"
+        echo "LOGIN=$(printf '%s\n' "$first" | tr '\n;' ' \n' | grep '[^ ]' | while read -r one; do login_error "$one" </dev/null; done | head -n 1)"
         list=$(filters) || exit
-        echo FILTERS=$list
+        # No variable shows these filters of the running server.
+        echo FILTERS=$list $(sql -Ee 'set session wsrep_on = off; show master status' 2>/dev/null | sed -nE 's/^ *(Binlog_(Do|Ignore)_DB): (.+)/\1=\3/p' | tr A-Z a-z)
+        list=$(outside_logs) && echo "LOGS=$list" || exit
         list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
         problem=$(value DATADIR | disk_trouble) && echo "DISK=$problem" || exit
@@ -425,7 +455,7 @@ observe:
           filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
-          outside: ((.OUTSIDE // "") != ""), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
+          outside: ((.OUTSIDE // "") != ""), outside_logs: ((.LOGS // "") != ""), hosts: (.HOSTS // "" | split(" ") | unique), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
           unseen: (.UNSEEN // "" | split(" ") | . + if ($status.LACKS // "0" | tonumber) > length then $arbitrators else [] end),
           events: (.EVENTS // "" | split("//") | sort), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "" | split("//") | sort),
           disabled_events: (.DISABLED_EVENTS // "" | split("//")),    # only the member that got ALTER EVENT … DISABLE says so
@@ -519,12 +549,12 @@ guards:                       # `stop` includes `restart`
   local_tables:               # any start may need a full copy, which replaces these rows
     on: [join, remove, stop]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.local_tables // [] | length == 0))
-    because: Galera does not replicate all writes to other engines than InnoDB, even with wsrep_mode. So each member may have its own rows, and a full copy replaces them. Convert them to InnoDB
+    because: Galera does not replicate all writes to other engines than InnoDB, even with wsrep_mode. So each member may have its own rows, and a full copy replaces them. Copy the rows of each member into a new InnoDB table with INSERT … SELECT, and drop the old one. ALTER TABLE would leave each member with its own rows
     evidence: '[$cluster.members[].local_tables[]?] | unique | join(", ")'
   filters:
     on: [join, remove, stop]
     require: $target.member == null and $effect == "remove" or ($cluster.members | all(.filters // [] | length == 0))
-    because: a filter keeps tables out of the replication, so each member has its own rows, and a full copy replaces them. Save these tables first
+    because: a filter keeps tables out of the replication, so each member has its own rows, and a full copy replaces them. Save these tables first. Deleting the filter does not give their rows to the others
     evidence: '[$cluster.members[].filters[]?] | unique | join(", ")'
   full_copy:                  # for a member that an undo brings back. `add-node` asks a new node the same
     on: join

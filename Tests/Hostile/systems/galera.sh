@@ -2031,3 +2031,68 @@ case_member_returns_before_a_late_rollback() {
   says 'n1 was missing, and is a member again'
   never_says 'left over'
 }
+
+case_client_whose_function_wants_to_run_as_root() {
+  start 1
+  on n1 'mariadb lab' <<'END'
+create table called (who varchar(99) primary key);
+delimiter //
+create function f() returns int deterministic sql security invoker begin replace into lab.called values (current_user()); return 1; end//
+create sql security invoker view v as select round(1.5, f()) as x//
+delete from called//
+END
+  belay 0,4 diagnose lab
+  belay 0 plan add-node n4
+  belay 0 plan remove-node n3
+  as_root n1 "set global init_connect = 'do round(1.5, lab.f()); set @a = round(1.5, lab.f()); select * from lab.v'"
+  belay 0 status
+  prints 0 on n1 'mariadb -NBe "select count(*) from lab.called"'
+  as_root n1 "set global init_connect = 'set names nonsense'"
+  belay 4 status
+  says 'Unknown character set'
+}
+
+case_removed_node_that_serves_another_cluster() {
+  start 0
+  belay 0 remove-node n1 --yes
+  inventory_says n1 spare
+  on n1 'rm /var/lib/mysql/grastate.dat && galera_new_cluster'
+  sed -i '/^ *n1: /d' "$BELAY_INVENTORY"
+  belay 4 restart-node n2 --yes
+  says "Galera runs on $(address n1), which is no member"
+  prints 2 wsrep n2 cluster_size
+}
+
+case_converted_table_a_taken_port_and_an_old_init_file() {
+  start 0
+  as_root n1 'create table lab.old (id int primary key) engine = MyISAM; set wsrep_on = off; insert into lab.old select seq from lab.seq_1_to_1000'
+  as_root n1 'alter table lab.old engine = InnoDB'
+  belay 4 remove-node n1 --yes
+  says 'only n1 has the rows of lab.old'
+  on n2 'systemd-run socat TCP-LISTEN:4444,fork,reuseaddr OPEN:/dev/null'
+  eventually 10 on n2 'ss -Hltn | grep :4444'
+  belay 4 restart-node n2 --yes
+  says 'listens at port 4444'
+  local node
+  for node in n3 n2 n1; do on $node "systemctl stop $service"; done
+  on n1 "echo 'alter user root@localhost identified by \"\";' > /etc/reset.sql && printf '[mysqld]\ninit_file=/etc/reset.sql\n' >> $config"
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'changes logins at each start'
+}
+
+case_slow_restart_of_a_member_with_binary_logs() {
+  start 0
+  on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart $service"
+  belay 0 restart-node n3 --yes
+  prints '' on n3 'find /srv/logs -mindepth 1 -type d'
+  drop_in n3 slow "ExecStartPre=/bin/sh -c 'until test -e /srv/go; do sleep 1; done'"
+  {
+    eventually 180 prints 2 wsrep n1 cluster_size
+    overrun_cache
+    on n3 'touch /srv/go'
+  } &
+  belay 0 restart-node n3 --yes
+  says 'has deleted binary logs during its start'
+  on n3 'ls /srv/logs/set-aside-*/bin.000001'
+}
