@@ -270,7 +270,6 @@ observe:
             | select((.lag | tonumber) <= ($info["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
           # Redis moves a replica to a master that has none.
           movable: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no" and ($info["cluster-migration-barrier"] // "1" | tonumber) <= ([$nodes[] | select(.master == $self.master and (failed | not))] | length)),
-          has_replicated: ([$info.sync_full, $info.sync_partial_ok, $info.master_replid2 | . // "0"] | any(test("[^0]"))),    # only such a master gets one
           migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),

@@ -125,6 +125,7 @@ case_reshard_without_a_password() {
 
 case_too_little_memory() {
   lab 4 1
+  redis n4 config set cluster-allow-replica-migration no
   redis n1 "eval 'for i = 1, 3000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 2000)) end' 1 '{06S}'"
   redis n2 config set maxmemory 6mb maxmemory-policy allkeys-lru
   belay 4 reshard n1 n2 --set slots=1 --yes
@@ -146,6 +147,7 @@ case_too_little_memory() {
 
 case_master_refuses_writes() {
   lab 4 1
+  redis n4 config set cluster-allow-replica-migration no
   local node
   for node in n1 n4; do redis "$node" config set min-replicas-to-write 1; redis "$node" config rewrite; done
   belay 4 remove-node n4 --yes
@@ -1048,6 +1050,7 @@ case_reshard_of_one_crowded_slot() {
 
 case_spare_that_would_be_a_bad_master() {
   lab 4 1
+  redis n4 config set cluster-allow-replica-migration no
   on n5 "printf '%s\n' 'min-replicas-to-write 1' 'appendonly no' 'maxmemory 1gb' 'maxmemory-policy allkeys-lru' >> /etc/redis/redis.conf"
   belay 4 replace-node n4 --with n5 --yes
   says 'min-replicas-to-write and appendonly and maxmemory-policy'

@@ -50,6 +50,12 @@ extension EndToEndTests.Databases {
         _ = try await lab.whileWriting {
           try await belay.run("restart-node n1 --yes", exits: 0)
           try await belay.run("reshard n1 n2 --set slots=5 --yes", exits: 0)
+          // n2 and n3 have never had a replica. After its restart, n1 may move to one of them all the same.
+          let moving = try await belay.run("replace-node n1 --with n5 --yes", exits: 4)
+          #expect(moving.says("may move one there"), "\(moving)")
+          let setting = "cluster-allow-replica-migration no"
+          _ = try await lab.output("n1", "REDISCLI_AUTH=lab valkey-cli config set \(setting)")
+          _ = try await lab.output("n5", "echo \(setting) >> /etc/valkey/valkey.conf")
           try await belay.run("replace-node n1 --with n5 --yes", exits: 0)
         }
         try belay.noteReplacement(of: "n1", with: "n5", in: lab)
