@@ -458,7 +458,7 @@ steps:
         *) fail "It copies only from $donors. If that node is down, add a comma at the end of wsrep_sst_donor" ;; esac
       unlink_logs ${run.id}
     out:
-      todo: '[scan("kept: (.*)")[0] | "\($here.name) has deleted binary logs during its start. They are in \(.). Delete them when nobody needs them"][0] // ""'
+      todo: '[scan("to do: (.*)")[0]][0] // ""'
     timeout: ${patience}
     rollback: none
     because: clients use it from then on

@@ -10,7 +10,7 @@ steps:
     at: ${node}
     run: unlink_logs ${run.id}
     out:
-      todo: '[scan("kept: (.*)")[0] | "\($here.name) has deleted binary logs during its start. They are in \(.). Delete them when nobody needs them"][0] // ""'
+      todo: '[scan("to do: (.*)")[0]][0] // ""'
     idempotent: true
     rollback: none
     because: each log still has its first name

@@ -17,6 +17,7 @@ node:                         # defaults for every node; the inventory can overr
 include: [common/machine.sh, common/network.sh]
 before_run: |
   sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
+  as_mysql() { runuser -u mysql -- "$@"; }
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
     printf '%s\n' "$options" | sed -n "s/^--loose[_-]/--/; s/^--$1=//Ip" | tail -n 1
@@ -56,10 +57,10 @@ before_run: |
       sort -u | sed -nE 's/^[[:alnum:]_.+-]+$/--plugin-load-add=&/p'    # a client may write other options into that table
   }
   ask_stopped() (             # SELECT, for a server that is stopped
-    place=$(runuser -u mysql -- mktemp -d -p /tmp) && trap 'runuser -u mysql -- rm -r -- "$place"' EXIT || exit
+    place=$(as_mysql mktemp -d -p /tmp) && trap 'as_mysql rm -r -- "$place"' EXIT || exit
     printf '%s\n' "$1 into outfile '$place/list';" "select 1 into outfile '$place/done';" |    # a crash leaves an empty list
-      runuser -u mysql -- mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" 2>&1 | sed 's/^/log: /' >&2
-    [ -e "$place/done" ] && runuser -u mysql -- cat "$place/list" 2>/dev/null || echo unknown
+      as_mysql mariadbd --bootstrap $(plugins) --wsrep-on=OFF --innodb-read-only --skip-log-bin --secure-file-priv="$place" 2>&1 | sed 's/^/log: /' >&2
+    [ -e "$place/done" ] && as_mysql cat "$place/list" 2>/dev/null || echo unknown
   )
   last_members() {            # COLUMN. A clean stop deletes gvwstate.dat, but the data has the same list
     rows=$(ask_stopped "select $1 from mysql.wsrep_cluster_members") && printf '%s\n' "$rows" | cut -d : -f 1
@@ -74,7 +75,7 @@ before_run: |
   known_tables="select name from information_schema.innodb_sys_tables where name not rlike '^SYS_|/(FTS_|#sql)'"
   without_files() (           # DATADIR KNOWN_TABLES. MariaDB does not list a table whose definition it cannot find, but InnoDB does
     cd "$1" && printf '%s\n' "$2" | cut -d '#' -f 1 | sort -u |
-      runuser -u mysql -- sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
+      as_mysql sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
   )
   unreadable() {              # the tables that it cannot open
     known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && all=$(sql -NBe "$all_tables") && damaged_in "$all"
@@ -310,7 +311,6 @@ before_run: |
       ! ls -d -- "$log".[0-9]* >/dev/null 2>&1 || echo "$log" ;;
     esac
   }
-  as_mysql() { runuser -u mysql -- "$@"; }
   link_logs() {               # RUN: gives those logs a second name, which needs no room
     log=$(outside_logs) && kept=$${log%/*}/set-aside-$1 || exit
     [ -z "$log" ] || [ -e "$kept" ] || { as_mysql mkdir -p -- "$kept.part" && as_mysql ln -ft "$kept.part" -- "$log".[0-9]* && as_mysql mv -T -- "$kept.part" "$kept"; }
@@ -318,7 +318,8 @@ before_run: |
   unlink_logs() {             # RUN: deletes the second names, unless a log has lost its first one
     log=$(setting log.bin) && kept=$(dirname -- "$log")/set-aside-$1 || exit
     [ -e "$kept" ] || return 0
-    for file in "$kept"/*; do [ "$file" -ef "$${kept%/*}/$${file##*/}" ] || { echo "kept: $kept"; return; }; done
+    for file in "$kept"/*; do [ "$file" -ef "$${kept%/*}/$${file##*/}" ] ||
+      { echo "to do:" ${here.name} "has deleted binary logs during its start. They are in $kept. Delete them when you no longer need them"; return; }; done
     (cd / && as_mysql find "$kept" -maxdepth 1 -delete)
   }
   next_source() (             # for a server that is stopped: the hosts outside the cluster from which its next start replicates
