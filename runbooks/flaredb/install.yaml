@@ -26,7 +26,8 @@ steps:
     expect: >-
       (contains("flaredb-") and $inputs.archive == "" or contains("certificate") and $inputs.certs == "") | not
     otherwise: |
-      if contains("flaredb-") and $inputs.archive == "" then "FlareDB is not installed. Add --set archive=FILE" else "It has no certificate. Add --set certs=DIRECTORY" end
+      if contains("flaredb-") and $inputs.archive == "" then "It lacks \([scan("flaredb-[a-z]+")] | join(" and ")). Add --set archive=FILE"
+      else "It has no certificate. Add --set certs=DIRECTORY" end
 
   fits:
     use: common/check-certificate
