@@ -61,22 +61,20 @@ extension RunMachine {
     }
     if rollingPause != nil { return [.end(exit: ExitCode.interrupted.rawValue)] }
     guard restoration != nil else { return [.compare] }
-    return [.end(exit: hasUndoneAll && irreversible.isEmpty && !mayHaveLostData ? 5 : 6)]
+    return [.end(exit: hasUndoneAll && irreversible.isEmpty && possibleLoss == nil ? 5 : 6)]
   }
 
-  /// Whether a check with `finds_loss` has failed, or could not run because a check between it and its act has.
-  var mayHaveLostData: Bool {
-    func hasFailed(_ step: PlannedStep) -> Bool { step.taskKeys.contains { failure(of: $0) != nil } }
-    return plan.steps.indices.contains { place in
-      let check = plan.steps[place]
-      guard check.findsLoss == true, decisions[check.id] != false else { return false }
-      if hasFailed(check) { return true }
-      guard !check.taskKeys.allSatisfy(isDone),
-        let act = plan.steps[..<place].lastIndex(where: { $0.role == .act && decisions[$0.id] != false })
-      else { return false }
-      return plan.steps[act].taskKeys.contains { tasks[$0] == .done && withoutWork[$0] == nil }
-        && plan.steps[act + 1..<place].contains(where: hasFailed)
+  /// Why data may be lost: a check with `finds_loss` has failed, or has not run since the act above it.
+  var possibleLoss: String? {
+    for (place, check) in plan.steps.enumerated()
+    where check.findsLoss == true && decisions[check.id] != false && !check.taskKeys.allSatisfy(isDone) {
+      if check.taskKeys.contains(where: { failure(of: $0) != nil }) { return "data may be lost" }
+      let act = plan.steps[..<place].last { $0.role == .act && decisions[$0.id] != false }
+      if act?.taskKeys.contains(where: { tasks[$0] == .done && withoutWork[$0] == nil }) == true {
+        return "the check \(check.id) has not run, so data may be lost"
+      }
     }
+    return nil
   }
 
   /// Whether all undos have succeeded, and the members are as before.

@@ -62,7 +62,7 @@ extension RunMachine {
       let members = plan.before == nil ? "" : "; the members are as they were before the run"
       let compared = restoration.map { $0 == .restored ? members : "; \($0.text)" }
       return RunSummary(
-        happened: "\(start): \(reason)" + (compared ?? "") + (mayHaveLostData ? "; data may be lost" : ""),
+        happened: "\(start): \(reason)" + (compared ?? "") + (possibleLoss.map { "; \($0)" } ?? ""),
         undone: backwards,
         stillToUndo: pendingWork.map(\.text),
         next: hasUndoneAll

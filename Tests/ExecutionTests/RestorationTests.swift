@@ -59,6 +59,20 @@ import Testing
     #expect(summary.happened.hasSuffix("data may be lost") == (end == .needsOperator))
   }
 
+  @Test("guarantee 6: an interruption before the check for lost data does not prove that none is lost")
+  func interruptedBeforeTheCheck() async throws {
+    let bench = try Bench(
+      """
+      move: { act: Move, at: n1, run: 'true', rollback: { run: 'true' } }
+      whole: { verify: Check, at: n1, run: 'true', finds_loss: true }
+      """)
+    let rehearsal = Rehearsal(step: StepID("move"), moment: .after)
+    let end = try await bench.start(bench.transport(), rehearsal: rehearsal)
+    #expect(end == .needsOperator)
+    let summary = try bench.replay().machine.summary(exit: end, run: bench.run)
+    #expect(summary.happened.hasSuffix("the check whole has not run, so data may be lost"))
+  }
+
   @Test(
     "guarantee 6: a member that is worse than before is not restored, though it was unhealthy before as well",
     arguments: [
