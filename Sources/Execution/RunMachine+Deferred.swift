@@ -118,6 +118,23 @@ extension RunMachine {
     return nil
   }
 
+  /// The checks with `unreachable: later` that have left this node out, each with only its tasks there. Once an act has
+  /// changed the node, the checks above that act could find the run's own work.
+  func deferredChecks(before act: PlannedStep, on node: NodeName) -> [PlannedStep] {
+    func tasks(of step: PlannedStep) -> [TaskKey] {
+      step.taskKeys.filter { step.tasks[$0.index].place.name == node }
+    }
+    return plan.steps.prefix { $0.id != act.id }.reversed()
+      .prefix { $0.role != .act || !tasks(of: $0).contains(where: isDone) }
+      .reversed().filter { $0.role == .diagnose && $0.unreachable == .later }
+      .compactMap { step in
+        var check = step
+        check.tasks = tasks(of: step).filter { withoutWork[$0] != nil }.map { step.tasks[$0.index] }
+        (check.unreachable, check.tolerates) = (nil, 0)
+        return check.tasks.isEmpty ? nil : check
+      }
+  }
+
   /// Whether an earlier deferred act on this node is being retried now. Then this act must wait, even if the
   /// steps between them are done.
   func followsRetriedDeferredAct(_ step: PlannedStep, _ task: TaskKey) -> Bool {

@@ -15,7 +15,14 @@ extension Runner {
     } catch {
       return "\(node) cannot be reached: \(error.message)"
     }
-    guard machine.deferred.isCatchingUp else { return nil }
+    if machine.deferred.isCatchingUp, let reason = await reasonNotToCatchUp(step, key, on: node) {
+      return reason
+    }
+    return await survey.refusal(
+      by: machine.deferredChecks(before: step, on: node), in: scope, expecting: machine.changes)
+  }
+
+  private func reasonNotToCatchUp(_ step: PlannedStep, _ key: TaskKey, on node: NodeName) async -> String? {
     let observation = await observe(purpose: "before \(step.id), which had to wait").observation
     if let reason = machine.reasonNotToRunDeferred(key, on: node, now: observation) { return reason }
     // An act that stays open would run as soon as the other database is stopped.

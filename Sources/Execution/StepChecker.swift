@@ -164,7 +164,7 @@ package struct StepChecker: Sendable {
       return attempt
     } catch let failure as TransportFailure {
       // The plan may rely on a node that belay has reached before, so its loss is a failure.
-      if step.unreachable == .skip, scope.before?.wasReached(node) != true {
+      if step.unreachable != nil, scope.before?.wasReached(node) != true {
         return Attempt(outcome: .done, output: TaskOutput(stdout: "not needed: \(node) is unreachable"))
       }
       return Attempt(outcome: .failed(reason: "\(node): \(failure.message)"), isAnswered: false)

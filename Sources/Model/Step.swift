@@ -68,6 +68,7 @@ package struct Step: Sendable {
 
 package enum WhenUnreachable: String, CaseIterable, Codable, Sendable {
   /// A deferred act: the run continues without it, and ends only after the act is done.
+  /// A check passes without this node, and runs there before the first of its deferred acts.
   case later
   /// A check passes without this node. Each other node must answer.
   case skip

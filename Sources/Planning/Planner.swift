@@ -126,7 +126,7 @@ extension Plan {
   /// A warning for each deferred act whose node is unreachable now.
   fileprivate var delays: [String] {
     let unreachable = before?.unreachableNodes ?? []
-    let deferred = steps.filter { $0.unreachable == .later && !$0.isSkipped }
+    let deferred = steps.filter { $0.role == .act && $0.unreachable == .later && !$0.isSkipped }
     let nodes = unreachable.intersection(deferred.flatMap(\.tasks).compactMap(\.place.name))
     return fencingAdvice(for: nodes)
       + deferred.flatMap { step in

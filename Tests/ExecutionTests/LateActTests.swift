@@ -87,6 +87,32 @@ import Transport
     #expect(bench.acts(on: "n3") == ["stop", "stop", "wipe"])
   }
 
+  @Test("rule 2: a check that has left a node out runs there before the first deferred act")
+  func deferredCheck() async throws {
+    let bench = try Bench(
+      """
+      empty: { diagnose: It has no keys, at: n3, unreachable: later, run: "[ ! -e ${node.home}/keys ]" }
+      stop:
+        act: Stop it
+        at: n3
+        unreachable: later
+        run: echo stop >> ${node.home}/acts; touch ${node.home}/keys
+        rollback: none
+        because: it is gone
+      wipe: { act: Wipe it, at: n3, unreachable: later, run: "echo wipe >> ${node.home}/acts", rollback: none, because: it is gone }
+      """)
+    #expect(try await bench.start(off(bench), plan: bench.survey(off(bench))) == .interrupted)
+    let machine = try #require(bench.machines[NodeName("n3")])
+    _ = try await machine.run("touch keys")
+    #expect(try await bench.resume(bench.transport()) == .interrupted)
+    #expect(bench.acts(on: "n3") == [])
+    let stop = try #require(try bench.replay().machine.deferredWork.first)
+    #expect(stop.why.contains("the check empty fails"), "\(stop)")
+    _ = try await machine.run("rm keys")
+    #expect(try await bench.resume(bench.transport()) == .done)
+    #expect(bench.acts(on: "n3") == ["stop", "wipe"], "the check does not judge the work of the run")
+  }
+
   @Test("guarantee 5: a journal of an older belay, with an act deferred twice, can still be read")
   func deferredAgain() throws {
     let steps = """

@@ -2,6 +2,7 @@ runbook: common/check-redis-replicas
 summary: Check that another Redis replica receives the writes, and would keep them. belay runs it before each removal, also in a rollback.
 inputs:
   node: { type: node, help: the member that leaves }
+  served: { type: bool, default: true, help: whether it was a healthy member before the run }
 
 steps:
   caught_up:                                # a link that hangs is up until repl-timeout
@@ -16,6 +17,15 @@ steps:
     otherwise: '"No other replica that may lead receives the newest writes. Check their links with INFO replication on the master"'
     within: 15s
     every: 1s
+
+  saves:
+    diagnose: ${node} is not the last server of its shard that saves the data
+    when: $inputs.served
+    needs: []
+    expect: |
+      [$before.members[] | select(.healthy)] | group_by(.shard)
+      | all(length < 2 or .[0].shard_slots == "" or map(select(.persistent).name) != [$inputs.node.name])
+    otherwise: '"No other copy saves the data to its disk, so a power failure would lose all keys. Switch on appendonly or save on another one first"'
 
   alike:                                    # a replica ignores these settings until it is the master
     diagnose: ${node} is not the last replica that would treat the data like its master

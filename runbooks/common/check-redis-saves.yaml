@@ -7,7 +7,7 @@ steps:
   memory:
     diagnose: ${node} has no keys only in its memory
     at: ${node}
-    unreachable: skip
+    unreachable: later
     run: |
       info=$(redis info 2>&1) || case $info in
         *'Connection refused'*) exit 0 ;;

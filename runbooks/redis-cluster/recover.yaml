@@ -29,7 +29,7 @@ steps:
   memory:                                   # belay stops them
     diagnose: No lost node has keys only in its memory
     at: ${lost}
-    unreachable: skip
+    unreachable: later
     run: if is_running; then info=$(redis info) && check_keeps_keys "$info"; fi
 
   listed:                                   # a member has no address (:0) once an empty server has started in its place
@@ -127,6 +127,9 @@ steps:
     out:
       processes: '[$steps.copies.nodes[].process] | join(",")'
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
+      todo: |
+        $steps.copies.nodes | group_by(.shard) | map(select(all(.restarted)) | map(.node) | join(", ")
+          | "Redis on \(.) has restarted since it last reached its master, and has only what it had saved. Check these keys before you give up the disk of the lost master") | join(". ")
       shards: '[$steps.copies.nodes[].shard] | unique | join(",")'
       rivals: |                             # the other replicas of the lost masters
         $steps.copies.nodes | group_by(.shard) | map(select(any(.master) | not)

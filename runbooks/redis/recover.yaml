@@ -31,7 +31,7 @@ steps:
   memory:                                   # belay stops them
     diagnose: No lost node has keys only in its memory
     at: ${lost}
-    unreachable: skip
+    unreachable: later
     run: if is_running; then info=$(redis info) && check_keeps_keys "$info"; fi
 
   replicas:

@@ -37,7 +37,7 @@ extension RunbookRules {
     let acting = [
       ("effect", step.effect != nil), ("rollback", hasRollback), ("landed", step.landed != nil),
       ("idempotent", step.idempotent), (builtIn ?? "", builtIn != nil), ("retries", step.retries != nil),
-      ("unreachable", step.unreachable == .later), ("final", step.isFinal != nil),
+      ("unreachable", step.unreachable == .later && step.role != .diagnose), ("final", step.isFinal != nil),
     ]
     refuseKeys(
       [("unreachable", step.unreachable == .skip && step.role != .diagnose)], in: step,

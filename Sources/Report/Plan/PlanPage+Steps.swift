@@ -89,7 +89,8 @@ struct StepParts {
       facts.append(fact("tried", "\(often), if it fails without effect"))
     }
     if step.unreachable == .later {
-      facts.append(fact("later", "if its node cannot be reached, by `belay resume`"))
+      let when = step.role == .act ? "by `belay resume`" : "before the next act there"
+      facts.append(fact("later", "if its node cannot be reached, \(when)"))
     }
     if step.unreachable == .skip { facts.append(fact("skips", "a node that is unreachable")) }
     if step.tolerates > 0 {

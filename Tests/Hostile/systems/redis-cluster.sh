@@ -1715,3 +1715,39 @@ case_next_master_that_cannot_save_and_a_lost_one_that_does_not() {
   says 'saves nothing when it stops'
   prints 1 redis n1 dbsize
 }
+
+case_only_server_of_a_shard_that_saves() {
+  start 0
+  write_data
+  redis n1 config set appendonly no save "''"
+  belay 4 remove-node n4 --yes
+  says 'No other copy saves the data'
+  prints slave role n4
+}
+
+case_lost_master_that_returns_with_keys_in_its_memory() {
+  start 0
+  write_data
+  local node
+  redis n1 config set appendonly no save "''"
+  for node in n1 n2; do fault $node link-down; done
+  eventually 60 eval 'redis n3 cluster info | grep cluster_state:fail'
+  belay 7 recover n3,n4,n5,n6 n1,n2 --yes --confirm 'go on without n1,n2 and lose what only they have'
+  for node in n2 n3 n4 n5 n6; do fault n1 drop-from $node; done
+  fault n1 link-up
+  belay 7 resume last
+  says 'saves nothing when it stops'
+  prints 1 redis n1 dbsize
+}
+
+case_recover_from_the_snapshot_of_a_restarted_replica() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2; do fault $node link-down; done
+  on n4 "systemctl restart $service"
+  eventually 60 eval 'redis n3 cluster info | grep cluster_state:fail'
+  belay 0 plan recover n3,n4,n5,n6 n1,n2
+  says 'Redis on n4 has restarted since it last reached its master'
+  never_says 'Redis on n5 has restarted'
+}
