@@ -21,7 +21,7 @@ extension Command {
     for cluster in try await session.clusters(arguments) {
       let runs = unfinishedRuns(on: cluster)
       let (seen, lock, dangers) = try await cluster.withAccess(arguments, session) {
-        ($0.observation, await $0.lock.read(), await $0.observer?.lostNodesThatRun(after: runs) ?? [])
+        ($0.observation, await $0.lock.read(), await cluster.dangers(after: runs, $0))
       }
       guard let seen else {
         throw Stop(
@@ -43,6 +43,13 @@ extension Command {
 }
 
 extension Cluster {
+  /// The problems that no answer of the database shows.
+  fileprivate func dangers(after runs: [RunLog.Replay], _ access: ClusterAccess) async -> [String] {
+    let reached = nodes.filter { access.observation?.wasReached($0.name) == true }.map(\.name)
+    let mixedUp = await MixedUpNode.find(among: nodes, asking: Set(reached), through: access.transport)
+    return (await access.observer?.lostNodesThatRun(after: runs) ?? []) + mixedUp.map(\.text)
+  }
+
   /// Shows the cluster in place until Ctrl-C, over the same connections.
   fileprivate func watch(_ arguments: Arguments, _ session: Session) async throws {
     try await withAccess(arguments, session) { access in
@@ -50,7 +57,7 @@ extension Cluster {
         let seen = await observer.observeCompared()
         let lock = await ClusterLock(self, seen: seen.membership, through: access.transport).read()
         let runs = unfinishedRuns(on: self)
-        let dangers = await observer.lostNodesThatRun(after: runs)
+        let dangers = await dangers(after: runs, access)
         let lines = StatusText(self, seen, dangers: dangers, paint: Paint(isOn: false))
           .text([("lock", lock.summary)] + notes(on: runs, of: self)).split(separator: "\n")
         let size = StandardStream.error.size

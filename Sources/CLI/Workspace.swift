@@ -138,11 +138,7 @@ struct Workspace: Sendable {
       plan.warnings += TeamStore.queuedRuns(on: cluster?.name).map { "in the queue for this cluster: \($0)" }
       if let danger = TeamStore.danger(on: cluster) { plan.warnings.insert(danger, at: 0) }
     }
-    for mixed in await mixedUp {
-      plan.refuse(
-        "`ssh: host` of \(mixed.node) is \(mixed.host), but this is the machine of \(mixed.other) (it has the address "
-          + "\(mixed.address)): correct it in the inventory")
-    }
+    for mixed in await mixedUp { plan.refuse(mixed.text) }
     return plan
   }
 

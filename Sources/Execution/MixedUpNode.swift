@@ -10,12 +10,19 @@ package struct MixedUpNode: Hashable, Sendable {
   /// The other node's address, which that machine has.
   package var address: String
 
+  package var text: String {
+    "`ssh: host` of \(node) is \(host), but this is the machine of \(other) (it has the address \(address)): "
+      + "correct it in the inventory"
+  }
+
   /// Asks the machines of all nodes that are not reached at their own address. A machine behind address translation has
   /// no node's address, and is not taken for another's.
-  package static func find(among nodes: [Node], through transport: any CommandTransport) async
+  package static func find(
+    among nodes: [Node], asking names: Set<NodeName>? = nil, through transport: any CommandTransport
+  ) async
     -> [MixedUpNode]
   {
-    await inParallel(nodes) { node -> MixedUpNode? in
+    await inParallel(nodes.filter { names?.contains($0.name) ?? true }) { node -> MixedUpNode? in
       guard let host = node.ssh.host, host != node.address else { return nil }
       let request = CommandRequest(node: node.name, command: "cat /proc/net/fib_trie", timeout: .seconds(10))
       guard let result = try? await transport.run(request), result.problem == nil else { return nil }

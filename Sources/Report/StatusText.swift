@@ -6,7 +6,7 @@ package struct StatusText {
   private let cluster: Cluster
   private let observation: Observation
   private let paint: Paint
-  /// Problems that only a journal shows.
+  /// Problems that no answer of the database shows.
   private let dangers: [String]
 
   package init(_ cluster: Cluster, _ observation: Observation, dangers: [String] = [], paint: Paint) {

@@ -3,7 +3,10 @@ connects() {                # HOST PORT [SECONDS]. Sets `why`, which is empty af
   case $?$why in 124* | *'connect: '* | *'not known'* | *'No address'*) return 1 ;; esac
   fail "belay could not check port $2 of $1: $why"
 }
-check_link() {              # NAME PLACES of a peer: URLs or HOST:PORT, with commas between them
-  for place in $(echo "$2" | sed -E 's,[a-z]+://,,g' | tr , ' '); do ! connects "$${place%:*}" "$${place##*:}" || return 0; done
-  fail "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall"
+reaches_any() {             # PLACES: URLs or HOST:PORT, with commas between them
+  for place in $(echo "$1" | sed -E 's,[a-z]+://,,g' | tr , ' '); do ! connects "$${place%:*}" "$${place##*:}" || return 0; done
+  false
+}
+check_link() {              # NAME PLACES of a peer
+  reaches_any "$2" || fail "it cannot open a new connection to $1 ($2), and a restart ends the old ones. Check the firewall"
 }

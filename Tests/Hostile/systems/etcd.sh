@@ -2481,3 +2481,10 @@ case_recover_on_the_wrong_side_of_a_partition() {
   says 'accepts connections'
   prints 3 voters
 }
+
+case_status_with_the_ssh_host_of_another_node() {
+  start 0
+  sed -i -E "/^ +n3: /s/state:/ssh: { host: $(address n2) }, &/" "$BELAY_INVENTORY"
+  belay 4 status
+  says 'this is the machine of n2'
+}

@@ -2096,3 +2096,13 @@ case_slow_restart_of_a_member_with_binary_logs() {
   says 'has deleted binary logs during its start'
   on n3 'ls /srv/logs/set-aside-*/bin.000001'
 }
+
+case_full_copy_that_would_delete_logs_in_the_data_directory() {
+  start 0
+  on n3 "printf '[mysqld]\nlog_bin=changes\n' >> $config && systemctl restart $service && systemctl stop $service"
+  belay 0 plan restart-node n3
+  overrun_cache
+  belay 4 restart-node n3 --yes
+  says 'deletes the binary logs /var/lib/mysql/changes.*'
+  on n3 'ls /var/lib/mysql/changes.000001'
+}
