@@ -10,6 +10,6 @@ extension LintRule {
     .grepActive, .commandNames, .lostFailure, .lostAnswer, .curlWithoutFail, .unquotedPattern, .grpcurlFields,
     .idAsHost,
     .nginxConfig, .tcpProbeOfUDP, .plainHTTP, .systemPlainHTTP, .portCollision, .systemPortCollision,
-    .textMayRun, .secretInCommand, .copiesPrivateKeys, .readableKey, .insecureTransport,
+    .textMayRun, .textInArithmetic, .secretInCommand, .copiesPrivateKeys, .readableKey, .insecureTransport,
   ]
 }

@@ -26,7 +26,9 @@ steps:
       [$steps.renamed.nodes[] | select(.node | if $inputs.like[0] then IN($inputs.like[].name) else IN($inputs.nodes[].name) | not end).digest] as $known
       | ($steps.renamed.nodes | map(select(.node | IN($inputs.nodes[].name))) | all(.digest | IN($known[])))
       or any($inputs.nodes[], $inputs.like[]?; .may_differ | contains("rename-command"))
-    otherwise: '"It has other rename-command lines. Make them equal and restart it, or name rename-command in the variable may_differ of the inventory"'
+    otherwise: |
+      if $inputs.like[0] == null and ($steps.renamed.nodes | all(.node | IN($inputs.nodes[].name))) then "No healthy member is left to compare its commands with. See belay diagnose"
+      else "It has other rename-command lines. Make them equal and restart it, or name rename-command in the variable may_differ of the inventory" end
 
   pending:
     diagnose: No master still accepts a command that its file renames

@@ -53,8 +53,8 @@ steps:
       saved_at=0 related=
       ended=$(TZ=UTC systemctl show -P ActiveExitTimestamp ${node.service}) && ended=$${ended#n/a} && ended=$(date -d "$${ended:-@0}" +%s) || exit
       [ "$ended" != 0 ] ||                  # systemd forgets a unit that is stopped and disabled
-        ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=stop JOB_RESULT=done | cut -d . -f 1)
-      began=$(($(date +%s) - $(field uptime_in_seconds "$its")))
+        ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=stop JOB_RESULT=done | head -n 1 | cut -d . -f 1 | tr -dc 0-9)
+      uptime=$(number uptime_in_seconds "$its") && began=$(($(date +%s) - uptime)) || exit
       # It has followed this master until its stop, unless a snapshot from that moment says otherwise.
       [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || related=yes
       [ -z "$related" ] || [ -n "$(find -L "$${file:-dump.rdb}" -newermt "@$((ended - 3))" 2>/dev/null)" ] || exit 0

@@ -12,7 +12,7 @@ steps:
     at: ${node}
     timeout: 10m
     run: |
-      to=${to} copies=${copies} bytes=$(du -sLB1 -- ${data} | cut -f1)
+      to=${to} copies=${copies} bytes=$(du -sLB1 -- ${data} | head -n 1 | cut -f1 | tr -dc 0-9)
       [ -n "$bytes" ] || exit
       for level in $(seq 20); do [ -e "$to" ] || to=$(dirname -- "$to"); done
       free=$(df -B1 --output=avail -- "$to" | tail -n 1)

@@ -12,7 +12,7 @@ steps:
       [ ! -e "$1" ] || exit 0
       set -- ${here.data_dir}/member/wal/*.wal
       [ $# = 1 ] || { echo $(($# * 128000000)); exit; }
-      used=$(megabytes_in "$1")
+      used=$(megabytes_in "$1" | tr -dc 0-9)
       [ "$used" = 1 ] || echo $((used * 2000000))
     out: { bytes: . }
 

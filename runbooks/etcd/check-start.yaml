@@ -23,7 +23,7 @@ steps:
       check_runs_from "$data"
       # It reads the files from its last snapshot on. Their names are NUMBER-INDEX.wal and TERM-INDEX.snap.
       files=$(ls "$${log:-$data/member/wal}") && snapshots=$(ls "$data/member/snap") || exit
-      snapshot=$(echo "$snapshots" | sed -nE 's/^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/\1/p' | tail -n 1) next=
+      snapshot=$(echo "$snapshots" | sed -nE 's/^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/\1/p' | tail -n 1 | tr -dc 0-9a-f) next=
       for file in $(echo "$files" | sed -nE 's/^([0-9a-f]{16}-[0-9a-f]{16})\.wal$/\1/p'); do
         number=$((0x$${file%-*}))
         if [ $((0x$${file#*-})) -le $((0x0$snapshot)) ] || [ "$number" = "$next" ]; then next=$((number + 1)); else next=; fi

@@ -36,7 +36,7 @@ steps:
       # The owner of the directory may have put something else there.
       [ -O . ] && [ "$${PWD##*/}" = ${run.id}.trial ] || fail "somebody else has made $PWD. Choose a directory that only you can write"
       trap 'rm -rf -- "$PWD"' EXIT          # at once: the member may need this disk
-      size=$(etcdctl --endpoints=${here.client_url} endpoint status -w fields | sed -n 's/^"DBSize" : //p')
+      size=$(etcdctl --endpoints=${here.client_url} endpoint status -w fields | sed -n 's/^"DBSize" : //p' | tr -dc 0-9)
       free=$(df -B1M --output=avail . | tail -n 1 | tr -d ' ')
       [ -n "$size" ]
       needed=$((size / 524288 + 384))       # the trial server's log, and the next ones of the member

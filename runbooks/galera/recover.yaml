@@ -413,7 +413,7 @@ steps:
       cd ${here.data_dir} || exit
       [ -e "$(pwd -P).set-aside-"${run.id} ] || is_old || { echo "not needed: MariaDB has started there meanwhile"; exit; }
       others=$(other_data_dirs) && log=$(outside_logs) && places=$(realpath --relative-base=. -- . $others $${log%/*}) || exit
-      places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p') || exit
+      places="$(pwd -P) $(printf '%s\n' "$places" | sed -n '/^\//p' | sort -u)" && size=$(du -sck -- $places | sed -n '$s/[^0-9].*//p' | tr -dc 0-9) || exit
       for place in $places; do
         free=$(df --output=avail -k -- "$${place%/*}/") || exit
         [ -e "$place.set-aside-"${run.id} ] || [ "$${free##*[!0-9]}" -gt $((2 * size)) ] && continue

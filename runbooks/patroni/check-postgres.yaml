@@ -96,7 +96,7 @@ steps:
       }
       # It allocates no memory.
       megabytes=$(show "$name") && huge=$(show huge_pages) || exit
-      [ "$name" != port ] || { pages=$(show shared_buffers) && megabytes=$((pages / 128)); } || exit
+      [ "$name" != port ] || { pages=$(show shared_buffers) && check_numbers shared_buffers "$pages" && megabytes=$((pages / 128)); } || exit
       more=$([ "$huge" != on ] || cat /proc/sys/vm/nr_overcommit_hugepages) &&
         room=$(awk -v huge="$huge" -v more="$more" '{ has[$1] = $2 } END { printf "%d", (huge == "on" ? (has["HugePages_Total:"] + more) * has["Hugepagesize:"] : has["MemTotal:"] + has["SwapTotal:"]) / 1024 }' /proc/meminfo) || exit
       [ "$megabytes" -le "$room" ] || [ "$(sql -c "select current_setting('huge_pages') = '$huge' and $megabytes <= max(setting::int8 / case name when 'shared_buffers' then 128 else 1 end)

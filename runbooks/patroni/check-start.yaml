@@ -72,7 +72,7 @@ steps:
       fork=$(printf '%s\n' "$history" | awk -v own="$timeline" '$1 == own { print $2 }')
       check_numbers "a position in the history of Patroni" "$timeline" "$fork"
       remedy="Patroni would discard these writes. Save them first; belay remove-node keeps the data of a stopped server"
-      ended=$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p') newest=${steps.finds.timeline}
+      ended=$(printf '%s\n' "$history" | sed -n '$s/[^0-9].*//p' | tr -dc 0-9) newest=${steps.finds.timeline}
       [ "$${ended:-0}" -lt "$newest" ] || newest=$((ended + 1))
       if [ ${steps.finds.other_leader} = true ]; then
         # A server that was promoted by hand takes the next number too, but has left the old timeline at another point.

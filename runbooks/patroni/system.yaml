@@ -164,7 +164,7 @@ before_run: |
     dump() { cd / && as_postgres env LC_ALL=C ${here.bin_dir}/pg_waldump -p ${here.data_dir}/pg_wal -t "$1" -s "$(printf %X/%X $(($2 / 4294967296)) $(($2 % 4294967296)))" -r Transaction -n 1 2>&1; }
     said=$(dump "$@")
     # After the leader was put back to a snapshot, this position may be in the unused end of a file, and the log goes on in the next one.
-    size=$(find ${here.data_dir}/pg_wal/ -maxdepth 1 -name '????????????????????????' -printf %s -quit) || exit
+    size=$(find ${here.data_dir}/pg_wal/ -maxdepth 1 -name '????????????????????????' -printf %s -quit) && check_numbers "the size of a log file" "$size" || exit
     case $size,$said in [1-9]*'could not find a valid record'*) said="$said $(dump "$1" $((($2 / size + 1) * size)))" ;; esac
     case $said in
       *'rmgr: Transaction'*) echo found ;;

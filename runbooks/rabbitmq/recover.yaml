@@ -131,6 +131,7 @@ steps:
     at: ${keep}
     run: |
       link=$(find -H ${keep.data_dir}/mnesia -mindepth 1 -type l -print -quit) || exit
+      # belay: allow text-in-arithmetic because the pattern leaves only digits
       [ -z "$link" ] || { bytes=$(du -sLB1 -- ${keep.data_dir}/mnesia) && [ $(df -B1 --output=avail -- ${keep.data_dir} | tail -n 1) -gt $(($${bytes%%[!0-9]*} * 2)) ]; } ||
         fail "there is no room for a copy of what $link leads to, or a link is broken. Make room in" ${keep.data_dir}
       files=$(queue_files) || exit

@@ -29,7 +29,7 @@ steps:
           fail "with appendonly yes and no append-only file, it would ignore its snapshot and start empty. Start it with appendonly no"
       fi
       [ -n "$waiting" ] || exit 0
-      info=$(at "$waiting" info replication) && down=$(field master_link_down_since_seconds "$info") || down=
+      info=$(at "$waiting" info replication) && down=$(number master_link_down_since_seconds "$info" 2>/dev/null) || down=
       [ -z "$down" ] || { [ "$down" != -1 ] && [ -z "$(find "$${log:-appendonlydir}" -name '*.aof' -newermt "$((down - 5)) seconds ago")" ]; } ||
         remedy="But it may also have missed writes, so do not promote it unseen. To keep the files here, stop Redis there and try again"
       fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
@@ -41,6 +41,7 @@ steps:
     run: |
       info=$(redis info persistence) && saves=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
       directory=$(setting ${node.config_file} dir) && snapshot=$(setting ${node.config_file} dbfilename) || exit
+      [ "$(field aof_enabled "$info"),$(setting ${node.config_file} appendonly)" != 0,yes ] || fail "it would start with the keys of an old append-only file. Run CONFIG REWRITE there first"
       [ "$(field aof_enabled "$info")" = 0 ] && [ -e "$${directory:-.}/$${snapshot:-dump.rdb}" ] && [ "$(field rdb_changes_since_last_save "$info")" != 0 ] || exit 0
       case $shutdown,$saves in *nosave* | *[!0-9]) fail "it saves nothing when it stops, so it would start with the keys of an old snapshot. Run SAVE there first" ;; esac
 

@@ -99,6 +99,10 @@ findings:
     when: '[$steps.saved.nodes[] | select(.ok and (.persistent | not))]'
     means: ${it.node} saves nothing. If it restarts as a master, its replicas delete their data too
     mend: redis-cli config set appendonly yes && redis-cli config rewrite
+  stale_file:
+    when: '[$cluster.members[] | select(.stale_file != null)]'
+    means: ${it.name} runs with another appendonly than its file has, so it would load an old ${it.stale_file} after a crash
+    mend: redis-cli config rewrite
   save_fails:
     when: '[$steps.last_save.nodes[] | select(.ok and .failed)]'
     means: ${it.node} could not save its last snapshot, so a crash could bring back old keys. Check its disk and its log

@@ -213,6 +213,13 @@ steps:
       | $next.aof or (.aof | not) and (.points | all(. as [$seconds, $changes] | $next.points | any(.[0] <= $seconds and .[1] <= $changes)))
     otherwise: '"The master of \($inputs.to.name) saves less than that of \($inputs.from.name), so a crash would lose moved keys. Give it the same appendonly and save"'
 
+  saved:
+    diagnose: The second master would load these files after a crash
+    expect: |
+      def stale($shard): [$before.members[] | select(.id == $shard).stale_file][0];
+      stale($steps.shards.to) | . == null or . == "append-only file" and . == stale($steps.shards.from)
+    otherwise: '"The master of \($inputs.to.name) runs with another appendonly than its file has, so a crash would lose moved keys. Run CONFIG REWRITE there"'
+
   disk:                                     # twice, because Redis writes a new file beside the old one
     diagnose: The disks of the second shard have room for the keys
     at: members
@@ -333,6 +340,7 @@ steps:
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
         --cluster-from ${steps.shards.from} --cluster-to ${steps.shards.to} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
+        # belay: allow text-in-arithmetic because awk prints only its sum
         [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
       [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||

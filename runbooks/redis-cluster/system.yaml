@@ -29,13 +29,15 @@ before_run: |
     now=$(redis config get cluster-require-full-coverage) || exit
     case $now,$(setting ${here.config_file} cluster-require-full-coverage) in *no, | *no,yes) echo cluster-require-full-coverage ;; esac
     # With a shorter timeout than the masters, a replica thinks its data too old before they let it take over.
-    now=$(redis config get cluster-databases cluster-node-timeout cluster-replica-validity-factor) || exit
+    now=$(redis config get cluster-databases cluster-node-timeout cluster-replica-validity-factor cluster-migration-barrier) || exit
     echo "$now" | paste - - | while read -r key value; do
       case $key,$value in *[!a-z0-9,-]*) fail "CONFIG GET gives another answer than that of Redis" ;; esac
       next=$(setting ${here.config_file} "$(echo "$key" | sed 's/replica/[a-z]+/')") || exit
-      case $key,$value,$next in *databases,*,) next=1 ;; *timeout,*,) next=15000 ;; *factor,*,0) continue ;; *factor,0,*) next=-1 ;; *factor,*,) next=10 ;; esac
+      case $key,$value,$next in *databases,*, | *barrier,*,) next=1 ;; *timeout,*,) next=15000 ;; *factor,*,0) continue ;; *factor,0,*) next=-1 ;; *factor,*,) next=10 ;; esac
       [ "$value" -le "$next" ] || echo "$key"
     done || exit
+    now=$(redis config get cluster-allow-replica-migration) || exit
+    case $now,$(setting ${here.config_file} cluster-allow-replica-migration) in *no, | *no,yes) echo cluster-allow-replica-migration ;; esac
     # An operator bars a replica from leading, and forgets the file.
     case $(echo "$nodes" | grep -c 'myself,[^ ]*nofailover'),$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') in
       1,yes) ;; 1,* | 0,yes) echo cluster-replica-no-failover ;;
@@ -100,7 +102,7 @@ before_run: |
     checked=$(life_of "$1") && let_save "$1" && state=$(at "$1" cluster info) || exit
     case $state in *auth-req_sent*)
       link=$(at "$1" client list type master) || exit
-      age=$(echo "$link" | sed -n 's/.* age=\([0-9]*\) .*/\1/p')
+      age=$(echo "$link" | sed -n 's/.* age=\([0-9]*\) .*/\1/p' | head -n 1 | tr -dc 0-9)
       await_election "$1" "$((age + 0))"
     esac
     for attempt in 1 2; do    # the masters refuse their votes if this master has failed over shortly before
@@ -184,6 +186,7 @@ observe:
         [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
         echo unsaved:$lost
+        echo "next_log:$(setting ${here.config_file} appendonly)"
         if is_paused; then echo paused:yes; fi
         jobs=$([ ${here.product} != valkey ] || redis cluster getslotmigrations 2>&1) ||    # CLUSTER NODES does not show MIGRATESLOTS
           case $jobs in *nknown\ subcommand*) ;; *) fail "$jobs" ;; esac
@@ -274,6 +277,9 @@ observe:
             and ([$nodes[] | select(.master == $self.master and (failed | not))] | length) > ([$info["cluster-migration-barrier"] // "1" | tonumber, 1] | max)),
           evicted: $info.evicted_keys, free_backlog: ([0, ([$info.repl_backlog_size, $info.repl_backlog_histlen | . // "0" | tonumber] | .[0] - .[1])] | max),
           all_expire: ([$info.db0 // "" | scan("(?:keys|expires)=([0-9]+)")[0]] | .[0] == .[1]),
+          paused: ($info.paused != null),
+          stale_file: (if $info.next_log == null or ($info.aof_enabled == "1") == ($info.next_log == "yes") then null
+            elif $info.aof_enabled == "1" then "snapshot" else "append-only file" end),
           persistent: ($info.aof_enabled == "1" or ($info.save // "") != ""),
           cannot_exit: ($info.rdb_last_bgsave_status == "err" and ($info.save // "") != ""),
           rewrites_aof: $rewrites, new_backlog: (($info.repl_backlog_size // "0" | tonumber) as $size
@@ -329,7 +335,7 @@ guards:                       # `stop` includes `restart`
     require: |
       $target.member.leads != true or ($cluster.members | any(.healthy and .name != $target.name and (.joining or .shard == $target.member.shard)))
     because: ${target} has no healthy replica that can take over. Add one first (belay add-node SPARE --set beside=${target})
-    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped, and its replica has followed it to the end, run CLUSTER FAILOVER FORCE there instead. If it has none, start it with systemctl" end
+    evidence: if $target.member.healthy then "it has slots" else "it is not healthy. If it is stopped, and its replica has followed it to the end, run CLUSTER FAILOVER FORCE there instead. If it has none, start it with systemctl. If most masters are lost, use belay recover" end
     overridable: false
   room:                       # a replica ignores its maxmemory until it is the master
     on: transfer-leadership
@@ -348,6 +354,18 @@ guards:                       # `stop` includes `restart`
       | $small == [] or ($before.members | all(.name != $target.name or .healthy != true or .maxmemory > 0 and .memory > .maxmemory))
       or ($all | any(.role == "slave" and (.name | IN($small[], $target.name) | not)))
     because: each other replica has more data than its maxmemory allows. After a failover, it would drop keys or refuse writes. Raise its maxmemory
+  not_paused:                 # a failover neither ends the pause of a replica, nor hands on that of the master
+    on: transfer-leadership
+    require: $target.member.leads != true or ($cluster.members | all(.paused != true or .shard != $target.member.shard))
+    because: writes wait on a node of this shard, perhaps because of CLIENT PAUSE. Wait until that ends, or run CLIENT UNPAUSE there
+    evidence: '[$cluster.members[] | select(.paused == true).name] | join(", ")'
+  durable:                    # systemd restarts a master faster than a replica takes over
+    on: transfer-leadership
+    require: |
+      $target.member as $old | $old.leads != true or ($cluster.members | all(.shard != $old.shard or .name == $old.name
+        or .stale_file == null or .stale_file == "append-only file" and $old.stale_file == .stale_file))
+    because: a replica runs with another appendonly than its file has. As the master, its crash would bring back old keys on all nodes. Run CONFIG REWRITE there
+    evidence: '[$cluster.members[] | select(.stale_file != null and .shard == $target.member.shard).name] | join(", ")'
   can_fail_over:
     on: transfer-leadership
     require: |
@@ -399,7 +417,7 @@ guards:                       # `stop` includes `restart`
       | $own.healthy != true or $own.shard_slots == "" or ([$left[] | select(.joining or .shard == $own.shard)] | length) > 1
       or ($left | map(select(.shard != $own.shard)) | group_by(.shard) | all(length as $size | all(.migrates != true) or all((.needs_replicas // 0) < $size - 1)
         and (map(select(.role == "slave" and .barred == null and (.maxmemory == 0 or .memory <= .maxmemory * 1.1))) | length != 1 or .[0].migrates != true)))
-    because: Redis would replace ${target} with a replica that another shard needs, for a failover or for min-replicas-to-write. Set cluster-allow-replica-migration to no on those replicas, or add a node first (belay add-node SPARE --set beside=${target})
+    because: Redis would replace ${target} with a replica that another shard needs, for a failover or for min-replicas-to-write. Set cluster-allow-replica-migration to no on those replicas and in their files, or add a node first (belay add-node SPARE --set beside=${target})
     evidence: '[$cluster.members[] | select(.migrates == true and .shard != $target.member.shard).name] | join(", ")'
   no_followers:               # a replica cannot forget its own master
     on: remove

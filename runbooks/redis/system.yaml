@@ -601,6 +601,11 @@ guard_runbooks:
   next_leader: { on: transfer-leadership, use: redis/check-leader }
 
 guards:                       # `stop` includes `restart`
+  not_paused:                 # an idle replica has all data in spite of its pause, and keeps that as the master
+    on: transfer-leadership
+    require: $target.member.leads != true or ($cluster.members | all(.leader or .barred != "is paused"))
+    because: writes would wait on a replica, perhaps because of CLIENT PAUSE. Wait until that ends, or run CLIENT UNPAUSE there
+    evidence: '[$cluster.members[] | select(.barred == "is paused").name] | join(", ")'
   sentinels:                  # Sentinel's own check, in addition to belay's
     on: [stop, remove, wipe, transfer-leadership, join]   # an old master that is cut off would give its data to a new member
     require: $cluster.members | any(.trouble == null and (.verdict // "" | startswith("OK")))

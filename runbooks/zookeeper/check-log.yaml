@@ -17,6 +17,7 @@ steps:
       check_readable "$${logs%/*}" "$logs" "$logs"/log.* "$snapshots" "$snapshots/$newest"
       last=$(log_damage end) || exit
       # The lower half of a transaction ID is 0 until a new leader has changed something.
+      # belay: allow text-in-arithmetic because the patterns for both values allow only hexadecimal numbers
       case $last in 0x*[!0-9a-f]*) false ;; 0x*) [ $((last >= now || now % 4294967296 == 0)) = 1 ] ;; *) false ;; esac ||
         fail "a transaction log in $logs is damaged, so it would fail in an election or at its next start. Replace this member first"
     timeout: 5m

@@ -167,7 +167,7 @@ before_run: |
       sed "s,^@\([^/@]\),@/proc/$process/cwd/\1," | with_argument_files | tr ' \t' '\n\n'
   }
   buffer_in() {               # JAVA_PROPERTIES
-    size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p')
+    size=$(printf '%s\n' "$1" | grep -oE -e '-Djute[.]maxbuffer=(0x[0-9a-fA-F]+|[0-9]+)' | sed -n '$s/.*=//p' | tr -dc 0-9a-fA-Fx)
     echo $(($${size:-1048575}))
   }
   can_write() {               # DIRECTORY

@@ -28,6 +28,7 @@ hold_back() { redis "$1" config set masterauth outdated && redis "$1" client kil
 let_go() { redis "$1" config set masterauth lab; }
 break_questions() { on "$1" 'echo requirepass outdated >> /etc/redis/redis.conf'; }
 lose_quorum() { local node && for node in n4 n5 n1 n2; do on "$node" 'systemctl stop redis-server'; done; }
+never_migrate() { redis "$1" config set cluster-allow-replica-migration no && on "$1" 'echo cluster-allow-replica-migration no >> /etc/redis/redis.conf'; }
 recover_all() { words=(recover 'n2,n3,n5,n6' 'n1,n4' --set empty_slots=16384 --confirm 'go on without n1,n4 and lose what only they have'); }
 
 # n2 runs out of memory while it takes slot 0, which has the few large keys {06S}…. Its limit is set after belay's check.
@@ -125,7 +126,7 @@ case_reshard_without_a_password() {
 
 case_too_little_memory() {
   lab 4 1
-  redis n4 config set cluster-allow-replica-migration no
+  never_migrate n4
   redis n1 "eval 'for i = 1, 3000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 2000)) end' 1 '{06S}'"
   redis n2 config set maxmemory 6mb maxmemory-policy allkeys-lru
   belay 4 reshard n1 n2 --set slots=1 --yes
@@ -147,7 +148,7 @@ case_too_little_memory() {
 
 case_master_refuses_writes() {
   lab 4 1
-  redis n4 config set cluster-allow-replica-migration no
+  never_migrate n4
   local node
   for node in n1 n4; do redis "$node" config set min-replicas-to-write 1; redis "$node" config rewrite; done
   belay 4 remove-node n4 --yes
@@ -425,7 +426,7 @@ case_stop_that_would_make_a_replica_migrate() {
   redis n1 config set min-replicas-to-write 2
   belay 4 restart-node n6 --yes
   says replica_stays
-  redis n4 config set cluster-allow-replica-migration no
+  never_migrate n4
   belay 4 plan remove-node n6
   says 'replica_stays:'
   redis n7 config set cluster-migration-barrier 2
@@ -582,7 +583,7 @@ case_recover_with_a_master_that_was_cut_off() {
   start 1
   belay 0 add-node n7 --set beside=n1 --yes
   redis n7 config set cluster-replica-no-failover yes cluster-allow-replica-migration no
-  redis n1 config set cluster-allow-replica-migration no
+  never_migrate n1
   fault n1 link-down
   redis n1 "sadd '{b}old' $(seq -s ' ' 2000)"
   eventually 60 prints master role n4
@@ -671,7 +672,7 @@ case_emptied_shard_that_is_too_small_for_a_replica() {
   belay 4 reshard n3 n1 --set slots=5461 --yes
   says 'n6 may need'
   redis n6 cluster replicate "$(redis n1 cluster myid)"
-  for node in n4 n6; do redis $node config set cluster-allow-replica-migration no; done
+  for node in n4 n6; do never_migrate $node; done
   eventually 60 prints 1 redis n6 dbsize
   belay 4 diagnose lab
   says 'n6 would drop keys'
@@ -1050,7 +1051,7 @@ case_reshard_of_one_crowded_slot() {
 
 case_spare_that_would_be_a_bad_master() {
   lab 4 1
-  redis n4 config set cluster-allow-replica-migration no
+  never_migrate n4
   on n5 "printf '%s\n' 'min-replicas-to-write 1' 'appendonly no' 'maxmemory 1gb' 'maxmemory-policy allkeys-lru' >> /etc/redis/redis.conf"
   belay 4 replace-node n4 --with n5 --yes
   says 'min-replicas-to-write and appendonly and maxmemory-policy'
@@ -1640,7 +1641,7 @@ case_only_heir_would_migrate() {
   inventory_says n8 member
   belay 4 reshard n3 n8 --set slots=20 --yes
   says 'needs it for a failover'
-  redis n4 config set cluster-allow-replica-migration no
+  never_migrate n4
   belay 0 reshard n3 n8 --set slots=20 --yes
   sleep 10
   redis n4 role | grep -Fx "$(address n1)"
@@ -1750,4 +1751,62 @@ case_recover_from_the_snapshot_of_a_restarted_replica() {
   belay 0 plan recover n3,n4,n5,n6 n1,n2
   says 'Redis on n4 has restarted since it last reached its master'
   never_says 'Redis on n5 has restarted'
+}
+
+case_append_only_file_that_is_only_in_memory() {
+  start 0
+  write_data
+  local node
+  for node in n4 n2; do on $node 'echo appendonly no >> /etc/redis/redis.conf'; done
+  belay 4 move-leader n1 --yes
+  says 'durable:'
+  belay 4 reshard n1 n2 --set slots=5 --yes
+  says 'another appendonly than its file has'
+  belay 4 diagnose lab
+  says 'would load an old snapshot'
+  redis n4 config rewrite
+  belay 0 move-leader n1 --yes
+  on n4 "systemctl kill -s KILL $service"
+  is_whole 6
+}
+
+case_next_master_that_is_paused() {
+  start 0
+  redis n4 client pause 200000 write
+  belay 4 move-leader n1 --yes
+  says 'not_paused:'
+  belay 4 remove-node n1 --yes
+  prints master role n1
+  takes_writes
+}
+
+case_restart_that_would_allow_a_migration() {
+  start 0
+  redis n4 config set cluster-allow-replica-migration no cluster-migration-barrier 3
+  belay 4 restart-node n4 --yes
+  says cluster-allow-replica-migration
+  says cluster-migration-barrier
+  redis n4 config rewrite
+  belay 0 plan restart-node n4
+}
+
+case_client_that_adds_a_line_to_the_info_of_its_master() {
+  start 0
+  on n4 "systemctl stop $service && cd /var/lib/redis && mkdir 0 && printf '#!/bin/sh\n: > /was-root\n' > 0/find && chmod +x 0/find"
+  timeout 100 python3 - "$(address n1)" <<'END' &
+import socket, sys, time
+link = socket.create_connection((sys.argv[1], 6379))
+for words in [b"auth", b"lab"], [b"replconf", b"ip-address", b"x\r\nuptime_in_seconds:+(PATH=0)\r\ny:"], [b"psync", b"?", b"-1"]:
+    link.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words))
+    link.recv(200)
+for _ in range(90):
+    link.sendall(b"replconf ack 1\r\n")
+    time.sleep(1)
+END
+  local client=$!
+  eventually 30 eval 'redis n1 info | grep PATH=0'
+  belay 4 plan restart-node n4
+  kill $client
+  on n4 'test ! -e /was-root'
+  says 'expected one number'
 }

@@ -2285,3 +2285,11 @@ case_master_of_a_recovery_that_may_not_save() {
   belay 0 "${words[@]}" --yes
   says 'belay needs BGSAVE'
 }
+
+case_idle_replica_that_is_paused() {
+  start 0
+  redis n2 client pause 200000 write
+  belay 4 move-leader --to n2 --yes
+  says 'not_paused:'
+  takes_writes
+}

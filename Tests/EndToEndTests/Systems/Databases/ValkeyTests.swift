@@ -55,7 +55,9 @@ extension EndToEndTests.Databases {
           #expect(moving.says("may move one there"), "\(moving)")
           let setting = "cluster-allow-replica-migration no"
           _ = try await lab.output("n1", "REDISCLI_AUTH=lab valkey-cli config set \(setting)")
-          _ = try await lab.output("n5", "echo \(setting) >> /etc/valkey/valkey.conf")
+          for name in ["n1", "n5"] {
+            _ = try await lab.output(name, "echo \(setting) >> /etc/valkey/valkey.conf")
+          }
           try await belay.run("replace-node n1 --with n5 --yes", exits: 0)
         }
         try belay.noteReplacement(of: "n1", with: "n5", in: lab)
