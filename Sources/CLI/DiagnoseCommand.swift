@@ -56,7 +56,7 @@ extension Command {
         planner: workspace.planner, transport: workspace.transport, observer: workspace.observer,
         secrets: workspace.secrets.values, atOnce: try arguments.forks())
       let runs = workspace.cluster.map(unfinishedRuns) ?? []
-      let dangers = await workspace.observer?.lostNodesThatRun(after: runs) ?? []
+      let dangers = await workspace.observer?.lostNodesThatRun(after: runs, in: observation) ?? []
       return try await diagnosis.report(on: observation, dangers: dangers)
     }
   }

@@ -21,7 +21,7 @@ extension Command {
     for cluster in try await session.clusters(arguments) {
       let runs = unfinishedRuns(on: cluster)
       let (seen, lock, dangers) = try await cluster.withAccess(arguments, session) {
-        ($0.observation, await $0.lock.read(), await cluster.dangers(after: runs, $0))
+        ($0.observation, await $0.lock.read(), await cluster.dangers(after: runs, in: $0.observation, $0))
       }
       guard let seen else {
         throw Stop(
@@ -44,10 +44,12 @@ extension Command {
 
 extension Cluster {
   /// The problems that no answer of the database shows.
-  fileprivate func dangers(after runs: [RunLog.Replay], _ access: ClusterAccess) async -> [String] {
-    let reached = nodes.filter { access.observation?.wasReached($0.name) == true }.map(\.name)
+  fileprivate func dangers(after runs: [RunLog.Replay], in seen: Observation?, _ access: ClusterAccess) async
+    -> [String]
+  {
+    let reached = nodes.filter { seen?.wasReached($0.name) == true }.map(\.name)
     let mixedUp = await MixedUpNode.find(among: nodes, asking: Set(reached), through: access.transport)
-    return (await access.observer?.lostNodesThatRun(after: runs) ?? []) + mixedUp.map(\.text)
+    return (await access.observer?.lostNodesThatRun(after: runs, in: seen) ?? []) + mixedUp.map(\.text)
   }
 
   /// Shows the cluster in place until Ctrl-C, over the same connections.
@@ -57,7 +59,7 @@ extension Cluster {
         let seen = await observer.observeCompared()
         let lock = await ClusterLock(self, seen: seen.membership, through: access.transport).read()
         let runs = unfinishedRuns(on: self)
-        let dangers = await dangers(after: runs, access)
+        let dangers = await dangers(after: runs, in: seen, access)
         let lines = StatusText(self, seen, dangers: dangers, paint: Paint(isOn: false))
           .text([("lock", lock.summary)] + notes(on: runs, of: self)).split(separator: "\n")
         let size = StandardStream.error.size

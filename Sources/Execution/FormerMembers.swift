@@ -113,18 +113,24 @@ struct FormerMembers {
 }
 
 extension Observer {
-  /// A sentence for each lost node that a recovery has still to stop, and that runs. Nobody observes it as a spare.
-  package func lostNodesThatRun(after runs: [RunLog.Replay]) async -> [String] {
-    let spares = cluster.nodes.filter { $0.state == .spare }.map(\.name)
+  /// A sentence for each lost node that a recovery has still to stop, and that runs. Nobody observes it as a spare. As a
+  /// member it may have joined the new cluster, unless only lost nodes serve.
+  package func lostNodesThatRun(after runs: [RunLog.Replay], in now: Observation?) async -> [String] {
+    let serving = Set(now?.reports.filter { $0.state == .serves }.map(\.node) ?? [])
     let waiting = runs.filter(\.machine.plan.isRecovery).flatMap { run in
-      spares.filter { !run.machine.waiting(on: $0).isEmpty }.map { (node: $0, run: run.start.run) }
+      let lost = cluster.nodes.filter { !run.machine.waiting(on: $0.name).isEmpty }
+      let isOldCluster = run.machine.firstFinalAct != nil && serving.isSubset(of: lost.map(\.name))
+      return lost.filter { $0.state == .spare || isOldCluster && serving.contains($0.name) }.map { node in
+        let remedy =
+          node.state == .spare
+          ? "Stop it: belay resume \(run.start.run)"
+          : "Only the nodes that the recovery has kept have the writes since: stop this one, and start them"
+        return (node: node.name, remedy: remedy)
+      }
     }
-    return await inParallel(waiting) { node, run in
+    return await inParallel(waiting) { node, remedy in
       await liveness.isActive(on: node) != true
-        ? []
-        : [
-          "\(node) runs again with its old data, and may be part of a second cluster. Stop it: belay resume \(run)"
-        ]
+        ? [] : ["\(node) runs again with its old data, and may be part of a second cluster. \(remedy)"]
     }.flatMap(\.self)
   }
 

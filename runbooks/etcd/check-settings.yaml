@@ -31,8 +31,9 @@ steps:
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
         fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
-      [ -z "$ETCDCTL_CERT" ] || (ETCDCTL_CERT=; metrics ${peer.client_url}) >/dev/null 2>&1 ||
-        [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] ||
+      is_open() { (ETCDCTL_CERT=; metrics "$1") >/dev/null 2>&1; }
+      [ -z "$ETCDCTL_CERT" ] || is_open ${peer.client_url} ||
+        { [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] && ! is_open ${node.client_url}; } ||
         fail "it would accept clients without a certificate. Set ETCD_TRUSTED_CA_FILE and ETCD_CLIENT_CERT_AUTH in" ${here.env_file}
 
   read:                                     # without those of one node, and common defaults. The last value wins
@@ -40,7 +41,7 @@ steps:
     at: ["${node}", healthy]
     run: |
       all=$(settings) || exit
-      printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/([ =])(-[a-z]+-)/\\1-\\2/g; s/^ *([a-z0-9-]+): +/--\\1=/; s/(--[a-z0-9-]+) +([[:alnum:]/])/\\1=\\2/g; s/=(--|ETCD_)/ \\1/" |
+      printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; s/([ =])(-[a-z]+-)/\\1-\\2/g; s/^ *([a-z0-9-]+): +/--\\1=/; s/(--[a-z0-9-]+) +([[:alnum:]/])/\\1=\\2/g; s/^ETCD_[A-Z_]+=--/--/; s/=(--|ETCD_)/ \\1/" |
         awk '{ for (i = 1; i <= NF; i++) if (sub(/^(--|ETCD_)/, "", $i) && $i ~ /^[a-zA-Z]/) {
             name = value = $i; sub(/=.*/, "", name); gsub(/-/, "_", name)
             values[toupper(name)] = sub(/^[^=]*=/, "", value) ? value : "true" } }

@@ -47,13 +47,38 @@ before_run: |
         print }' "$file" || return
     done
   }
-  variables() {               # FILES of variables. A flag or the line of a unit has no effect there, unless it continues a value
-    lines=$(for file; do
-      [ ! -e "$file" ] || awk 'open || /^[ \t]*(export +)?[A-Za-z_][A-Za-z0-9_]* *=/ && !/^[ \t]*(Environment *=|etcd_)/ {
-        print; quotes = (open ? quotes : 0) + gsub(/["\047]/, ""); open = quotes % 2 || /\\$/ }' "$file" || exit
-    done) || return
+  variables() (               # UNIT, as systemctl shows it: prints the assignments that have an effect, one on each line
+    set -- "$1" $(printf '%s\n' "$1" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p')
+    unit=$1; shift
+    for file; do shift; [ ! -e "$file" ] || set -- "$@" "$file"; done
+    lines=$(printf '%s\n' "$unit" | awk '
+      function keep(text) { name = text; sub(/[ \t]*=.*/, "", name); texts[++count] = text; names[count] = name; last[name] = count }
+      function goes_on(rest,  i, c) {         # systemd sees a quote only at the start of a value, or after another quote
+        for (i = 1; (c = substr(rest, i, 1)) != ""; i++)
+          if (c == "\\" && state != "\047") { if (state == "") state = "plain"; if (++i > length(rest)) return 1 }
+          else if (state == "") state = c ~ /["\047]/ ? c : c ~ /[ \t]/ ? "" : "plain"
+          else if (c == state) state = ""
+        return state ~ /["\047]/ }
+      FNR == 1 { open = hides = 0 }
+      NR == FNR { gsub(/#/, "_")
+        if (/^ExecStart=/) command = $0
+        if (sub(/^UnsetEnvironment=/, "")) unset = " " $0 " "
+        else if (sub(/^Environment=/, "")) while (match($0, /"([^"\\]|\\.)*"|[^ ]+/)) {
+          word = substr($0, RSTART, RLENGTH); $0 = substr($0, RSTART + RLENGTH)
+          if (sub(/^"/, "", word)) sub(/=/, "=\"", word)
+          keep(word) }
+        else if (/^(ExecStart|EnvironmentFiles)=/) print; else keep($0)
+        next }
+      { sub(/\r$/, ""); assigns = /^[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=/ }
+      (open || hides) && /^[ \t]*[A-Z]+_[A-Z0-9_]+[ \t]*=/ { print "Unclear=line " FNR " of " FILENAME }
+      open { if (!sub(/\\$/, "", texts[count])) texts[count] = texts[count] " "; texts[count] = texts[count] $0; open = goes_on($0); next }
+      { hides = /^[ \t]*[#;].*\\$/ }
+      /^[ \t]*export / { print }
+      assigns { sub(/^[ \t]+/, ""); keep($0); state = ""; open = goes_on(substr($0, index($0, "=") + 1)) }
+      END { for (i = 1; i <= count; i++) if (last[name = names[i]] == i && !index(unset, " " name " ") && name !~ /^(Environment$|etcd_)/ &&
+        (command !~ /\/etcd ; argv/ || command ~ "[$][{]?" name "[^A-Za-z0-9_]" || name ~ /^ETCD_/ && texts[i] !~ /^[^=]*=[ \t"\047]*--?[a-z]/)) print texts[i] }' - "$@") || exit
     printf '%s\n' "$lines" | contents /dev/stdin
-  }
+  )
   etcd_program() (            # that of the unit, unless it runs a script
     unit=$(systemctl show -P ExecStart etcd) || exit
     printf '%s\n' "$unit" | sed -nE 's,^[{] path=(/[^ ]*/etcd) .*,\1,p' | grep . || echo etcd
@@ -69,14 +94,12 @@ before_run: |
     done
   }
   settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, the manifest of kubeadm, its script, and a configuration file
-    unit=$(systemctl show-environment && systemctl show -p Environment -p ExecStart -p EnvironmentFiles etcd) || return
+    unit=$(systemctl show-environment && systemctl show -p Environment -p UnsetEnvironment -p ExecStart -p EnvironmentFiles etcd) || return
     own=${here.env_file}      # only a start script can read a file that the unit does not name
     case $unit in *'/etcd ; argv'*) own= ;; esac
     script=$([ -z "$own" ] || start_script) || return
-    first=$(printf '%s\n' "$unit" | tr '#' _
-      contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped &&
-        variables $(printf '%s\n' "$unit" | sed -n 's/ (.*//; s/^EnvironmentFiles=//p') &&
-        printf '%s\n' "$script" | sed -nE '/^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)/p') || return
+    first=$(variables "$unit" && contents "$own" "$${1:-/etc/kubernetes/manifests/etcd.yaml}" /etc/kubernetes/etcd.yaml.stopped &&
+      printf '%s\n' "$script" | sed -nE '/^[^#]*(--[a-z]+-[a-z-]+[= ]|ETCD_[A-Z_]+=)/p') || return
     ! printf '%s\n' "$first" | grep -qiE "^[^#]*config.file[= ][\"']?[^/ \"']" || fail "belay cannot tell which config-file etcd reads. Give it as a full path, without a variable"
     # A variable such as OLD_DATA_DIR or ETCDCTL_KEY_FILE names a path of etcd only if another line uses it.
     printf '%s\n' "$first" | awk -F = '{ lines[NR] = $0; names[NR] = $1; all = all " " $0 } END { for (i = 1; i <= NR; i++)
@@ -201,6 +224,8 @@ before_run: |
   check_start() {
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
+    line=$(settings "$@" | sed -n 's/^Unclear=//p' | head -n 1)
+    [ -z "$line" ] || fail "systemd may not read $line as a setting. Above it, close the open quote, or remove the backslash"
     line=$(settings "$@" | grep -E '^\s*ETCD_((NAME|DATA_DIR|WAL_DIR)=.*|[A-Z0-9_]+=.*\s)#' | grep -vE 'CLUSTER_TOKEN|PASS|SECRET')
     [ -z "$line" ] || fail "systemd reads a comment after a value as a part of it. Remove it from: $line"
   }

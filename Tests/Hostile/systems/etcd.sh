@@ -2488,3 +2488,54 @@ case_status_with_the_ssh_host_of_another_node() {
   belay 4 status
   says 'this is the machine of n2'
 }
+
+case_spare_with_flags_that_its_unit_does_not_use() {
+  start 1
+  on n4 "sed -i '/^ETCD_TRUSTED_CA_FILE=/d; /^ETCD_CLIENT_CERT_AUTH=/d' /etc/default/etcd"
+  echo 'ETCD_OPTS="--client-cert-auth --trusted-ca-file=/etc/etcd/pki/ca.crt"' | on n4 'cat >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'it would accept clients without a certificate'
+  drop_in n4 flags ExecStart= 'ExecStart=/usr/bin/etcd $ETCD_OPTS'
+  belay 0 add-node n4 --yes
+  prints 4 voters
+}
+
+case_second_assignment_that_drops_the_data_directory() {
+  start 0
+  local node
+  node=$(follower)
+  on "$node" "sed -i /^ETCD_DATA_DIR=/d /etc/default/etcd && echo DAEMON_ARGS=--data-dir=/var/lib/etcd/default >> /etc/default/etcd"
+  drop_in "$node" flags Environment= WorkingDirectory=/var/lib/etcd
+  belay 0 restart-node "$node" --yes
+  on "$node" 'echo DAEMON_ARGS=--auto-compaction-retention=1 >> /etc/default/etcd'
+  belay 4 restart-node "$node" --yes --set patience=20s
+  says 'no setting names its data'
+  prints 3 member_count
+}
+
+case_open_quote_that_swallows_a_setting() {
+  start 0
+  local node
+  node=$(follower)
+  printf '%s\n' 'ETCD_LOG_PACKAGE_LEVELS="etcdmain=INFO,\' 'etcdserver=INFO"' | on "$node" 'cat >> /etc/default/etcd'
+  belay 0 plan restart-node "$node"
+  printf '%s\n' 'ETCD_INITIAL_CLUSTER_TOKEN="prod' 'ETCD_QUOTA_BACKEND_BYTES="8000000000"' | on "$node" 'cat >> /etc/default/etcd'
+  belay 4 restart-node "$node" --yes
+  says 'close the open quote'
+}
+
+case_old_cluster_while_the_kept_member_is_down() {
+  start 0
+  local node
+  for node in n2 n3; do fault $node stop-host; done
+  recover_all
+  belay 7 "${words[@]}" --yes
+  etcd n1 put new 1
+  fault n1 stop-host
+  for node in n2 n3; do fault $node start-host; done
+  eventually 60 etcd n2 put old 1
+  belay 4 status
+  says 'n2 runs again with its old data'
+  belay 4 diagnose lab
+  says 'Only the nodes that the recovery has kept have the writes since'
+}
